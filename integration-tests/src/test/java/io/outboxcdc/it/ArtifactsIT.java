@@ -1,8 +1,6 @@
 package io.outboxcdc.it;
 
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.OutboxPipeline;
-import io.outboxcdc.stack.StartupProgress;
 import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,10 +33,8 @@ class ArtifactsIT {
 
     @BeforeAll
     static void start() {
-        pipeline = OutboxPipeline.startWithoutConnector(
-                TestHome.options().withWorkerSettings(Map.of("plugin.path", pluginPath.toString())),
-                GivenDatabaseConsent.NONE,
-                StartupProgress.SILENT);
+        pipeline = TestStacks.startWithoutConnector(
+                TestHome.options().withWorkerSettings(Map.of("plugin.path", pluginPath.toString())));
         topics = new Topics(pipeline.stack());
     }
 

@@ -7,9 +7,7 @@ import io.outboxcdc.operations.audit.Audit;
 import io.outboxcdc.operations.verify.KafkaTopicLog;
 import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.stack.LocalStack;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -103,17 +101,9 @@ class AuditBacklogBenchmarkIT {
                 AuditCpuBenchmarkIT.TOPICS,
                 events,
                 2 * events - 1);
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers",
-                stack.bootstrapServers(),
-                "compression.type",
-                "lz4",
-                "linger.ms",
-                500,
-                "buffer.memory",
-                16 << 20);
+        Map<String, Object> settings = Map.of("compression.type", "lz4", "linger.ms", 500, "buffer.memory", 16 << 20);
         String payload = "x".repeat(240);
-        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        try (var producer = TestKafka.of(stack).producer(settings)) {
             for (int n = events + 1; n < 2 * events; n++) {
                 ProducerRecord<String, String> record =
                         new ProducerRecord<>("outbox.event.type" + n % AuditCpuBenchmarkIT.TOPICS, "" + n, payload);

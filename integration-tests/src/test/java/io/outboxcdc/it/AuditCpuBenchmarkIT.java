@@ -1,13 +1,10 @@
 package io.outboxcdc.it;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.JvmProfile;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
-import io.outboxcdc.stack.StartupProgress;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,10 +31,7 @@ class AuditCpuBenchmarkIT {
 
     @Test
     void theAuditUsesUnderAFifthOfTheWorkersCpu(@TempDir Path folder) throws Exception {
-        try (OutboxPipeline pipeline = OutboxPipeline.start(
-                        TestHome.options().withJvms(JvmProfile.THROUGHPUT),
-                        GivenDatabaseConsent.NONE,
-                        StartupProgress.SILENT);
+        try (OutboxPipeline pipeline = TestStacks.start(TestHome.options().withJvms(JvmProfile.THROUGHPUT));
                 Connection database = pipeline.stack().postgres().connect()) {
             LocalStack stack = pipeline.stack();
             createTopics(stack);
@@ -77,13 +71,10 @@ class AuditCpuBenchmarkIT {
     }
 
     static void createTopics(LocalStack stack) throws Exception {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", stack.bootstrapServers()))) {
-            admin.createTopics(IntStream.range(0, TOPICS)
-                            .mapToObj(n -> new NewTopic("outbox.event.type" + n, 300 / TOPICS, (short) 1))
-                            .toList())
-                    .all()
-                    .get();
-        }
+        TestKafka.of(stack)
+                .createTopics(IntStream.range(0, TOPICS)
+                        .mapToObj(n -> new NewTopic("outbox.event.type" + n, 300 / TOPICS, (short) 1))
+                        .toList());
     }
 
     /** Returns the events per second. */

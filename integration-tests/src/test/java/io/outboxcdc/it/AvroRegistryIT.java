@@ -1,9 +1,7 @@
 package io.outboxcdc.it;
 
 import io.outboxcdc.admin.kafka.RecordText;
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.OutboxPipeline;
-import io.outboxcdc.stack.StartupProgress;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -58,8 +56,7 @@ class AvroRegistryIT {
                 "hybrid_warn",
                 "plugin.path",
                 TestHome.path().resolve("dev/local-stack/target/runtime/plugins") + "," + plugins);
-        pipeline = OutboxPipeline.startWithoutConnector(
-                TestHome.options().withWorkerSettings(worker), GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        pipeline = TestStacks.startWithoutConnector(TestHome.options().withWorkerSettings(worker));
         topics = new Topics(pipeline.stack().bootstrapServers());
         registry.awaitReady();
         registry.call("POST", "/admin/rules", documented("sh").replaceFirst("(?s).*-d '(.*)'.*", "$1"));

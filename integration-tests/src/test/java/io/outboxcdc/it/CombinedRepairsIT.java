@@ -6,10 +6,6 @@ import io.outboxcdc.it.RepairPipeline.Layout;
 import io.outboxcdc.it.RepairPipeline.Result;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.stack.PostgresAddress;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -127,15 +123,8 @@ class CombinedRepairsIT extends OperatedPipeline {
 
     @Test
     void aReplayThatWasLostWithItsSlotIsRecoveredAndPlansNameTheirSideEffects() throws Exception {
-        try (RepairPipeline own = new RepairPipeline(pipeline.stack(), "lost", Layout.SHIPPED, Map.of());
-                Admin admin = Admin.create(Map.<String, Object>of(
-                        "bootstrap.servers", pipeline.stack().bootstrapServers()))) {
-            admin.incrementalAlterConfigs(Map.of(
-                            new ConfigResource(ConfigResource.Type.TOPIC, "lost.event.order"),
-                            List.of(new AlterConfigOp(
-                                    new ConfigEntry("cleanup.policy", "compact"), AlterConfigOp.OpType.SET))))
-                    .all()
-                    .get();
+        try (RepairPipeline own = new RepairPipeline(pipeline.stack(), "lost", Layout.SHIPPED, Map.of())) {
+            kafka().configure("lost.event.order", "cleanup.policy", "compact");
             own.execute("CREATE PUBLICATION unrelated");
             own.execute("SELECT pg_create_logical_replication_slot(unnest('{audit, unrelated}'::name[]), 'pgoutput')");
             own.write(List.of(new Event(1, "a", 0, Defect.NONE), new Event(2, "a", 0, Defect.NONE)));

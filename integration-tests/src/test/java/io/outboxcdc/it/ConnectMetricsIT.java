@@ -1,7 +1,7 @@
 package io.outboxcdc.it;
 
 import com.sun.tools.attach.VirtualMachine;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,7 +43,9 @@ class ConnectMetricsIT {
     @TempDir
     static Path folder;
 
+    @AutoClose
     private static WatchedPipeline watched;
+
     private static String exporter;
 
     @BeforeAll
@@ -66,13 +68,6 @@ class ConnectMetricsIT {
         watched.outbox().insert(OutboxRow.of("invoice"));
         watched.outbox().insertUnchecked(OutboxRow.of("no/topic"));
         watched.commitFirst(GROUP, "outbox.event.invoice");
-    }
-
-    @AfterAll
-    static void stop() {
-        if (watched != null) {
-            watched.close();
-        }
     }
 
     @ParameterizedTest

@@ -91,9 +91,8 @@ record ConvertedOutbox(LocalStack stack, Topics topics, String name) {
     }
 
     void run(String command) throws Exception {
-        Outboxctl run = Outboxctl.startWith(
-                TestStacks.environment(stack), command.strip().split(" ", -1));
-        assertThat(run.awaitExit(SOON)).as(run.everything()).isZero();
+        Outboxctl.startWith(TestStacks.environment(stack), command.strip().split(" ", -1))
+                .expect(0, SOON);
     }
 
     /** Returns the value of the rebuilt event. */

@@ -150,8 +150,6 @@ class DailyCommandsIT extends BillingPipeline {
     private static Outboxctl with(String variable, String value, int exitCode, String line) throws Exception {
         Map<String, String> environment = new HashMap<>(environment());
         environment.put(variable, value);
-        Outboxctl run = Outboxctl.startWith(environment, line.split(" "));
-        assertThat(run.awaitExit(SOON)).as(run.everything()).isEqualTo(exitCode);
-        return run;
+        return Outboxctl.startWith(environment, line.split(" ")).expect(exitCode, SOON);
     }
 }

@@ -11,8 +11,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -215,10 +213,11 @@ class DeadLettersIT extends OperatedPipeline {
         try (SlotMonitor monitor = WatchedPipeline.monitor(file)) {
             String total = "dead_letters_unresolved{database=\"shop\",slot=\"outbox\"} ";
             await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(metrics(monitor)).contains(total + 2, "KEY_MISSING"));
+                    .untilAsserted(() -> assertThat(TestMonitors.page(monitor.url(), "metrics"))
+                            .contains(total + 2, "KEY_MISSING"));
             run(0, "deadletters discard --reason=KEY_MISSING --yes");
             await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(metrics(monitor))
+                    .untilAsserted(() -> assertThat(TestMonitors.page(monitor.url(), "metrics"))
                             .contains(total + 1, "TOPIC_ILLEGAL")
                             .doesNotContain("KEY_MISSING"));
         }
@@ -239,8 +238,7 @@ class DeadLettersIT extends OperatedPipeline {
         killed.signal("KILL");
         killed.awaitExit(SOON);
         assertThat(unresolved().get("TOPIC_ILLEGAL")).isBetween(1L, 60_000L);
-        Outboxctl rerun = Outboxctl.spawn(smallHeap, redrive);
-        assertThat(rerun.awaitExit(SOON.multipliedBy(2))).as(rerun.everything()).isZero();
+        Outboxctl rerun = Outboxctl.spawn(smallHeap, redrive).expect(0, SOON.multipliedBy(2));
 
         assertThat(rerun.output()).contains("Redriven: 2000 of");
         assertThat(unresolved()).isEmpty();
@@ -275,12 +273,6 @@ class DeadLettersIT extends OperatedPipeline {
                                 .mapToLong(Long::longValue)
                                 .sum(),
                         count -> count == letters);
-    }
-
-    static String metrics(SlotMonitor monitor) throws IOException {
-        try (InputStream page = monitor.url().resolve("metrics").toURL().openStream()) {
-            return new String(page.readAllBytes(), UTF_8);
-        }
     }
 
     private static String asOwner() {

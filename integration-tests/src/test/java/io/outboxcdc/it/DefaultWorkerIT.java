@@ -1,10 +1,8 @@
 package io.outboxcdc.it;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
-import io.outboxcdc.stack.StartupProgress;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -49,10 +47,7 @@ class DefaultWorkerIT {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        pipeline = OutboxPipeline.startWithoutConnector(
-                TestHome.options().withWorkerSettings(CONNECT_DEFAULTS),
-                GivenDatabaseConsent.NONE,
-                StartupProgress.SILENT);
+        pipeline = TestStacks.startWithoutConnector(TestHome.options().withWorkerSettings(CONNECT_DEFAULTS));
         pipeline.stack()
                 .connect()
                 .put("outbox", ConnectorVariant.json(ConnectorVariant.shipped("outbox-connector-at-least-once.json")));
@@ -94,7 +89,7 @@ class DefaultWorkerIT {
 
         writeUntilTheNextFlush();
 
-        assertThat(status.awaitExit(SOON)).as(status::everything).isZero();
+        status.expect(0, SOON);
         assertThat(watched.told()).isEmpty();
         assertThat(watched.text(watched.monitor().url() + "metrics")).containsPattern("connector_restarts_total.*} 0");
         assertThat(watched.connect().offsets("outbox").orElseThrow())
@@ -108,8 +103,7 @@ class DefaultWorkerIT {
         String position = watched.outbox().walPosition();
         do {
             watched.outbox().insert(OutboxRow.of("order"));
-            Outboxctl status = status();
-            assertThat(status.awaitExit(SOON)).as(status::everything).isZero();
+            status().expect(0, SOON);
         } while (!watched.outbox().slotHasConfirmed(position));
         assertThat(watched.told()).isEmpty();
 

@@ -1,12 +1,10 @@
 package io.outboxcdc.it;
 
 import io.outboxcdc.it.faults.WorkerInstallation;
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackOptions;
 import io.outboxcdc.stack.StackProcess;
-import io.outboxcdc.stack.StartupProgress;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,8 +35,7 @@ class DefectiveBrokerIT {
     void theWarningClearsWhenItsAdviceIsFollowedAndNoEventIsLost(@TempDir Path home) throws Exception {
         installBroker(home, "4.4.0");
         SharedPipeline.stopIdle();
-        try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
-                StackOptions.of(home), GivenDatabaseConsent.NONE, StartupProgress.SILENT)) {
+        try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(StackOptions.of(home))) {
             LocalStack stack = pipeline.stack();
             StackProcess worker = stack.connectProcess();
             OutboxTable outbox = new OutboxTable(stack.postgres());
@@ -130,8 +127,8 @@ class DefectiveBrokerIT {
     }
 
     private static String run(LocalStack stack, String... arguments) throws Exception {
-        Outboxctl run = Outboxctl.startWith(TestStacks.environment(stack), arguments);
-        assertThat(run.awaitExit(SOON)).as(run::everything).isZero();
-        return run.output();
+        return Outboxctl.startWith(TestStacks.environment(stack), arguments)
+                .expect(0, SOON)
+                .output();
     }
 }

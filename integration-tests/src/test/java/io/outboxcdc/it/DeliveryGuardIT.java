@@ -3,11 +3,9 @@ package io.outboxcdc.it;
 import io.outboxcdc.it.faults.WorkerInstallation;
 import io.outboxcdc.it.faults.WorkerInstallation.Software;
 import io.outboxcdc.stack.ConnectRest;
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackOptions;
-import io.outboxcdc.stack.StartupProgress;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,8 +57,7 @@ class DeliveryGuardIT {
                         .toString());
         StackOptions options = StackOptions.of(installation.home())
                 .withWorkerSettings(Map.of("exactly.once.source.support", exactlyOnce ? "enabled" : "disabled"));
-        try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
-                        options, GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(options);
                 Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
             ConnectRest connect = pipeline.stack().connect();
             UUID event = new OutboxTable(pipeline.stack().postgres()).insert(OutboxRow.of("order"));
@@ -91,8 +88,7 @@ class DeliveryGuardIT {
                                 "stopRequestedLatch"))
                         .toString());
 
-        try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
-                StackOptions.of(installation.home()), GivenDatabaseConsent.NONE, StartupProgress.SILENT)) {
+        try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(StackOptions.of(installation.home()))) {
             ConnectRest connect = pipeline.stack().connect();
             ConnectorVariant shipped = ConnectorVariant.named("outbox");
 

@@ -3,9 +3,7 @@ package io.outboxcdc.it;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.PostgresAddress;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,36 +23,20 @@ import static org.awaitility.Awaitility.await;
 
 /** What would break: a connector is deployed that loses events, or does not deliver, and nobody is told. */
 @Tag("ci")
-class DeployCommandIT {
+class DeployCommandIT extends OnSharedPipeline {
 
     private static final Duration SOON = Duration.ofMinutes(5);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int REFUSED = 1;
     private static final String PASSWORD = "not-to-be-shown";
 
-    private static SharedPipeline pipeline;
-    private static OutboxTable outbox;
-    private static Topics topics;
-
     @TempDir
     private Path folder;
 
     @BeforeAll
     static void start() throws SQLException {
-        pipeline = SharedPipeline.startWithoutConnector();
-        outbox = new OutboxTable(pipeline.stack().postgres());
         outbox.execute("ALTER ROLE outbox_monitor PASSWORD '" + PASSWORD + "'");
-        topics = new Topics(pipeline.stack());
-    }
-
-    @AfterAll
-    static void stop() {
-        if (topics != null) {
-            topics.close();
-        }
-        if (pipeline != null) {
-            pipeline.close();
-        }
+        failFast();
     }
 
     @Test
@@ -66,9 +48,7 @@ class DeployCommandIT {
                 .with("snapshot.mode", "sometimes")
                 .with("hartbeat.interval.ms", "1000");
 
-        Outboxctl run = run("nowhere", bad);
-
-        assertThat(run.awaitExit(SOON)).as(run.everything()).isEqualTo(REFUSED);
+        Outboxctl run = run("nowhere", bad).expect(REFUSED, SOON);
         assertThat(run.output()).doesNotContain("+ slot.name=");
         assertThat(run.errors())
                 .contains(
@@ -187,10 +167,9 @@ class DeployCommandIT {
     void aTaskThatFailsIsToldInOneLineWithItsRootCauseAndWhatToDo() throws Exception {
         Path file = file(ConnectorVariant.named("failing"));
 
-        Outboxctl run =
-                Outboxctl.start("deploy", file.toString(), "--connector", "failing", "--connect-url", connectUrl());
-
-        assertThat(run.awaitExit(SOON)).as(run.everything()).isEqualTo(REFUSED);
+        Outboxctl run = Outboxctl.start(
+                        "deploy", file.toString(), "--connector", "failing", "--connect-url", connectUrl())
+                .expect(REFUSED, SOON);
         assertThat(run.errorLines())
                 .singleElement()
                 .asString()
@@ -206,16 +185,15 @@ class DeployCommandIT {
                 .without("database.initial.statements");
 
         Outboxctl run = Outboxctl.start(
-                "deploy",
-                file(quiet).toString(),
-                "--connector",
-                "quiet",
-                "--connect-url",
-                connectUrl(),
-                "--accept",
-                "heartbeat.action.query");
-
-        assertThat(run.awaitExit(SOON)).as(run.everything()).isZero();
+                        "deploy",
+                        file(quiet).toString(),
+                        "--connector",
+                        "quiet",
+                        "--connect-url",
+                        connectUrl(),
+                        "--accept",
+                        "heartbeat.action.query")
+                .expect(0, SOON);
         assertThat(run.output()).contains("[DELIVERY_NOT_SEEN] ", "Connector quiet runs.");
         connect().delete("quiet");
     }
@@ -242,7 +220,7 @@ class DeployCommandIT {
         Outboxctl run = run("early", early, "--wait", "300");
         pipeline.stack().connectProcess().start();
 
-        assertThat(run.awaitExit(SOON)).as(run.everything()).isZero();
+        run.expect(0, SOON);
         assertThat(outbox.slotIsRead("early")).isTrue();
         connect().delete("early");
     }
@@ -267,15 +245,11 @@ class DeployCommandIT {
     }
 
     private String deployed(String name, ConnectorVariant variant, String... more) throws Exception {
-        Outboxctl run = run(name, variant, more);
-        assertThat(run.awaitExit(SOON)).as(run.everything()).isZero();
-        return run.output();
+        return run(name, variant, more).expect(0, SOON).output();
     }
 
     private String refusal(String name, ConnectorVariant variant) throws Exception {
-        Outboxctl run = run(name, variant);
-        assertThat(run.awaitExit(SOON)).as(run.everything()).isEqualTo(REFUSED);
-        return run.errors();
+        return run(name, variant).expect(REFUSED, SOON).errors();
     }
 
     /** As the monitor, whose rights must be enough. */
@@ -297,10 +271,6 @@ class DeployCommandIT {
 
     private Path file(ConnectorVariant variant) throws Exception {
         return Files.writeString(folder.resolve("connector.json"), variant.json());
-    }
-
-    private static ConnectRest connect() {
-        return pipeline.stack().connect();
     }
 
     private static String connectUrl() {

@@ -6,12 +6,6 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.stack.PostgresAddress;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.config.ConfigResource;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,25 +17,20 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 @Tag("full")
-class DoctorCommandIT {
+class DoctorCommandIT extends OnSharedPipeline {
 
-    private static final Duration SOON = Duration.ofMinutes(3);
     private static final String TOPIC = "outbox.dead-letter";
-
-    private static SharedPipeline pipeline;
-    private static Admin admin;
 
     private final Map<String, String> settings = ConnectorVariant.shipped("outbox-connector.json");
 
@@ -50,19 +39,9 @@ class DoctorCommandIT {
 
     @BeforeAll
     static void start() throws Exception {
-        pipeline = SharedPipeline.start();
-        admin = Admin.create(Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()));
-        admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 1))).all().get();
-    }
+        deployConnector();
 
-    @AfterAll
-    static void stop() {
-        if (admin != null) {
-            admin.close();
-        }
-        if (pipeline != null) {
-            pipeline.close();
-        }
+        kafka().createTopic(TOPIC, Map.of());
     }
 
     @Test
@@ -123,13 +102,7 @@ class DoctorCommandIT {
         switch (kind) {
             case "sql" -> new OutboxTable(pipeline.stack().postgres()).execute(change);
             case "setting" -> settings.put(pair[0], pair[1]);
-            case "topic" -> {
-                AlterConfigOp set = new AlterConfigOp(new ConfigEntry(pair[0], pair[1]), AlterConfigOp.OpType.SET);
-                admin.incrementalAlterConfigs(
-                                Map.of(new ConfigResource(ConfigResource.Type.TOPIC, TOPIC), List.of(set)))
-                        .all()
-                        .get();
-            }
+            case "topic" -> kafka().configure(TOPIC, pair[0], pair[1]);
             default ->
                 new ConnectClient(pipeline.stack().connectUrl(), Optional.empty(), Optional.empty(), SOON)
                         .send("PUT", change);

@@ -6,14 +6,12 @@ import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
 
 /** A PostgreSQL that belongs to somebody else: started by the test, not by the stack. */
-final class GivenDatabase implements AutoCloseable {
+final class GivenDatabase implements SqlDatabase, AutoCloseable {
 
     private final EmbeddedServer postgres;
 
@@ -36,20 +34,9 @@ final class GivenDatabase implements AutoCloseable {
         return postgres.jdbcUrl(user, "postgres");
     }
 
-    void execute(String sql) throws SQLException {
-        try (Connection connection = DriverManager.getConnection(jdbcUrl());
-                Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        }
-    }
-
-    long count(String query) throws SQLException {
-        try (Connection connection = DriverManager.getConnection(jdbcUrl());
-                Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(query)) {
-            row.next();
-            return row.getLong(1);
-        }
+    @Override
+    public Connection connect() throws SQLException {
+        return DriverManager.getConnection(jdbcUrl());
     }
 
     @Override

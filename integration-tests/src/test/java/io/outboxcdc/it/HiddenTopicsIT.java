@@ -5,9 +5,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.UUID;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,7 +15,6 @@ import static org.awaitility.Awaitility.await;
 @Tag("full")
 @RequiresProgram("openssl")
 class HiddenTopicsIT {
-    private static final Duration SOON = Duration.ofMinutes(3);
 
     @Test
     void eventsOfAHiddenTopicAreNotReplayedWithoutConsent(@TempDir Path folder) throws Exception {
@@ -38,14 +37,13 @@ class HiddenTopicsIT {
     }
 
     private static Outboxctl recover(SecuredPipeline secured, String login, int exitCode) throws Exception {
-        Outboxctl run = Outboxctl.start(
-                "slot",
-                "recover",
-                "--yes",
-                "--jdbc-url=" + secured.postgres().jdbcUrl(),
-                "--connect-url=" + secured.stack().connectUrl(),
-                "--kafka-config=" + secured.clientFile(login));
-        assertThat(run.awaitExit(SOON)).as(run.everything()).isEqualTo(exitCode);
-        return run;
+        return Outboxctl.start(
+                        "slot",
+                        "recover",
+                        "--yes",
+                        "--jdbc-url=" + secured.postgres().jdbcUrl(),
+                        "--connect-url=" + secured.stack().connectUrl(),
+                        "--kafka-config=" + secured.clientFile(login))
+                .expect(exitCode, SOON);
     }
 }

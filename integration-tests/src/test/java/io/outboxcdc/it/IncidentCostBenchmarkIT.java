@@ -84,8 +84,7 @@ class IncidentCostBenchmarkIT extends RetainedHistory {
 
     private String time(String... command) throws Exception {
         long start = System.nanoTime();
-        Outboxctl run = Outboxctl.spawn(environment(), command);
-        assertThat(run.awaitExit(SOON)).as(run.everything()).isZero();
+        Outboxctl run = Outboxctl.spawn(environment(), command).expect(0, SOON);
         seconds.computeIfAbsent(command[0], name -> new ArrayList<>()).add((System.nanoTime() - start) / 1e9);
         assertThat(run.output()).contains("checkpoint");
         return run.output();

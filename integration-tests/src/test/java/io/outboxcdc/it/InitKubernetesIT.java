@@ -123,9 +123,9 @@ class InitKubernetesIT {
     }
 
     private String run(int exitCode, String options) throws Exception {
-        Outboxctl run = Outboxctl.start(("init\n" + folder + "\n" + options.replace(' ', '\n')).split("\n"));
-        assertThat(run.awaitExit(OperatedPipeline.SOON)).as(run.everything()).isEqualTo(exitCode);
-        return run.everything();
+        return Outboxctl.start(("init\n" + folder + "\n" + options.replace(' ', '\n')).split("\n"))
+                .expect(exitCode, OperatedPipeline.SOON)
+                .everything();
     }
 
     private List<String> variables(String file) throws Exception {

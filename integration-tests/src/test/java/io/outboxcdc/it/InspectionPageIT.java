@@ -13,7 +13,6 @@ import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.stack.PostgresAddress;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -186,10 +185,7 @@ class InspectionPageIT extends BillingPipeline {
 
     /** Writes to the topic directly, because 50,000 holds would take long. */
     private static void flood(int letters) {
-        try (KafkaProducer<String, String> producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()),
-                new StringSerializer(),
-                new StringSerializer())) {
+        try (KafkaProducer<String, String> producer = kafka().producer(Map.of())) {
             for (int number = 0; number < letters; number++) {
                 ProducerRecord<String, String> letter = new ProducerRecord<>("billing.dead-letter", "top-secret");
                 Map.of(

@@ -102,9 +102,8 @@ class InstalledArchiveIT {
     void aServiceReadsItsConfiguration(String program) throws Exception {
         Path file = Files.writeString(folder.resolve("my " + program + ".properties"), "http.prot=1\n");
 
-        Outboxctl run = Outboxctl.startScript(link(program), Map.of(), file.toString());
-
-        assertThat(run.awaitExit(TIMEOUT)).as(run.everything()).isEqualTo(1);
+        Outboxctl run =
+                Outboxctl.startScript(link(program), Map.of(), file.toString()).expect(1, TIMEOUT);
         assertThat(run.errors()).contains("http.prot", "http.port");
     }
 
@@ -130,9 +129,8 @@ class InstalledArchiveIT {
     void theDemoDeliversEveryEvent() throws Exception {
         SharedPipeline.stopIdle();
 
-        Outboxctl demo = Outboxctl.startScript(link("outboxctl"), Map.of(), "demo", "--events", "1000", "--exit");
-
-        assertThat(demo.awaitExit(TIMEOUT)).as(demo.everything()).isZero();
+        Outboxctl demo = Outboxctl.startScript(link("outboxctl"), Map.of(), "demo", "--events", "1000", "--exit")
+                .expect(0, TIMEOUT);
         assertThat(demo.lastLine()).startsWith("1000 events: 0 lost, 0 duplicated, 0 out of order;");
         assertThat(demo.stillRunning()).isEmpty();
     }

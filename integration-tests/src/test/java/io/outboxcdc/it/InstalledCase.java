@@ -2,9 +2,7 @@ package io.outboxcdc.it;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.PostgresAddress;
@@ -64,7 +62,7 @@ record InstalledCase(PipelineCase spec, LocalStack stack, Path folder) {
         Path file = folder.resolve("slot-monitor.properties");
         Files.writeString(file, Files.readString(file).replace("state.file=", "state.file=" + folder + "/"));
         Files.writeString(file, "\nhttp.port=0\nsample.interval=2s\n", StandardOpenOption.APPEND);
-        return SlotMonitor.start(ConfigurationReader.read(file, environment(), AlertRule.names()));
+        return TestMonitors.start(file, environment());
     }
 
     UUID write(String type, String keySql) throws SQLException {

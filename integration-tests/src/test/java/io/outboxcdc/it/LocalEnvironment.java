@@ -1,11 +1,9 @@
 package io.outboxcdc.it;
 
 import io.outboxcdc.stack.ConnectRest;
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.StackOptions;
-import io.outboxcdc.stack.StartupProgress;
 
 /** Child processes of this JVM. */
 final class LocalEnvironment implements PipelineEnvironment {
@@ -21,7 +19,7 @@ final class LocalEnvironment implements PipelineEnvironment {
 
     /** On a stack of its own. */
     LocalEnvironment(StackOptions options) {
-        pipeline = OutboxPipeline.startWithoutConnector(options, GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        pipeline = TestStacks.startWithoutConnector(options);
         release = pipeline::close;
     }
 

@@ -1,11 +1,8 @@
 package io.outboxcdc.it;
 
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackOptions;
-import io.outboxcdc.stack.StartupProgress;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,8 +35,7 @@ class ManyPartitionsIT {
     void aBacklogOfMixedSizesArrivesOnceAndInEachPartitionsOrder(String exactlyOnce, String file) throws Exception {
         StackOptions options =
                 TestHome.options().withWorkerSettings(Map.of("exactly.once.source.support", exactlyOnce));
-        try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
-                        options, GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(options);
                 Topics topics = new Topics(pipeline.stack())) {
             LocalStack stack = pipeline.stack();
             createTopics(stack);
@@ -80,14 +76,11 @@ class ManyPartitionsIT {
     }
 
     private static void createTopics(LocalStack stack) throws Exception {
-        try (Admin admin = TestStacks.admin(stack.bootstrapServers())) {
-            admin.createTopics(IntStream.range(0, TOPICS)
-                            .mapToObj(topic -> new NewTopic(PREFIX + topic, 30, (short) 1)
-                                    .configs(topic == LIMITED ? Map.of("max.message.bytes", "60000") : Map.of()))
-                            .toList())
-                    .all()
-                    .get();
-        }
+        TestKafka.of(stack)
+                .createTopics(IntStream.range(0, TOPICS)
+                        .mapToObj(topic -> new NewTopic(PREFIX + topic, 30, (short) 1)
+                                .configs(topic == LIMITED ? Map.of("max.message.bytes", "60000") : Map.of()))
+                        .toList());
     }
 
     /** The payload does not compress. */

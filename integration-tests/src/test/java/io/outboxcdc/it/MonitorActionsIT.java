@@ -8,7 +8,7 @@ import io.outboxcdc.admin.internal.read.KafkaReader;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.stack.OutboxPipeline;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +33,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
@@ -44,12 +45,12 @@ import static org.awaitility.Awaitility.await;
 @Tag("full")
 class MonitorActionsIT {
 
-    private static final Duration SOON = Duration.ofMinutes(3);
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @TempDir
     static Path folder;
 
+    @AutoClose
     private static WatchedPipeline watched;
 
     @TempDir
@@ -59,13 +60,6 @@ class MonitorActionsIT {
     static void start() throws Exception {
         watched = WatchedPipeline.start(
                 folder, Map.of("action.restart", "off", "action.heartbeat", "off", "state.stalled.after", "3s"));
-    }
-
-    @AfterAll
-    static void stop() {
-        if (watched != null) {
-            watched.close();
-        }
     }
 
     @BeforeEach

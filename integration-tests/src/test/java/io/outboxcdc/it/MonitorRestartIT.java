@@ -10,14 +10,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** What would break: people are told that a fault is over, when only the monitor was started anew and cannot ask any more. */
 @Tag("full")
 class MonitorRestartIT {
-
-    private static final Duration SOON = Duration.ofMinutes(3);
 
     @TempDir
     private Path folder;

@@ -6,8 +6,6 @@ import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.StartupProgress;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +18,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** MySQL or MariaDB, a broker and a worker, installed as the manual describes. */
@@ -144,14 +141,9 @@ public final class MySqlPipeline implements AutoCloseable {
     }
 
     public String outboxctl(int exitCode, String... arguments) {
-        StringWriter output = new StringWriter();
-        PrintWriter writer = new PrintWriter(output);
         Map<String, String> environment = Map.of(
                 "CONNECT_URL", stack.connectUrl().toString(), "KAFKA_BOOTSTRAP_SERVERS", stack.bootstrapServers());
-        assertThat(io.outboxcdc.cli.Outboxctl.run(environment, writer, writer, arguments))
-                .as("%s", output)
-                .isEqualTo(exitCode);
-        return output.toString();
+        return CommandResult.of(environment, arguments).expect(exitCode);
     }
 
     public List<Message> read(String topic) {

@@ -1,14 +1,11 @@
 package io.outboxcdc.it;
 
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackSize;
 import io.outboxcdc.stack.StackWorker;
-import io.outboxcdc.stack.StartupProgress;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,12 +36,9 @@ class NeighboursIT {
     @Test
     @Tag("full")
     void aShardDeliversWhileItsSiblingsWorkerIsDead(@TempDir Path folder) throws Exception {
-        try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
-                TestHome.options()
-                        .withSize(new StackSize(1, 2))
-                        .withWorkerSettings(Map.of("scheduled.rebalance.max.delay.ms", TEN_MINUTES)),
-                GivenDatabaseConsent.NONE,
-                StartupProgress.SILENT)) {
+        try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(TestHome.options()
+                .withSize(new StackSize(1, 2))
+                .withWorkerSettings(Map.of("scheduled.rebalance.max.delay.ms", TEN_MINUTES)))) {
             LocalStack stack = pipeline.stack();
             OutboxTable outbox = new OutboxTable(stack.postgres());
             outbox.execute(
@@ -77,16 +71,9 @@ class NeighboursIT {
 
     private static void assertFlowBesideAnOpenTransaction(LocalStack stack, String slot, String key) throws Exception {
         OutboxTable outbox = new OutboxTable(stack.postgres());
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers",
-                stack.bootstrapServers(),
-                "transactional.id",
-                "neighbour",
-                "transaction.timeout.ms",
-                TEN_MINUTES);
+        Map<String, Object> settings = Map.of("transactional.id", "neighbour", "transaction.timeout.ms", TEN_MINUTES);
         try (Topics topics = new Topics(stack.bootstrapServers());
-                KafkaProducer<String, String> neighbour =
-                        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+                KafkaProducer<String, String> neighbour = TestKafka.of(stack).producer(settings)) {
             neighbour.initTransactions();
             neighbour.beginTransaction();
             neighbour

@@ -1,8 +1,6 @@
 package io.outboxcdc.it;
 
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -102,17 +100,9 @@ class NodeExampleIT extends OperatedPipeline {
     }
 
     private static void sendAndAbort(String key) throws Exception {
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", pipeline.stack().bootstrapServers(), "transactional.id", "aborted");
-        try (KafkaProducer<String, String> producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
-            ProducerRecord<String, String> record = new ProducerRecord<>(TOPIC, key, "{\"total\": 7}");
-            record.headers().add("id", "aborted".getBytes(UTF_8)).add("eventType", "OrderPlaced".getBytes(UTF_8));
-            producer.initTransactions();
-            producer.beginTransaction();
-            producer.send(record).get();
-            producer.abortTransaction();
-        }
+        ProducerRecord<String, String> record = new ProducerRecord<>(TOPIC, key, "{\"total\": 7}");
+        record.headers().add("id", "aborted".getBytes(UTF_8)).add("eventType", "OrderPlaced".getBytes(UTF_8));
+        kafka().sendAndAbort("aborted", record);
     }
 
     private static String invoices() throws SQLException {

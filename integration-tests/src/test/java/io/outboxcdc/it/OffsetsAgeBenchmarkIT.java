@@ -1,27 +1,21 @@
 package io.outboxcdc.it;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.stack.ConnectorStart;
 import io.outboxcdc.stack.DeliverySign;
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
-import io.outboxcdc.stack.StartupProgress;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,8 +48,7 @@ class OffsetsAgeBenchmarkIT {
 
     @Test
     void monitoringAndRestartsDoNotSlowDownWithAge(@TempDir Path folder) throws Exception {
-        try (OutboxPipeline pipeline =
-                        OutboxPipeline.start(TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        try (OutboxPipeline pipeline = TestStacks.start(TestHome.options());
                 Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers())) {
             LocalStack stack = pipeline.stack();
             long fresh = medianRestartMillis(stack);
@@ -119,11 +112,8 @@ class OffsetsAgeBenchmarkIT {
                 System.out.printf("Warm-up %d: %.1f %% of a core%n", window, cores(worker, WINDOW) * 100);
             }
             double cores = cores(worker, WINDOW.multipliedBy(2));
-            try (InputStream status =
-                    monitor.url().resolve("/api/status").toURL().openStream()) {
-                assertThat(new ObjectMapper().readTree(status).findValuesAsText("state"))
-                        .contains("OK");
-            }
+            assertThat(TestMonitors.json(monitor.url(), "/api/status").findValuesAsText("state"))
+                    .contains("OK");
             return cores;
         }
     }
@@ -169,16 +159,8 @@ class OffsetsAgeBenchmarkIT {
     }
 
     private static void write(LocalStack stack, long records, String compression) throws Exception {
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers",
-                stack.bootstrapServers(),
-                "compression.type",
-                compression,
-                "batch.size",
-                65_536,
-                "linger.ms",
-                20);
-        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        Map<String, Object> settings = Map.of("compression.type", compression, "batch.size", 65_536, "linger.ms", 20);
+        try (var producer = TestKafka.of(stack).producer(settings)) {
             for (long n = 1; n <= records; n++) {
                 Future<RecordMetadata> sent = producer.send(new ProducerRecord<>(
                         TOPIC,

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.it.RepairPipeline.Layout;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -148,16 +147,9 @@ class OneAnswerIT extends OperatedPipeline {
 
     @Test
     void otherProducersTransactionsDoNotDelayTheAudit() throws Exception {
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers",
-                pipeline.stack().bootstrapServers(),
-                "transactional.id",
-                "other",
-                "transaction.timeout.ms",
-                600_000);
+        Map<String, Object> settings = Map.of("transactional.id", "other", "transaction.timeout.ms", 600_000);
         try (RoutinePipeline routine = start("bare");
-                KafkaProducer<String, String> other =
-                        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+                KafkaProducer<String, String> other = kafka().producer(settings)) {
             routine.kafka.create("unrelated", Map.of());
             other.initTransactions();
             other.beginTransaction();

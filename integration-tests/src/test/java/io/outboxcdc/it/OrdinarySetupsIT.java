@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,12 +42,13 @@ class OrdinarySetupsIT extends OperatedPipeline {
 
         try (MonitorProcess monitor = monitor("rare")) {
             URI url = monitor.url();
-            await().atMost(SOON).until(() -> detail(url).path("time").asLong() > 0);
+            await().atMost(SOON)
+                    .until(() -> TestMonitors.detail(url).path("time").asLong() > 0);
             run(0, "status --connector=rare");
             String position = outbox.walPosition();
             await().atMost(SOON).pollInterval(Duration.ofSeconds(1)).until(() -> {
                 outbox.execute("SELECT pg_logical_emit_message(true, 'other', '')");
-                JsonNode detail = detail(url);
+                JsonNode detail = TestMonitors.detail(url);
                 assertThat(detail.at("/slots/0/state").asText())
                         .as(detail::toString)
                         .isEqualTo("OK");
@@ -113,8 +113,9 @@ class OrdinarySetupsIT extends OperatedPipeline {
         run(0, "status --connector=shared");
         try (MonitorProcess monitor = monitor("shared")) {
             await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(
-                                    detail(monitor.url()).path("verdict").asText())
+                    .untilAsserted(() -> assertThat(TestMonitors.detail(monitor.url())
+                                    .path("verdict")
+                                    .asText())
                             .isEqualTo("HEALTHY"));
         }
     }
@@ -176,10 +177,10 @@ class OrdinarySetupsIT extends OperatedPipeline {
             try (MonitorProcess monitor = monitor(environmentOf("messages"), "")) {
                 URI url = monitor.url();
                 await().atMost(SOON)
-                        .untilAsserted(() -> assertThat(detail(url).toString())
+                        .untilAsserted(() -> assertThat(TestMonitors.detail(url).toString())
                                 .contains("\"verdict\":\"HEALTHY\"", "main/debezium")
                                 .doesNotContain("public.outbox"));
-                assertThat(detail(url).path("alerts")).isEmpty();
+                assertThat(TestMonitors.detail(url).path("alerts")).isEmpty();
             }
         } finally {
             drop("messages", "debezium");
@@ -217,9 +218,7 @@ class OrdinarySetupsIT extends OperatedPipeline {
     }
 
     private static String succeed(Map<String, String> environment, String... arguments) throws Exception {
-        Outboxctl run = Outboxctl.startWith(environment, arguments);
-        assertThat(run.awaitExit(SOON)).as(run::everything).isZero();
-        return run.output();
+        return Outboxctl.startWith(environment, arguments).expect(0, SOON).output();
     }
 
     private MonitorProcess monitor(String name) throws IOException {
@@ -232,11 +231,5 @@ class OrdinarySetupsIT extends OperatedPipeline {
                 folder.resolve("monitor.properties"),
                 List.of("http.port=0", "sample.interval=2s", "state.file=" + folder.resolve("state"), options));
         return MonitorProcess.start(TestHome.path(), file, folder.resolve("monitor.log"), environment);
-    }
-
-    private static JsonNode detail(URI monitor) throws IOException {
-        try (InputStream body = monitor.resolve("api/detail").toURL().openStream()) {
-            return JSON.readTree(body);
-        }
     }
 }

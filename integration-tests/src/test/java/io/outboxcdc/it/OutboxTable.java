@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.UUID;
 
 /** The database's side of a test. */
-public final class OutboxTable {
+public final class OutboxTable implements SqlDatabase {
 
     private static final int ROWS_OF_A_TRANSACTION = 500;
 
@@ -113,11 +113,9 @@ public final class OutboxTable {
         }
     }
 
-    void execute(String sql) throws SQLException {
-        try (Connection connection = database.connect();
-                Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        }
+    @Override
+    public Connection connect() throws SQLException {
+        return database.connect();
     }
 
     String payloadText(UUID id) throws SQLException {
@@ -148,15 +146,6 @@ public final class OutboxTable {
     boolean slotIsRead(String slot) throws SQLException {
         return text("SELECT active::text FROM pg_replication_slots WHERE slot_name = '" + slot + "'")
                 .equals("true");
-    }
-
-    String text(String query) throws SQLException {
-        try (Connection connection = database.connect();
-                Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(query)) {
-            row.next();
-            return row.getString(1);
-        }
     }
 
     private static UUID insert(Connection connection, OutboxRow row) throws SQLException {

@@ -102,6 +102,12 @@ final class Outboxctl {
         return process.exitValue();
     }
 
+    /** Waits for the end, and fails with all that was printed unless it has this exit code. */
+    Outboxctl expect(int exitCode, Duration atMost) throws InterruptedException {
+        assertThat(awaitExit(atMost)).as(this::everything).isEqualTo(exitCode);
+        return this;
+    }
+
     void awaitLine(String regex, Duration atMost) {
         awaitIn(output, regex, atMost);
     }

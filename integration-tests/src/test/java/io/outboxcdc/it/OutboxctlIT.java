@@ -55,7 +55,7 @@ class OutboxctlIT {
 
         demo.awaitError("MONITOR_PAGE=http://\\S+/#token=\\w{32}", LONG_ENOUGH);
 
-        assertThat(demo.awaitExit(LONG_ENOUGH)).as(demo.everything()).isZero();
+        demo.expect(0, LONG_ENOUGH);
         assertThat(demo.output())
                 .containsSubsequence("SIGKILL", "RECORD_TOO_LARGE", "deadletters redrive", "slot recover");
         assertThat(demo.lastLine()).matches("\\d+ events: 0 lost, 0 duplicated, 0 out of order.*");
@@ -77,7 +77,7 @@ class OutboxctlIT {
                         .contains("outbox_slot_preflight_findings{database=\"local\"} 0.0"));
         demo.signal("INT");
 
-        assertThat(demo.awaitExit(LONG_ENOUGH)).as(demo.everything()).isZero();
+        demo.expect(0, LONG_ENOUGH);
         assertThat(demo.stillRunning()).isEmpty();
     }
 
@@ -95,7 +95,7 @@ class OutboxctlIT {
                 .containsPattern("(?m)^KAFKA_PID=\\d+$");
         up.signal("TERM");
 
-        assertThat(up.awaitExit(LONG_ENOUGH)).as(up.everything()).isZero();
+        up.expect(0, LONG_ENOUGH);
         assertThat(up.stillRunning()).isEmpty();
     }
 
@@ -119,7 +119,7 @@ class OutboxctlIT {
         }
         up.signal("INT");
 
-        assertThat(up.awaitExit(LONG_ENOUGH)).as(up.everything()).isZero();
+        up.expect(0, LONG_ENOUGH);
         assertThat(up.stillRunning()).isEmpty();
     }
 
@@ -133,7 +133,7 @@ class OutboxctlIT {
         up.awaitError("has exited. Restarting it", LONG_ENOUGH);
         up.signal("INT");
 
-        assertThat(up.awaitExit(LONG_ENOUGH)).as(up.everything()).isZero();
+        up.expect(0, LONG_ENOUGH);
         assertThat(up.output().lines().filter(line -> line.startsWith("CONNECT_PID=")))
                 .as("it is not waited for")
                 .hasSize(1);
@@ -197,21 +197,19 @@ class OutboxctlIT {
     void aGivenDatabaseGetsTheOutboxWhenAskedAndKeepsIt() throws Exception {
         try (GivenDatabase database = GivenDatabase.start(Map.of("wal_level", "logical"))) {
             Outboxctl demo = Outboxctl.start(
-                    "demo", "--events", "20", "--exit", "--jdbc-url", database.jdbcUrl(), "--apply-sql");
-
-            assertThat(demo.awaitExit(LONG_ENOUGH)).as(demo.everything()).isZero();
+                            "demo", "--events", "20", "--exit", "--jdbc-url", database.jdbcUrl(), "--apply-sql")
+                    .expect(0, LONG_ENOUGH);
             assertThat(demo.lastLine()).startsWith("20 events: 0 lost, 0 duplicated, 0 out of order;");
             assertThat(demo.errors()).contains("slot 'outbox' stays", "pg_drop_replication_slot", "DELETE FROM");
-            assertThat(database.count("SELECT count(*) FROM public.outbox")).isEqualTo(20);
-            assertThat(database.count("SELECT count(*) FROM pg_namespace WHERE nspname = 'outbox_demo'"))
+            assertThat(database.number("SELECT count(*) FROM public.outbox")).isEqualTo(20);
+            assertThat(database.number("SELECT count(*) FROM pg_namespace WHERE nspname = 'outbox_demo'"))
                     .isZero();
 
             eventsThatWaitForAnotherConnectorAreNotTaken(database);
             missingRightsAreNamedBeforeAnythingStarts(database);
 
-            Outboxctl again =
-                    Outboxctl.start("demo", "--events", "1", "--exit", "--take-slot", "--jdbc-url", database.jdbcUrl());
-            assertThat(again.awaitExit(LONG_ENOUGH)).as(again.everything()).isZero();
+            Outboxctl.start("demo", "--events", "1", "--exit", "--take-slot", "--jdbc-url", database.jdbcUrl())
+                    .expect(0, LONG_ENOUGH);
         }
     }
 
@@ -222,14 +220,14 @@ class OutboxctlIT {
                 INSERT INTO public.outbox (id, aggregate_type, aggregate_id, payload)
                 VALUES (gen_random_uuid(), 'order', '1', '{}')""");
         // The last events of the demo before may be among them: the slot confirms a moment after consumers have them.
-        long waiting = database.count(WAITING);
+        long waiting = database.number(WAITING);
         assertThat(waiting).isPositive();
 
         Outboxctl refused = Outboxctl.start("demo", "--events", "1", "--exit", "--jdbc-url", database.jdbcUrl());
 
         assertThat(refused.awaitExit(LONG_ENOUGH)).isNotZero();
         assertThat(refused.errorLines()).singleElement().asString().contains("already exists", "--take-slot");
-        assertThat(database.count(WAITING)).isEqualTo(waiting);
+        assertThat(database.number(WAITING)).isEqualTo(waiting);
     }
 
     private static void missingRightsAreNamedBeforeAnythingStarts(GivenDatabase database) throws Exception {

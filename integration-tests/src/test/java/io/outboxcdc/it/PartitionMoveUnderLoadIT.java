@@ -80,8 +80,8 @@ class PartitionMoveUnderLoadIT {
 
         // The heartbeat's position has to be confirmed, too.
         await().atMost(SOON).until(() -> {
-            Outboxctl maintain = Outboxctl.startWith(password, "maintain", "--jdbc-url", url);
-            assertThat(maintain.awaitExit(SOON)).as(maintain.everything()).isZero();
+            Outboxctl maintain =
+                    Outboxctl.startWith(password, "maintain", "--jdbc-url", url).expect(0, SOON);
             return maintain.output().contains("dropped outbox_unpartitioned: slot outbox had confirmed");
         });
     }

@@ -4,9 +4,6 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.RepairModel.Defect;
 import io.outboxcdc.it.RepairModel.Event;
 import io.outboxcdc.it.RepairPipeline.Layout;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.RecordsToDelete;
-import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -36,13 +33,8 @@ class RecoveryOfHoldsIT extends OperatedPipeline {
 
     @Test
     void anEventThatKafkaLostStaysBeforeTheHeldOnes() throws Exception {
-        try (RepairPipeline own = heldAndStopped("truncated");
-                Admin admin = Admin.create(Map.<String, Object>of(
-                        "bootstrap.servers", pipeline.stack().bootstrapServers()))) {
-            admin.deleteRecords(
-                            Map.of(new TopicPartition("truncated.event.order", 0), RecordsToDelete.beforeOffset(-1)))
-                    .all()
-                    .get();
+        try (RepairPipeline own = heldAndStopped("truncated")) {
+            kafka().deleteRecordsBefore("truncated.event.order", 0, -1);
             own.execute(
                     "UPDATE outbox_slot SET owes_events = true, receipt = receipt || jsonb_build_object('loss', 'truncated')");
 

@@ -3,15 +3,9 @@ package io.outboxcdc.it;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.stack.ConnectRest;
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
-import io.outboxcdc.stack.StartupProgress;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,12 +50,9 @@ class RecoveryScenariosIT {
 
     @BeforeParameterizedClassInvocation
     void start() throws SQLException {
-        pipeline = OutboxPipeline.startWithoutConnector(
-                TestHome.options()
-                        .withWorkerSettings(Map.of("exactly.once.source.support", exactlyOnce))
-                        .withBrokerSettings(Map.of("log.cleaner.backoff.ms", "500"), Map.of()),
-                GivenDatabaseConsent.NONE,
-                StartupProgress.SILENT);
+        pipeline = TestStacks.startWithoutConnector(TestHome.options()
+                .withWorkerSettings(Map.of("exactly.once.source.support", exactlyOnce))
+                .withBrokerSettings(Map.of("log.cleaner.backoff.ms", "500"), Map.of()));
         connect = pipeline.stack().connect();
         outbox = new OutboxTable(pipeline.stack().postgres());
         topics = new Topics(pipeline.stack().bootstrapServers());
@@ -86,7 +77,7 @@ class RecoveryScenariosIT {
         outbox.execute("DELETE FROM outbox");
         for (Outboxctl service : services) {
             service.signal("TERM");
-            assertThat(service.awaitExit(SOON)).as(service.everything()).isZero();
+            service.expect(0, SOON);
         }
         services.clear();
     }
@@ -141,18 +132,10 @@ class RecoveryScenariosIT {
     @Test
     void compactedEventsAreReplayedOnlyOnRequest() throws Exception {
         String topic = "outbox.event.compacted";
-        try (Admin admin = admin()) {
-            admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1)
-                            .configs(Map.of(
-                                    "cleanup.policy",
-                                    "compact",
-                                    "segment.ms",
-                                    "100",
-                                    "min.cleanable.dirty.ratio",
-                                    "0"))))
-                    .all()
-                    .get();
-        }
+        TestKafka.of(pipeline.stack())
+                .createTopic(
+                        topic,
+                        Map.of("cleanup.policy", "compact", "segment.ms", "100", "min.cleanable.dirty.ratio", "0"));
         outbox.execute(
                 "INSERT INTO outbox (aggregate_type, aggregate_id, payload) SELECT 'compacted', n % 10, '{}' FROM generate_series(1, 2000) n");
         await().atMost(SOON).until(() -> {
@@ -178,12 +161,7 @@ class RecoveryScenariosIT {
         UUID expired = delivered("expired");
         ConsumerRecord<byte[], byte[]> record = topics.await("outbox.event.expired", expired, SOON);
         dropSlot();
-        try (Admin admin = admin()) {
-            admin.deleteRecords(Map.of(
-                            new TopicPartition(record.topic(), record.partition()), RecordsToDelete.beforeOffset(-1)))
-                    .all()
-                    .get();
-        }
+        TestKafka.of(pipeline.stack()).deleteRecordsBefore(record.topic(), record.partition(), -1);
         UUID missing = outbox.insert(OutboxRow.of("expired"));
 
         assertThat(recover(1, "--yes --accept-loss").errors()).contains("--removed-records");
@@ -233,9 +211,8 @@ class RecoveryScenariosIT {
     }
 
     private Outboxctl recover(int exitCode, String options) throws Exception {
-        Outboxctl run = Outboxctl.startWith(environment(), ("slot recover " + options).split(" "));
-        assertThat(run.awaitExit(SOON)).as(run.everything()).isEqualTo(exitCode);
-        return run;
+        return Outboxctl.startWith(environment(), ("slot recover " + options).split(" "))
+                .expect(exitCode, SOON);
     }
 
     private JsonNode json(String options) throws Exception {
@@ -244,24 +221,13 @@ class RecoveryScenariosIT {
     }
 
     private Map<String, String> environment() {
-        return Map.of(
-                "JDBC_URL",
-                login().jdbcUrl(),
-                "KAFKA_BOOTSTRAP_SERVERS",
-                pipeline.stack().bootstrapServers(),
-                "CONNECT_URL",
-                pipeline.stack().connectUrl().toString());
+        return TestStacks.environment(pipeline.stack(), login().jdbcUrl());
     }
 
     /** Has only the documented privileges. */
     private PostgresAddress login() {
         PostgresAddress admin = pipeline.stack().postgres();
         return new PostgresAddress(admin.host(), admin.port(), admin.database(), "recovery", "recovery");
-    }
-
-    private Admin admin() {
-        return Admin.create(
-                Map.<String, Object>of("bootstrap.servers", pipeline.stack().bootstrapServers()));
     }
 
     private UUID delivered(String type) throws SQLException {

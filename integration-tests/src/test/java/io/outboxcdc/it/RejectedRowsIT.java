@@ -2,9 +2,6 @@ package io.outboxcdc.it;
 
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.ConnectorStatus;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -24,20 +21,15 @@ import static org.awaitility.Awaitility.await;
 
 /** Rows that Kafka rejects or Debezium cannot decode. Each task starts after they were written, as it does after a restart. */
 @Tag("ci")
-class RejectedRowsIT {
+class RejectedRowsIT extends OnSharedPipeline {
 
     private static final Duration SOON = Duration.ofSeconds(60);
-
-    private static SharedPipeline pipeline;
-    private static OutboxTable database;
-    private static Topics topics;
 
     private String name = "";
 
     @BeforeAll
     static void start() {
-        pipeline = SharedPipeline.startWithoutConnector();
-        database = new OutboxTable(pipeline.stack().postgres());
+        topics.close();
         topics = new Topics(Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()), () -> {
             ConnectRest connect = pipeline.stack().connect();
             connect.connectors()
@@ -48,12 +40,6 @@ class RejectedRowsIT {
     @AfterEach
     void deleteConnector() {
         pipeline.stack().connect().delete(name);
-    }
-
-    @AfterAll
-    static void stop() {
-        topics.close();
-        pipeline.close();
     }
 
     @ParameterizedTest
@@ -67,12 +53,12 @@ class RejectedRowsIT {
             throws Exception {
         ConnectorVariant connector = create("enum_" + ourConnector + "_" + column + "_" + unknownTypes)
                 .with("include.unknown.datatypes", String.valueOf(unknownTypes));
-        database.execute("ALTER TABLE " + name + " ALTER payload DROP DEFAULT");
+        outbox.execute("ALTER TABLE " + name + " ALTER payload DROP DEFAULT");
         String migrate = "CREATE TYPE %1$s_%2$d AS ENUM ('Order', '{}');"
                 + " ALTER TABLE %1$s ALTER %3$s TYPE %1$s_%2$d USING %3$s::text::%1$s_%2$d";
-        database.execute(migrate.formatted(name, 1, column));
+        outbox.execute(migrate.formatted(name, 1, column));
         UUID before = insert("Order");
-        database.execute(migrate.formatted(name, 2, column) + "; DROP TYPE " + name + "_1");
+        outbox.execute(migrate.formatted(name, 2, column) + "; DROP TYPE " + name + "_1");
         UUID after = insert("Order");
 
         deliver(
@@ -97,10 +83,11 @@ class RejectedRowsIT {
         ConnectorVariant connector = create("strict")
                 .with(ROUTER + "table.field.event.timestamp", "created_at")
                 .with(ROUTER + "table.fields.additional.placement", "shard:partition");
-        database.execute("ALTER TABLE strict ADD shard int");
-        createTopic(
-                "strict.we_ird", Map.of("max.message.bytes", "65536", "message.timestamp.before.max.ms", "3600000"));
-        createTopic("strict-dead", Map.of("max.message.bytes", "65536", "cleanup.policy", "compact"));
+        outbox.execute("ALTER TABLE strict ADD shard int");
+        kafka().createTopic(
+                        "strict.we_ird",
+                        Map.of("max.message.bytes", "65536", "message.timestamp.before.max.ms", "3600000"));
+        kafka().createTopic("strict-dead", Map.of("max.message.bytes", "65536", "cleanup.policy", "compact"));
         UUID colliding = insert("we.ird");
         UUID large = insert(
                 "we_ird", "payload", "(SELECT to_jsonb(string_agg(md5(n::text), '')) FROM generate_series(1, 6000) n)");
@@ -118,8 +105,8 @@ class RejectedRowsIT {
     @Test
     void twoThousandTypesCreateNoMoreTopicsThanTheCap() throws Exception {
         ConnectorVariant connector = create("flood").with(ROUTER + "route.topic.max.count", "3");
-        createTopic("flood.Order", Map.of());
-        database.execute(
+        kafka().createTopic("flood.Order", Map.of());
+        outbox.execute(
                 "INSERT INTO flood (id, aggregate_type) SELECT gen_random_uuid(), 't' || n FROM generate_series(1, 2000) n");
 
         deliver(connector, "Order", insert("Order"));
@@ -139,18 +126,10 @@ class RejectedRowsIT {
         ConnectorVariant connector = ConnectorVariant.named(name)
                 .with(ROUTER + "route.topic.replacement", name + ".${routedByValue}")
                 .with(ROUTER + "dead.letter.topic", name + "-dead");
-        connector.createTable(database, "jsonb DEFAULT '{}'");
-        database.execute(
+        connector.createTable(outbox, "jsonb DEFAULT '{}'");
+        outbox.execute(
                 "ALTER TABLE " + name + " ALTER aggregate_id SET DEFAULT '1', ALTER event_type SET DEFAULT 'Happened'");
         return connector;
-    }
-
-    private static void createTopic(String topic, Map<String, String> settings) throws Exception {
-        try (Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers())) {
-            admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(settings)))
-                    .all()
-                    .get();
-        }
     }
 
     private UUID insert(String type) throws SQLException {
@@ -158,8 +137,8 @@ class RejectedRowsIT {
     }
 
     private UUID insert(String type, String column, String value) throws SQLException {
-        return UUID.fromString(database.text(
-                "INSERT INTO %s (id, aggregate_type, %s) VALUES (gen_random_uuid(), '%s', %s) RETURNING id"
+        return UUID.fromString(
+                outbox.text("INSERT INTO %s (id, aggregate_type, %s) VALUES (gen_random_uuid(), '%s', %s) RETURNING id"
                         .formatted(name, column, type, value)));
     }
 

@@ -2,7 +2,6 @@ package io.outboxcdc.it;
 
 import io.outboxcdc.stack.OutboxPipeline;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,37 +23,17 @@ import static org.awaitility.Awaitility.await;
  * The same rows, published by the shipped connector and then by the relay. What would break: consumers that notice which of
  * the two is at work.
  */
-class RelayContractIT {
+class RelayContractIT extends OnSharedPipeline {
 
     private static final String TRACE = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
 
     @TempDir
     private static Path folder;
 
-    private static SharedPipeline pipeline;
-
-    private static OutboxTable outbox;
-    private static Topics topics;
-
-    @SuppressWarnings("NullAway.Init") // before all tests
-    RelayContractIT() {}
-
     @BeforeAll
     static void start() throws Exception {
-        pipeline = SharedPipeline.start();
-        outbox = new OutboxTable(pipeline.stack().postgres());
-        topics = new Topics(pipeline.stack());
+        deployConnector();
         RelayStack.addTo(pipeline.stack().postgres());
-    }
-
-    @AfterAll
-    static void stop() {
-        if (topics != null) {
-            topics.close();
-        }
-        if (pipeline != null) {
-            pipeline.close();
-        }
     }
 
     /** A record as far as both have it: not its time of capture, and not its place in a log that one of them does not read. */

@@ -8,17 +8,11 @@ import io.outboxcdc.it.faults.FlowWatch;
 import io.outboxcdc.it.faults.Load;
 import io.outboxcdc.stack.StackProcess;
 import org.awaitility.core.ConditionTimeoutException;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,30 +29,10 @@ import static org.awaitility.Awaitility.await;
  * the order of its aggregate: no inbox is needed for that. What would break: the promise.
  */
 @Tag("full")
-class RelayFaultsIT {
+class RelayFaultsIT extends OnRelayStack {
 
     private static final Duration LATER = Duration.ofMinutes(5);
     private static final double TRANSACTIONS_PER_SECOND = 350;
-
-    @TempDir
-    private static Path folder;
-
-    private static RelayStack stack;
-
-    @SuppressWarnings("NullAway.Init") // before all tests
-    RelayFaultsIT() {}
-
-    @BeforeAll
-    static void start() throws IOException, SQLException {
-        stack = RelayStack.start(folder);
-    }
-
-    @AfterAll
-    static void stop() {
-        if (stack != null) {
-            stack.close();
-        }
-    }
 
     @AfterEach
     void stopRelays() throws InterruptedException {

@@ -17,9 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -145,11 +143,6 @@ class RelayHandOverIT {
     }
 
     private String text(String query) throws SQLException {
-        try (Connection connection = pipeline.stack().postgres().connect();
-                Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(query)) {
-            row.next();
-            return row.getString(1);
-        }
+        return new OutboxTable(pipeline.stack().postgres()).text(query);
     }
 }

@@ -1,14 +1,11 @@
 package io.outboxcdc.it;
 
 import io.outboxcdc.stack.PostgresAddress;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -30,7 +27,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Strict order in the relay, counted from Kafka. Retention is zero, so a row that is not kept disappears at once. */
 @SuppressWarnings("NullAway.Init") // before all tests
-class RelayHoldIT {
+class RelayHoldIT extends OnRelayStack {
 
     private static final Duration SOON = Duration.ofSeconds(90);
     private static final String LETTERS = "outbox.dead-letter";
@@ -41,26 +38,15 @@ class RelayHoldIT {
             resolved AS (DELETE FROM outbox_kept_row WHERE event_id IN (SELECT id::text FROM old))
             INSERT INTO outbox (id, aggregate_type, aggregate_id, payload) SELECT id, rtrim(aggregate_type, '!'), aggregate_id, payload FROM old""";
 
-    private static RelayStack stack;
-    private static Topics topics;
-
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
-        stack = RelayStack.start(folder);
-        topics = new Topics(stack.parts().bootstrapServers());
-        execute("ALTER TABLE outbox DROP CONSTRAINT outbox_event_legal");
-    }
-
-    @AfterAll
-    static void stop() {
-        topics.close();
-        stack.close();
+    static void start() throws Exception {
+        outbox.execute("ALTER TABLE outbox DROP CONSTRAINT outbox_event_legal");
     }
 
     @AfterEach
     void reset() throws Exception {
         stack.stopRelays();
-        execute("TRUNCATE outbox, outbox_held, outbox_kept_row");
+        outbox.execute("TRUNCATE outbox, outbox_held, outbox_kept_row");
     }
 
     @Test
@@ -71,7 +57,7 @@ class RelayHoldIT {
         UUID invalid = write("order", "a", 3, false);
         write("order", "a", 4, true);
         write("order", "b", 1, true);
-        execute("UPDATE outbox SET created_at = now() - interval '8 days'");
+        outbox.execute("UPDATE outbox SET created_at = now() - interval '8 days'");
         RelayProcess relay = relay("tools", Map.of()).awaitReady();
         awaitCount("outbox", 4);
         awaitCount("outbox_waiting", 4);
@@ -103,7 +89,7 @@ class RelayHoldIT {
             topics.await(LETTERS, held, SOON);
             dying.kill();
         }
-        execute(REDRIVE.formatted("aggregate_type = 'crash'"));
+        outbox.execute(REDRIVE.formatted("aggregate_type = 'crash'"));
 
         relay("next", Map.of());
 
@@ -134,14 +120,14 @@ class RelayHoldIT {
 
         relay("raised", Map.of());
         awaitCount("outbox_waiting", 6);
-        execute(REDRIVE.formatted("true"));
+        outbox.execute(REDRIVE.formatted("true"));
         awaitVersions("limit", Map.of("a", List.of(1, 2), "b", List.of(1, 2), "c", List.of(1, 2)));
     }
 
     @Test
     @Tag("faults")
     void versionsArriveOnceAndInOrderDespiteTenKillsAndConcurrentRedrives() throws Exception {
-        execute("CREATE TABLE account AS SELECT id, 0 AS version FROM generate_series(0, 19) AS id");
+        outbox.execute("CREATE TABLE account AS SELECT id, 0 AS version FROM generate_series(0, 19) AS id");
         String write = """
                 WITH next AS (UPDATE account SET version = version + 1 WHERE id %% 2 = %s RETURNING *, (version + id * 7) %% 200 AS fault)
                 INSERT INTO outbox (aggregate_type, aggregate_id, payload, headers)
@@ -169,7 +155,7 @@ class RelayHoldIT {
             loop.get();
         }
         await().atMost(SOON).until(() -> {
-            execute(redrive);
+            outbox.execute(redrive);
             return stack.number(
                             "SELECT (SELECT count(*) FROM outbox_waiting) + count(*) FROM outbox WHERE published_at IS NULL")
                     == 0;
@@ -207,7 +193,7 @@ class RelayHoldIT {
 
     private static UUID write(String type, String key, int version, boolean validHeaders) throws SQLException {
         UUID id = UUID.randomUUID();
-        execute(
+        outbox.execute(
                 "INSERT INTO outbox (id, aggregate_type, aggregate_id, payload, headers) VALUES ('%s', '%s', '%s', '%s', '%s')"
                         .formatted(id, type, key, version, validHeaders ? "{}" : "[]"));
         return id;
@@ -223,8 +209,7 @@ class RelayHoldIT {
                 stack.parts().bootstrapServers(),
                 "--jdbc-url",
                 RelayStack.jdbcUrl(database) + "?user=" + database.user() + "&password=" + database.password()));
-        Outboxctl command = Outboxctl.start(all.toArray(String[]::new));
-        assertThat(command.awaitExit(SOON)).as(command.everything()).isZero();
+        Outboxctl.start(all.toArray(String[]::new)).expect(0, SOON);
     }
 
     private static Map<String, List<Integer>> versions(String type) {
@@ -244,9 +229,5 @@ class RelayHoldIT {
                 .atMost(SOON)
                 .untilAsserted(() ->
                         assertThat(stack.number("SELECT count(*) FROM " + rows)).isEqualTo(expected));
-    }
-
-    private static void execute(String sql) throws SQLException {
-        stack.outbox().execute(sql);
     }
 }

@@ -5,21 +5,11 @@ import io.outboxcdc.relay.database.IdleLock;
 import io.outboxcdc.relay.database.NotificationListener;
 import io.outboxcdc.sql.TableName;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.config.ConfigResource;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
@@ -34,34 +24,7 @@ import static org.awaitility.Awaitility.await;
 
 /** What the relay promises for single events. What would break: an event that is skipped, or one that stops the others. */
 @Tag("ci")
-class RelayIT {
-
-    @TempDir
-    private static Path folder;
-
-    private static RelayStack stack;
-    private static OutboxTable outbox;
-    private static Topics topics;
-
-    @SuppressWarnings("NullAway.Init") // before all tests
-    RelayIT() {}
-
-    @BeforeAll
-    static void start() throws IOException, SQLException {
-        stack = RelayStack.start(folder);
-        outbox = stack.outbox();
-        topics = new Topics(stack.parts().bootstrapServers());
-    }
-
-    @AfterAll
-    static void stop() {
-        if (topics != null) {
-            topics.close();
-        }
-        if (stack != null) {
-            stack.close();
-        }
-    }
+class RelayIT extends OnRelayStack {
 
     @AfterEach
     void stopRelays() throws InterruptedException {
@@ -103,38 +66,27 @@ class RelayIT {
 
     @Test
     void anEventThatTheTopicDoesNotTakeStopsItsAggregateOnlyUntilItIsTaken() throws Exception {
-        try (Admin admin = TestStacks.admin(stack.parts().bootstrapServers())) {
-            admin.createTopics(List.of(new NewTopic("outbox.event.small", 1, (short) 1)
-                            .configs(Map.of("max.message.bytes", "2000"))))
-                    .all()
-                    .get();
-            RelayProcess relay = stack.relay(
-                            "failing", Map.of("retry.interval.min.ms", "200", "kafka.compression.type", "none"))
-                    .awaitReady();
-            UUID first = outbox.insert(OutboxRow.of("small").key("a"));
-            UUID large = outbox.insert(OutboxRow.of("small").key("a").payload("\"" + "x".repeat(5_000) + "\""));
-            UUID behind = outbox.insert(OutboxRow.of("small").key("a"));
-            UUID other = outbox.insert(OutboxRow.of("small").key("b"));
+        TestKafka.of(stack.parts()).createTopic("outbox.event.small", Map.of("max.message.bytes", "2000"));
+        RelayProcess relay = stack.relay(
+                        "failing", Map.of("retry.interval.min.ms", "200", "kafka.compression.type", "none"))
+                .awaitReady();
+        UUID first = outbox.insert(OutboxRow.of("small").key("a"));
+        UUID large = outbox.insert(OutboxRow.of("small").key("a").payload("\"" + "x".repeat(5_000) + "\""));
+        UUID behind = outbox.insert(OutboxRow.of("small").key("a"));
+        UUID other = outbox.insert(OutboxRow.of("small").key("b"));
 
-            topics.await("outbox.event.small", first, SOON);
-            topics.await("outbox.event.small", other, SOON);
-            await().atMost(SOON)
-                    .until(() -> stack.number("SELECT attempts FROM outbox WHERE id = '" + large + "'") >= 2);
-            assertThat(topics.idsOf("outbox.event.small")).containsExactlyInAnyOrder(first, other);
-            await().atMost(SOON).until(() -> relay.metric("outbox_relay_failed_attempts_total") >= 2);
+        topics.await("outbox.event.small", first, SOON);
+        topics.await("outbox.event.small", other, SOON);
+        await().atMost(SOON).until(() -> stack.number("SELECT attempts FROM outbox WHERE id = '" + large + "'") >= 2);
+        assertThat(topics.idsOf("outbox.event.small")).containsExactlyInAnyOrder(first, other);
+        await().atMost(SOON).until(() -> relay.metric("outbox_relay_failed_attempts_total") >= 2);
 
-            admin.incrementalAlterConfigs(Map.of(
-                            new ConfigResource(ConfigResource.Type.TOPIC, "outbox.event.small"),
-                            List.of(new AlterConfigOp(
-                                    new ConfigEntry("max.message.bytes", "1000000"), AlterConfigOp.OpType.SET))))
-                    .all()
-                    .get();
-            topics.await("outbox.event.small", behind, SOON);
-            assertThat(topics.idsOf("outbox.event.small"))
-                    .containsExactlyInAnyOrder(first, other, large, behind)
-                    .containsSubsequence(first, large, behind);
-            assertThat(stack.logs()).doesNotContain("xxxxx");
-        }
+        TestKafka.of(stack.parts()).configure("outbox.event.small", "max.message.bytes", "1000000");
+        topics.await("outbox.event.small", behind, SOON);
+        assertThat(topics.idsOf("outbox.event.small"))
+                .containsExactlyInAnyOrder(first, other, large, behind)
+                .containsSubsequence(first, large, behind);
+        assertThat(stack.logs()).doesNotContain("xxxxx");
     }
 
     /** What would break: each of them asks Kafka for its topic, and when all have, the first ask again. */
@@ -262,14 +214,14 @@ class RelayIT {
                         .isZero());
         relay.awaitMetric("outbox_relay_dead_letters_total", 2);
 
-        Outboxctl redrive = Outboxctl.startWith(
-                Map.of(
-                        "JDBC_URL",
-                        stack.parts().postgres().jdbcUrl(),
-                        "KAFKA_BOOTSTRAP_SERVERS",
-                        stack.parts().bootstrapServers()),
-                ("deadletters redrive --yes --set aggregate_id=q " + withoutKey).split(" "));
-        assertThat(redrive.awaitExit(SOON)).as(redrive.everything()).isZero();
+        Outboxctl.startWith(
+                        Map.of(
+                                "JDBC_URL",
+                                stack.parts().postgres().jdbcUrl(),
+                                "KAFKA_BOOTSTRAP_SERVERS",
+                                stack.parts().bootstrapServers()),
+                        ("deadletters redrive --yes --set aggregate_id=q " + withoutKey).split(" "))
+                .expect(0, SOON);
         topics.await("outbox.event.poison", withoutKey, SOON);
     }
 

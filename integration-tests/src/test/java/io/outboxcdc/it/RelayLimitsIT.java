@@ -6,15 +6,12 @@ import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
@@ -27,18 +24,14 @@ import static org.awaitility.Awaitility.await;
 /** A relay with a 256 MB heap, on a table with its own names and without the size check. */
 @Tag("ci")
 @SuppressWarnings("NullAway.Init") // before all tests
-class RelayLimitsIT {
+class RelayLimitsIT extends OnRelayStack {
 
     private static final TableName TABLE = new TableName("Billing EU", "Events");
 
-    private static RelayStack stack;
     private static RelayProcess relay;
-    private static Topics topics;
 
     @BeforeAll
-    static void start(@TempDir Path folder) throws Exception {
-        stack = RelayStack.start(folder);
-        topics = new Topics(stack.parts().bootstrapServers());
+    static void start() throws Exception {
         try (Connection connection = stack.parts().postgres().connect()) {
             SqlScripts.bundled()
                     .named(PipelineNames.of("billing").withOutbox(TABLE))
@@ -46,16 +39,10 @@ class RelayLimitsIT {
                     .with("outbox.polling", "on")
                     .applyTo(connection);
         }
-        execute("DROP SCHEMA public CASCADE; ALTER TABLE " + TABLE.sql() + " DROP CONSTRAINT outbox_event_legal;"
+        outbox.execute("DROP SCHEMA public CASCADE; ALTER TABLE " + TABLE.sql() + " DROP CONSTRAINT outbox_event_legal;"
                 + " ALTER ROLE billing_outbox_relay PASSWORD '" + RelayStack.PASSWORD + "'");
         relay = stack.relay("billing", Map.of("table", TABLE.toString(), "jdbc.user", "billing_outbox_relay"))
                 .awaitReady();
-    }
-
-    @AfterAll
-    static void stop() {
-        topics.close();
-        stack.close();
     }
 
     @ParameterizedTest
@@ -85,25 +72,21 @@ class RelayLimitsIT {
     @Test
     void theRelayIsNotReadyWhileAShardKeepsFailing() throws Exception {
         await().atMost(SOON).until(() -> relay.get("health/ready").statusCode() == 200);
-        execute("REVOKE UPDATE ON " + TABLE.sql() + " FROM billing_outbox_relay");
+        outbox.execute("REVOKE UPDATE ON " + TABLE.sql() + " FROM billing_outbox_relay");
         UUID event = insert("'7'", "'{}'");
 
         await().atMost(SOON).until(() -> relay.get("health/ready").statusCode() == 503);
         assertThat(relay.get("health/ready").body()).contains("shards");
 
-        execute("GRANT UPDATE (published_at, attempts) ON " + TABLE.sql() + " TO billing_outbox_relay");
+        outbox.execute("GRANT UPDATE (published_at, attempts) ON " + TABLE.sql() + " TO billing_outbox_relay");
         await().atMost(SOON).until(() -> relay.get("health/ready").statusCode() == 200);
         topics.await("outbox.event.Invoice", event, SOON);
     }
 
     private static UUID insert(String key, String payload) throws SQLException {
         UUID id = UUID.randomUUID();
-        execute("INSERT INTO %s (id, aggregate_type, aggregate_id, payload) VALUES ('%s', 'Invoice', %s, %s)"
+        outbox.execute("INSERT INTO %s (id, aggregate_type, aggregate_id, payload) VALUES ('%s', 'Invoice', %s, %s)"
                 .formatted(TABLE.sql(), id, key, payload));
         return id;
-    }
-
-    private static void execute(String sql) throws SQLException {
-        stack.outbox().execute(sql);
     }
 }

@@ -10,16 +10,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
 /** A database that is prepared for the relay alone, as where there is no logical replication, and a broker. */
-public final class RelayStack implements AutoCloseable {
+public final class RelayStack implements SqlDatabase, AutoCloseable {
 
     static final String PASSWORD = "relay-of-a-test";
 
@@ -124,13 +122,9 @@ public final class RelayStack implements AutoCloseable {
         return relays.stream().map(RelayProcess::logWithThreads).collect(Collectors.joining("\n"));
     }
 
-    long number(String query) throws SQLException {
-        try (Connection connection = stack.postgres().connect();
-                Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(query)) {
-            row.next();
-            return row.getLong(1);
-        }
+    @Override
+    public Connection connect() throws SQLException {
+        return stack.postgres().connect();
     }
 
     @Override

@@ -1,10 +1,7 @@
 package io.outboxcdc.it;
 
-import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.stack.PostgresAddress;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +13,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -33,32 +29,14 @@ import static org.awaitility.Awaitility.await;
 
 /** The tools that go by slots, where there is none because the relay publishes. */
 @Tag("full")
-class RelayToolsIT {
-
-    @TempDir
-    private static Path logs;
-
-    private static RelayStack stack;
-    private static OutboxTable outbox;
+class RelayToolsIT extends OnRelayStack {
 
     @TempDir
     private Path folder;
 
-    @SuppressWarnings("NullAway.Init") // before all tests
-    RelayToolsIT() {}
-
     @BeforeAll
     static void start() throws IOException, SQLException {
-        stack = RelayStack.start(logs);
-        outbox = stack.outbox();
         outbox.execute("ALTER ROLE " + VerifyRun.MONITOR + " PASSWORD '" + VerifyRun.PASSWORD + "'");
-    }
-
-    @AfterAll
-    static void stop() {
-        if (stack != null) {
-            stack.close();
-        }
     }
 
     @AfterEach
@@ -131,25 +109,20 @@ class RelayToolsIT {
         stack.relay("demo", Map.of());
 
         Outboxctl demo = Outboxctl.start(
-                "demo",
-                "--events",
-                "50",
-                "--exit",
-                "--jdbc-url",
-                jdbcUrl(),
-                "--bootstrap-servers",
-                stack.parts().bootstrapServers());
-
-        assertThat(demo.awaitExit(Duration.ofMinutes(5))).as(demo.everything()).isZero();
+                        "demo",
+                        "--events",
+                        "50",
+                        "--exit",
+                        "--jdbc-url",
+                        jdbcUrl(),
+                        "--bootstrap-servers",
+                        stack.parts().bootstrapServers())
+                .expect(0, Duration.ofMinutes(5));
         assertThat(demo.lastLine()).startsWith("50 events: 0 lost, 0 duplicated, 0 out of order;");
     }
 
     private static String refusal(String... arguments) throws Exception {
-        Outboxctl command = Outboxctl.start(arguments);
-        assertThat(command.awaitExit(Duration.ofMinutes(5)))
-                .as(command.everything())
-                .isEqualTo(1);
-        return command.errors();
+        return Outboxctl.start(arguments).expect(1, Duration.ofMinutes(5)).errors();
     }
 
     private static String jdbcUrl() {
@@ -232,12 +205,11 @@ class RelayToolsIT {
     }
 
     private SlotMonitor monitor() throws Exception {
-        Path file = Files.write(
-                folder.resolve("monitor.properties"),
+        return TestMonitors.start(
+                folder,
+                Map.of(),
                 List.of(
                         "sample.interval=200ms",
-                        "http.port=0",
-                        "state.file=" + folder.resolve("state.json"),
                         "databases=shop",
                         "database.shop.jdbc.url="
                                 + RelayStack.jdbcUrl(stack.parts().postgres()),
@@ -245,7 +217,6 @@ class RelayToolsIT {
                         "database.shop.slots=none",
                         "alert.OutboxRelayLate.for=1s",
                         "alert.OutboxRelayVeryLate.for=1s"));
-        return SlotMonitor.start(ConfigurationReader.read(file, Map.of(), AlertRule.names()));
     }
 
     private static HttpResponse<String> get(HttpClient client, SlotMonitor monitor, String path) throws Exception {

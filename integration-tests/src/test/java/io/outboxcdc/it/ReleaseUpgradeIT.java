@@ -1,7 +1,6 @@
 package io.outboxcdc.it;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.client.inbox.Inbox;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.StartupProgress;
@@ -18,7 +17,6 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -120,7 +118,7 @@ class ReleaseUpgradeIT {
         try (MonitorProcess monitor = MonitorProcess.start(released, configuration, folder.resolve("old.log"))) {
             since = await().atMost(SOON).until(() -> inactiveSince(monitor), time -> time > 0);
             await().atMost(SOON).untilAsserted(() -> assertThat(state).content().contains("SLOT_INACTIVE"));
-            keys = JsonKeys.of(json(monitor, "api/status"));
+            keys = JsonKeys.of(TestMonitors.json(monitor.url(), "api/status"));
             monitor.stop();
         }
 
@@ -128,7 +126,8 @@ class ReleaseUpgradeIT {
             assertThat(await().atMost(SOON).until(() -> inactiveSince(monitor), time -> time > 0))
                     .as(monitor.log())
                     .isEqualTo(since);
-            assertThat(JsonKeys.of(json(monitor, "api/status"))).containsAll(keys);
+            assertThat(JsonKeys.of(TestMonitors.json(monitor.url(), "api/status")))
+                    .containsAll(keys);
         }
     }
 
@@ -152,10 +151,14 @@ class ReleaseUpgradeIT {
         assertThat(verify.count("lost")).isZero();
         assertThat(verify.count("dead_lettered")).isEqualTo(1);
 
-        Outboxctl redrive = Outboxctl.startWith(
-                Map.of("JDBC_URL", stack.postgres().jdbcUrl(), "KAFKA_BOOTSTRAP_SERVERS", stack.bootstrapServers()),
-                "deadletters redrive --all --set aggregate_type=repaired --yes".split(" "));
-        assertThat(redrive.awaitExit(SOON)).as(redrive.everything()).isZero();
+        Outboxctl.startWith(
+                        Map.of(
+                                "JDBC_URL",
+                                stack.postgres().jdbcUrl(),
+                                "KAFKA_BOOTSTRAP_SERVERS",
+                                stack.bootstrapServers()),
+                        "deadletters redrive --all --set aggregate_type=repaired --yes".split(" "))
+                .expect(0, SOON);
         assertThat(VerifyRun.of(stack, folder).count("dead_lettered")).isZero();
     }
 
@@ -173,9 +176,8 @@ class ReleaseUpgradeIT {
 
         try (NumberedLoad load = new NumberedLoad(stack.postgres(), "load")) {
             load.awaitProgress();
-            Outboxctl apply = Outboxctl.start(
-                    "schema", "apply", "--jdbc-url", stack.postgres().jdbcUrl());
-            assertThat(apply.awaitExit(SOON)).as(apply.everything()).isZero();
+            Outboxctl.start("schema", "apply", "--jdbc-url", stack.postgres().jdbcUrl())
+                    .expect(0, SOON);
             load.awaitProgress();
             load.assertDelivered(topics);
         }
@@ -202,15 +204,14 @@ class ReleaseUpgradeIT {
     @Test
     @Order(4)
     void theShippedConfigurationReplacesTheReleasedOne() throws Exception {
-        Outboxctl deploy = Outboxctl.start(
-                "deploy",
-                TestHome.path().resolve(CONNECTOR_FILE).toString(),
-                "--connect-url",
-                stack.connectUrl().toString(),
-                "--jdbc-url",
-                stack.postgres().jdbcUrl());
-
-        assertThat(deploy.awaitExit(SOON)).as(deploy.everything()).isZero();
+        Outboxctl.start(
+                        "deploy",
+                        TestHome.path().resolve(CONNECTOR_FILE).toString(),
+                        "--connect-url",
+                        stack.connectUrl().toString(),
+                        "--jdbc-url",
+                        stack.postgres().jdbcUrl())
+                .expect(0, SOON);
         assertEachEventArrivesOnce();
     }
 
@@ -276,9 +277,7 @@ class ReleaseUpgradeIT {
         await().atMost(SOON)
                 .until(() -> outbox.text(waiting + " WHERE outbox_slots_behind(altered_lsn) IS NULL"), "1"::equals);
 
-        Outboxctl maintain = Outboxctl.startWith(TestStacks.environment(stack), "maintain");
-
-        assertThat(maintain.awaitExit(SOON)).as(maintain.everything()).isZero();
+        Outboxctl.startWith(TestStacks.environment(stack), "maintain").expect(0, SOON);
         assertThat(outbox.text(waiting)).isEqualTo("0");
     }
 
@@ -311,18 +310,12 @@ class ReleaseUpgradeIT {
     }
 
     private static long inactiveSince(MonitorProcess monitor) throws Exception {
-        for (JsonNode alert : json(monitor, "api/detail").path("alerts")) {
+        for (JsonNode alert : TestMonitors.json(monitor.url(), "api/detail").path("alerts")) {
             if (alert.path("name").asText().equals("OutboxSlotInactive")) {
                 return alert.path("since").asLong();
             }
         }
         return 0;
-    }
-
-    private static JsonNode json(MonitorProcess monitor, String path) throws Exception {
-        try (InputStream body = monitor.url().resolve(path).toURL().openStream()) {
-            return new ObjectMapper().readTree(body);
-        }
     }
 
     private static String routerVersion() {

@@ -136,9 +136,9 @@ class ReleasedCommandsIT extends OperatedPipeline {
     }
 
     private static String released(int exitCode, String line) throws Exception {
-        Outboxctl run = Outboxctl.startScript(release.resolve("outboxctl"), environment(), line.split(" "));
-        assertThat(run.awaitExit(SOON)).as(run.everything()).isEqualTo(exitCode);
-        return run.output();
+        return Outboxctl.startScript(release.resolve("outboxctl"), environment(), line.split(" "))
+                .expect(exitCode, SOON)
+                .output();
     }
 
     private static void apply(SqlScripts scripts) throws SQLException {

@@ -7,7 +7,6 @@ import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.PostgresAddress;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -82,14 +81,10 @@ final class RepairPipeline implements AutoCloseable {
         database = address.connect();
         install();
         List<String> topics = List.of(name + ".event.order", name + ".dead-letter");
-        Map<String, Object> client = Map.of("bootstrap.servers", stack.bootstrapServers());
-        try (Admin kafka = Admin.create(client)) {
-            kafka.createTopics(topics.stream()
-                            .map(topic -> new NewTopic(topic, 1, (short) 1))
-                            .toList())
-                    .all()
-                    .get();
-        }
+        TestKafka.of(stack)
+                .createTopics(topics.stream()
+                        .map(topic -> new NewTopic(topic, 1, (short) 1))
+                        .toList());
         consumer = new KafkaConsumer<>(
                 Map.<String, Object>of(
                         "bootstrap.servers",
@@ -266,13 +261,7 @@ final class RepairPipeline implements AutoCloseable {
         };
         boolean json = !line.equals("maintain");
         int exitCode = io.outboxcdc.cli.Outboxctl.run(
-                Map.of(
-                        "JDBC_URL",
-                        address.jdbcUrl(),
-                        "KAFKA_BOOTSTRAP_SERVERS",
-                        stack.bootstrapServers(),
-                        "CONNECT_URL",
-                        stack.connectUrl().toString()),
+                TestStacks.environment(stack, address.jdbcUrl()),
                 new PrintWriter(json ? out : text),
                 progress,
                 (line + " --connector=" + connector + (json ? output(line) : "")).split(" "));

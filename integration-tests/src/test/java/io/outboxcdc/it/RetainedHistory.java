@@ -9,7 +9,6 @@ import io.outboxcdc.operations.verify.KafkaTopicLog;
 import io.outboxcdc.service.PostgresUrl;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
 
 import java.nio.charset.StandardCharsets;
@@ -54,17 +53,8 @@ abstract class RetainedHistory extends WatchedRecovery {
     @SuppressWarnings("FutureReturnValueIgnored") // The audit finds a record that was not sent.
     static void load(int from, int until) throws Exception {
         dropSlot(NAME, NAME);
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers",
-                pipeline.stack().bootstrapServers(),
-                "batch.size",
-                1 << 18,
-                "linger.ms",
-                50,
-                "compression.type",
-                "lz4");
-        try (KafkaProducer<String, String> producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        Map<String, Object> settings = Map.of("batch.size", 1 << 18, "linger.ms", 50, "compression.type", "lz4");
+        try (KafkaProducer<String, String> producer = kafka().producer(settings)) {
             CompletableFuture<Void> records = CompletableFuture.runAsync(() -> IntStream.range(from, until)
                     .mapToObj(RetainedHistory::record)
                     .forEach(producer::send));

@@ -1,14 +1,12 @@
 package io.outboxcdc.it;
 
 import io.outboxcdc.stack.ConnectorStatus;
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.StackOptions;
 import io.outboxcdc.stack.StackProcess;
 import io.outboxcdc.stack.StackSize;
-import io.outboxcdc.stack.StartupProgress;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.common.ElectionType;
@@ -57,8 +55,7 @@ class RollingRestartIT {
                 .withSize(new StackSize(3, 1))
                 .withBrokerSettings(BROKER_DEFAULTS, Map.of())
                 .withWorkerSettings(SHIPPED_WORKER);
-        try (OutboxPipeline pipeline =
-                        OutboxPipeline.start(options, GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        try (OutboxPipeline pipeline = TestStacks.start(options);
                 Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers());
                 Topics topics = new Topics(pipeline.stack())) {
             LocalStack stack = pipeline.stack();

@@ -6,13 +6,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.cloudevents.CloudEvent;
 import io.cloudevents.kafka.KafkaMessageFactory;
 import io.outboxcdc.stack.ConfigCheck;
-import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackException;
 import io.outboxcdc.stack.sql.OutboxSql;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,21 +34,15 @@ import static org.awaitility.Awaitility.await;
 
 /** The router's options on a real worker, each in the configuration that shows it, all side by side. */
 @Tag("ci")
-class RouterOnAWorkerIT {
+class RouterOnAWorkerIT extends OnSharedPipeline {
 
     private static final Duration AFTER_A_RESTART = Duration.ofMinutes(5);
     private static final String ROUTER = ConnectorVariant.ROUTER;
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
 
-    private static SharedPipeline pipeline;
-    private static OutboxTable outbox;
-    private static Topics topics;
-
     @BeforeAll
     static void start() throws SQLException {
-        pipeline = SharedPipeline.startWithoutConnector();
-        outbox = new OutboxTable(pipeline.stack().postgres());
         try (Connection connection = pipeline.stack().postgres().connect()) {
             OutboxSql.inFolder(TestHome.path().resolve("sql"))
                     .with("outbox.table_free", "on")
@@ -61,21 +53,7 @@ class RouterOnAWorkerIT {
                         OutboxPipeline.CONNECTOR,
                         ConnectorVariant.json(ConnectorVariant.shipped("outbox-connector-table-free.json")));
         connect().awaitRunning(OutboxPipeline.CONNECTOR, SOON);
-        topics = new Topics(pipeline.stack());
-    }
-
-    @AfterAll
-    static void stop() {
-        if (topics != null) {
-            topics.close();
-        }
-        if (pipeline != null) {
-            pipeline.close();
-        }
-    }
-
-    private static ConnectRest connect() {
-        return pipeline.stack().connect();
+        failFast();
     }
 
     @Test

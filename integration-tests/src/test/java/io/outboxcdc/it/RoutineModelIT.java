@@ -1,9 +1,7 @@
 package io.outboxcdc.it;
 
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
-import io.outboxcdc.stack.StartupProgress;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,12 +32,9 @@ class RoutineModelIT {
     void onlyARealLossPagesAndItsRowsSurviveRetention() {
         long first = Long.getLong("routine.seed", Long.getLong("it.slice.seed", 1));
         ExecutorService threads = Executors.newFixedThreadPool(Integer.getInteger("routine.pipelines", 1));
-        try (OutboxPipeline stack = OutboxPipeline.startWithoutConnector(
-                TestHome.options()
-                        .withBrokerSettings(BROKER, Map.of())
-                        .withWorkerSettings(Map.of("offset.flush.interval.ms", "300")),
-                GivenDatabaseConsent.NONE,
-                StartupProgress.SILENT)) {
+        try (OutboxPipeline stack = TestStacks.startWithoutConnector(TestHome.options()
+                .withBrokerSettings(BROKER, Map.of())
+                .withWorkerSettings(Map.of("offset.flush.interval.ms", "300")))) {
             Assertions.assertAll(LongStream.range(0, Long.getLong("routine.sequences", 1))
                     .mapToObj(n -> threads.submit(() -> run(stack.stack(), first + n)))
                     .<Executable>map(result -> result::get)

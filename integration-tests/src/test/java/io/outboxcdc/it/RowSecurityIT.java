@@ -2,7 +2,6 @@ package io.outboxcdc.it;
 
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -12,7 +11,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.UUID;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,22 +18,16 @@ import static org.awaitility.Awaitility.await;
 
 /** With a policy for writers only, every other role sees an empty outbox. No reader may take that for the truth. */
 @Tag("full")
-class RowSecurityIT {
+class RowSecurityIT extends OnSharedPipeline {
 
     private static final Duration SOON = Duration.ofSeconds(60);
     private static final String NAMED = "row-level security";
 
-    private static SharedPipeline pipeline;
-    private static OutboxTable outbox;
     private static UUID delivered;
-
-    @SuppressWarnings("NullAway.Init") // before all tests
-    RowSecurityIT() {}
 
     @BeforeAll
     static void start() throws Exception {
-        pipeline = SharedPipeline.start();
-        outbox = new OutboxTable(pipeline.stack().postgres());
+        deployConnector();
         outbox.execute("""
                 ALTER TABLE outbox DROP CONSTRAINT outbox_event_legal;
                 INSERT INTO outbox (aggregate_type, aggregate_id, payload) VALUES ('not a topic', '1', '{}');
@@ -43,14 +35,7 @@ class RowSecurityIT {
                 ALTER TABLE outbox ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
                 CREATE POLICY writers ON outbox FOR INSERT WITH CHECK (true)""");
         delivered = outbox.insert(OutboxRow.of("order"));
-        try (Topics topics = new Topics(pipeline.stack())) {
-            topics.await("outbox.event.order", delivered, SOON);
-        }
-    }
-
-    @AfterAll
-    static void stop() {
-        pipeline.close();
+        topics.await("outbox.event.order", delivered, SOON);
     }
 
     @ParameterizedTest
@@ -101,10 +86,8 @@ class RowSecurityIT {
     private static Outboxctl run(String line) throws IOException {
         LocalStack stack = pipeline.stack();
         return Outboxctl.startWith(
-                Map.of(
-                        "JDBC_URL", RelayStack.jdbcUrl(stack.postgres()) + "?user=operator&password=operator",
-                        "KAFKA_BOOTSTRAP_SERVERS", stack.bootstrapServers(),
-                        "CONNECT_URL", stack.connectUrl().toString()),
+                TestStacks.environment(
+                        stack, RelayStack.jdbcUrl(stack.postgres()) + "?user=operator&password=operator"),
                 line.split(" "));
     }
 }

@@ -8,7 +8,7 @@ import io.outboxcdc.devcli.demo.OutagePolicy;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.StackProcess;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -16,10 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,6 +40,7 @@ class RunningPipelineIT {
     static Path folder;
 
     /** With its monitor, which starts a task again that had begun to read a database as that went away. */
+    @AutoClose
     private static WatchedPipeline watched;
 
     private static OutboxPipeline pipeline;
@@ -69,13 +67,6 @@ class RunningPipelineIT {
         effects = new PostgresAddress(postgres.host(), postgres.port(), "effects", "visitor", "visitor");
     }
 
-    @AfterAll
-    static void stop() {
-        if (watched != null) {
-            watched.close();
-        }
-    }
-
     /** Also when the test before has killed the database. */
     @BeforeEach
     void eventsArrive() throws SQLException {
@@ -98,17 +89,16 @@ class RunningPipelineIT {
         Outboxctl successor = consume();
 
         await().atMost(SOON)
-                .untilAsserted(() -> assertThat(
-                                count(effects, "SELECT sum(orders + moves) FROM outbox_demo_consumer.customer"))
-                        .isEqualTo(count(
-                                pipeline.stack().postgres(),
-                                "SELECT count(*) FROM public.outbox WHERE aggregate_type = 'customer'")));
-        assertThat(tail.awaitExit(SOON)).as(tail.everything()).isZero();
+                .untilAsserted(() -> assertThat(new OutboxTable(effects)
+                                .number("SELECT sum(orders + moves) FROM outbox_demo_consumer.customer"))
+                        .isEqualTo(new OutboxTable(pipeline.stack().postgres())
+                                .number("SELECT count(*) FROM public.outbox WHERE aggregate_type = 'customer'")));
+        tail.expect(0, SOON);
         assertThat(tail.output().lines().filter(line -> line.contains(" outbox.event.")))
                 .hasSize(60);
         successor.signal("TERM");
-        assertThat(successor.awaitExit(SOON)).as(successor.everything()).isZero();
-        assertThat(count(database, "SELECT count(*) FROM pg_namespace WHERE nspname = 'outbox_demo'"))
+        successor.expect(0, SOON);
+        assertThat(new OutboxTable(database).number("SELECT count(*) FROM pg_namespace WHERE nspname = 'outbox_demo'"))
                 .isZero();
     }
 
@@ -174,9 +164,8 @@ class RunningPipelineIT {
                 .insertUnchecked(OutboxRow.of("a/b").key("k7").payload("{\"card\": \"not-to-be-shown\"}"));
 
         Outboxctl tail = Outboxctl.start(
-                "tail", "--bootstrap-servers", kafka, "--topics", "none", "--from-beginning", "--events", "1");
-
-        assertThat(tail.awaitExit(SOON)).as(tail.everything()).isZero();
+                        "tail", "--bootstrap-servers", kafka, "--topics", "none", "--from-beginning", "--events", "1")
+                .expect(0, SOON);
         assertThat(tail.output()).contains("outbox.dead-letter", "k7", "TOPIC_ILLEGAL");
         assertThat(tail.everything()).doesNotContain("not-to-be-shown");
     }
@@ -199,7 +188,7 @@ class RunningPipelineIT {
         outbox.execute("ALTER SYSTEM SET synchronous_standby_names = 'nobody'");
         outbox.execute("SELECT pg_reload_conf()");
         try {
-            await().atMost(SOON).until(() -> count(postgres, "SELECT count(*)" + WAITING_COMMITS) > 0);
+            await().atMost(SOON).until(() -> new OutboxTable(postgres).number("SELECT count(*)" + WAITING_COMMITS) > 0);
             outbox.execute("SELECT pg_terminate_backend(pid)" + WAITING_COMMITS);
             awaitFailure.run();
         } finally {
@@ -232,15 +221,15 @@ class RunningPipelineIT {
 
     private static void writeOrders(int events) throws Exception {
         Outboxctl demo = Outboxctl.start(
-                "demo",
-                "--jdbc-url",
-                database.jdbcUrl(),
-                "--bootstrap-servers",
-                kafka,
-                "--events",
-                Integer.toString(events),
-                "--exit");
-        assertThat(demo.awaitExit(SOON)).as(demo.everything()).isZero();
+                        "demo",
+                        "--jdbc-url",
+                        database.jdbcUrl(),
+                        "--bootstrap-servers",
+                        kafka,
+                        "--events",
+                        Integer.toString(events),
+                        "--exit")
+                .expect(0, SOON);
         assertThat(demo.lastLine()).startsWith(events + " events: 0 lost, 0 duplicated, 0 out of order;");
     }
 
@@ -249,15 +238,6 @@ class RunningPipelineIT {
     }
 
     private static long rows() throws SQLException {
-        return count(pipeline.stack().postgres(), "SELECT count(*) FROM public.outbox");
-    }
-
-    private static long count(PostgresAddress where, String query) throws SQLException {
-        try (Connection connection = where.connect();
-                Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(query)) {
-            row.next();
-            return row.getLong(1);
-        }
+        return new OutboxTable(pipeline.stack().postgres()).number("SELECT count(*) FROM public.outbox");
     }
 }

@@ -1,11 +1,9 @@
 package io.outboxcdc.it;
 
 import io.outboxcdc.stack.ConnectRest;
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackSize;
 import io.outboxcdc.stack.StackWorker;
-import io.outboxcdc.stack.StartupProgress;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,10 +23,8 @@ class ScaleOutIT {
     @Test
     void fromOneSlotToFourAndThroughAWorkerKillNothingIsLostDuplicatedOrReordered(@TempDir Path folder)
             throws Exception {
-        try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
-                        TestHome.options().withSize(new StackSize(1, 2)),
-                        GivenDatabaseConsent.NONE,
-                        StartupProgress.SILENT);
+        try (OutboxPipeline pipeline =
+                        TestStacks.startWithoutConnector(TestHome.options().withSize(new StackSize(1, 2)));
                 Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
             pipeline.deployConnector();
             ShardedStack sharded = new ShardedStack(pipeline.stack(), folder, 4);

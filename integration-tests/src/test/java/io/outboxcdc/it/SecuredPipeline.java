@@ -1,10 +1,8 @@
 package io.outboxcdc.it;
 
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
-import io.outboxcdc.stack.StartupProgress;
 
 import java.io.IOException;
 import java.io.StringReader;
@@ -54,12 +52,9 @@ final class SecuredPipeline implements AutoCloseable {
                 "status.storage.topic", "before-status"));
         SecuredPipeline secured = new SecuredPipeline(
                 folder,
-                OutboxPipeline.startWithoutConnector(
-                        TestHome.options()
-                                .withBrokerSettings(broker(certificate), admin)
-                                .withWorkerSettings(worker),
-                        GivenDatabaseConsent.NONE,
-                        StartupProgress.SILENT));
+                TestStacks.startWithoutConnector(TestHome.options()
+                        .withBrokerSettings(broker(certificate), admin)
+                        .withWorkerSettings(worker)));
         try {
             securePostgres(secured.postgres(), certificate);
             assertThat(InitCommandIT.init(

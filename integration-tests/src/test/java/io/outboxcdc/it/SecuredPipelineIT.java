@@ -1,7 +1,6 @@
 package io.outboxcdc.it;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.audit.Audit;
@@ -10,7 +9,7 @@ import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.apache.kafka.common.KafkaException;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
@@ -31,6 +29,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -41,14 +40,14 @@ import static org.awaitility.Awaitility.await;
 @Tag("full")
 class SecuredPipelineIT {
 
-    private static final Duration SOON = Duration.ofMinutes(3);
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final String PASSWORD = "monitor-of-a-test";
 
     @TempDir
     private static Path folder;
 
+    @AutoClose
     private static SecuredPipeline secured;
+
     private static OutboxTable outbox;
 
     @BeforeAll
@@ -57,13 +56,6 @@ class SecuredPipelineIT {
         outbox = new OutboxTable(secured.postgres());
         outbox.execute("ALTER ROLE outbox_monitor PASSWORD '" + PASSWORD + "'");
         deploy(secured.connector());
-    }
-
-    @AfterAll
-    static void stop() {
-        if (secured != null) {
-            secured.close();
-        }
     }
 
     /** In place of the connector that is there: its offset stays, and its task does nothing more. */
@@ -97,9 +89,7 @@ class SecuredPipelineIT {
             topics.await("outbox.event.verified", event, SOON);
         }
 
-        Outboxctl verify = verify(secured.clientFile("outbox-operator"));
-
-        assertThat(verify.awaitExit(SOON)).as(verify.everything()).isZero();
+        verify(secured.clientFile("outbox-operator")).expect(0, SOON);
     }
 
     private static MonitorProcess startMonitor(String login) throws Exception {
@@ -181,13 +171,14 @@ class SecuredPipelineIT {
 
         try (MonitorProcess monitor = startMonitor("outbox-worker")) {
             await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(
-                                    detail(monitor).at("/databases/0/preflight").toString())
+                    .untilAsserted(() -> assertThat(TestMonitors.detail(monitor.url())
+                                    .at("/databases/0/preflight")
+                                    .toString())
                             .contains("KAFKA_ACL"));
             await().atMost(SOON)
                     .until(() -> slot(monitor).path("state").asText().equals("OK")
                             && !slot(monitor).has("heartbeat_age_seconds"));
-            assertThat(detail(monitor).path("alerts")).isEmpty();
+            assertThat(TestMonitors.detail(monitor.url()).path("alerts")).isEmpty();
         }
     }
 
@@ -214,15 +205,15 @@ class SecuredPipelineIT {
     }
 
     private static String run(int exitCode, String... arguments) throws Exception {
-        Outboxctl run = Outboxctl.startWith(
-                Map.of(
-                        "JDBC_URL",
-                        secured.postgres().jdbcUrl(),
-                        "CONNECT_URL",
-                        secured.stack().connectUrl().toString()),
-                arguments);
-        assertThat(run.awaitExit(SOON)).as(run.everything()).isEqualTo(exitCode);
-        return run.everything();
+        return Outboxctl.startWith(
+                        Map.of(
+                                "JDBC_URL",
+                                secured.postgres().jdbcUrl(),
+                                "CONNECT_URL",
+                                secured.stack().connectUrl().toString()),
+                        arguments)
+                .expect(exitCode, SOON)
+                .everything();
     }
 
     @Test
@@ -329,12 +320,6 @@ class SecuredPipelineIT {
     }
 
     private static JsonNode slot(MonitorProcess monitor) throws IOException {
-        return detail(monitor).path("slots").path(0);
-    }
-
-    private static JsonNode detail(MonitorProcess monitor) throws IOException {
-        try (InputStream status = monitor.url().resolve("api/detail").toURL().openStream()) {
-            return JSON.readTree(status);
-        }
+        return TestMonitors.detail(monitor.url()).path("slots").path(0);
     }
 }

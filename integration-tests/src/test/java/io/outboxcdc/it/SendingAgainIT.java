@@ -1,14 +1,8 @@
 package io.outboxcdc.it;
 
 import io.outboxcdc.stack.OutboxPipeline;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -16,11 +10,11 @@ import org.junit.jupiter.api.Test;
 
 import java.sql.Connection;
 import java.sql.Statement;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -30,30 +24,13 @@ import static org.awaitility.Awaitility.await;
  * one has the last word in its topic.
  */
 @Tag("ci")
-class SendingAgainIT {
+class SendingAgainIT extends OnSharedPipeline {
 
-    private static final Duration SOON = Duration.ofMinutes(3);
     private static final String EVENTS = "outbox.event.";
-
-    private static SharedPipeline pipeline;
-    private static OutboxTable outbox;
-    private static Topics topics;
 
     @BeforeAll
     static void start() {
-        pipeline = SharedPipeline.start();
-        outbox = new OutboxTable(pipeline.stack().postgres());
-        topics = new Topics(pipeline.stack());
-    }
-
-    @AfterAll
-    static void stop() {
-        if (topics != null) {
-            topics.close();
-        }
-        if (pipeline != null) {
-            pipeline.close();
-        }
+        deployConnector();
     }
 
     @BeforeEach
@@ -121,12 +98,7 @@ class SendingAgainIT {
         UUID older = delivered("cut");
         UUID newer = delivered("cut");
         ConsumerRecord<byte[], byte[]> kept = topics.await(EVENTS + "cut", newer, SOON);
-        try (Admin admin = Admin.create(Map.<String, Object>of("bootstrap.servers", kafka()))) {
-            TopicPartition partition = new TopicPartition(kept.topic(), kept.partition());
-            admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(kept.offset())))
-                    .all()
-                    .get();
-        }
+        kafka().deleteRecordsBefore(kept.topic(), kept.partition(), kept.offset());
         loseTheSlot();
 
         sendAgain();
@@ -197,7 +169,7 @@ class SendingAgainIT {
         try (Connection open = pipeline.stack().postgres().connect();
                 Statement statement = open.createStatement()) {
             statement.execute("BEGIN; SELECT pg_current_xact_id()");
-            refused = recreate(kafka(), "1h");
+            refused = recreate(brokers(), "1h");
             refused.awaitLine("Waiting for open transactions", SOON);
             pipeline.stack().connect().resume(OutboxPipeline.CONNECTOR);
             delivered("meanwhile");
@@ -205,7 +177,7 @@ class SendingAgainIT {
             await().atMost(SOON).until(outbox::slotIsFree);
         }
 
-        assertThat(refused.awaitExit(SOON)).as(refused.everything()).isEqualTo(1);
+        refused.expect(1, SOON);
         assertThat(refused.errors()).contains("is unchanged", "Kafka Connect stores offset");
         pipeline.stack().connect().resume(OutboxPipeline.CONNECTOR);
     }
@@ -247,15 +219,9 @@ class SendingAgainIT {
     }
 
     private static void produceAndAbort(String topic, UUID id) throws Exception {
-        Map<String, Object> settings = Map.of("bootstrap.servers", kafka(), "transactional.id", "aborting");
-        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
-            ProducerRecord<String, String> record = new ProducerRecord<>(topic, "{}");
-            record.headers().add("id", id.toString().getBytes(UTF_8));
-            producer.initTransactions();
-            producer.beginTransaction();
-            producer.send(record).get();
-            producer.abortTransaction();
-        }
+        ProducerRecord<String, String> record = new ProducerRecord<>(topic, "{}");
+        record.headers().add("id", id.toString().getBytes(UTF_8));
+        kafka().sendAndAbort("aborting", record);
     }
 
     private static String sendAgain() throws Exception {
@@ -263,8 +229,7 @@ class SendingAgainIT {
     }
 
     private static String sendAgain(String since) throws Exception {
-        Outboxctl done = recreate(kafka(), since);
-        assertThat(done.awaitExit(SOON)).as(done.everything()).isZero();
+        Outboxctl done = recreate(brokers(), since).expect(0, SOON);
         pipeline.stack().connect().resume(OutboxPipeline.CONNECTOR);
         return done.output();
     }
@@ -283,7 +248,7 @@ class SendingAgainIT {
                 "--bootstrap-servers=" + kafka);
     }
 
-    private static String kafka() {
+    private static String brokers() {
         return pipeline.stack().bootstrapServers();
     }
 }

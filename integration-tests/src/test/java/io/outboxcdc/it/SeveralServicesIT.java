@@ -1,10 +1,8 @@
 package io.outboxcdc.it;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.client.inbox.InboxConsumer;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
@@ -116,7 +114,7 @@ class SeveralServicesIT {
         publish(BILLING, "expired");
         new OutboxTable(admin(BILLING)).execute("UPDATE " + BILLING.outbox().sql() + " SET created_at = '2020-01-01'");
 
-        try (SlotMonitor monitor = SlotMonitor.start(ConfigurationReader.read(file, ENVIRONMENT, AlertRule.names()));
+        try (SlotMonitor monitor = TestMonitors.start(file, ENVIRONMENT);
                 Connection billing = admin(BILLING).connect()) {
             await().atMost(SOON).ignoreException(IOException.class).untilAsserted(() -> {
                 try (InputStream status =
@@ -213,10 +211,7 @@ class SeveralServicesIT {
     }
 
     private static void succeed(String... arguments) throws Exception {
-        Outboxctl command = Outboxctl.start(arguments);
-        assertThat(command.awaitExit(SOON.multipliedBy(3)))
-                .as(command.everything())
-                .isZero();
+        Outboxctl.start(arguments).expect(0, SOON.multipliedBy(3));
     }
 
     private static ConsumerRecord<byte[], byte[]> publish(PipelineNames service, String payload) throws SQLException {

@@ -9,8 +9,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
@@ -86,12 +84,12 @@ class ShardCommandsIT extends OperatedPipeline {
         UUID id = outbox.insert(row(SECOND, "not a topic"));
         try (SlotMonitor monitor = sharded.startMonitor()) {
             await().atMost(SOON).ignoreException(IOException.class).untilAsserted(() -> {
-                assertThat(JSON.readTree(page(monitor, "api/status"))
+                assertThat(JSON.readTree(TestMonitors.page(monitor.url(), "api/status"))
                                 .path("slots")
                                 .findValuesAsText("state"))
                         .containsExactly("OK", "OK");
                 for (String metric : List.of("total", "unresolved")) {
-                    assertThat(page(monitor, "metrics")
+                    assertThat(TestMonitors.page(monitor.url(), "metrics")
                                     .lines()
                                     .filter(line -> line.startsWith("outbox_slot_dead_letters_" + metric + "{"))
                                     .map(line -> Double.valueOf(line.substring(line.lastIndexOf(' ')))))
@@ -105,12 +103,6 @@ class ShardCommandsIT extends OperatedPipeline {
 
         run(0, "verify");
         assertThat(topics.idsOf("outbox.event.fixed")).containsExactly(id, id);
-    }
-
-    private static String page(SlotMonitor monitor, String path) throws IOException {
-        try (InputStream page = monitor.url().resolve(path).toURL().openStream()) {
-            return new String(page.readAllBytes(), StandardCharsets.UTF_8);
-        }
     }
 
     private static OutboxRow row(Shard shard, String type) throws SQLException {

@@ -1,9 +1,7 @@
 package io.outboxcdc.it;
 
-import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.PostgresAddress;
@@ -12,10 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs {@code outboxctl} and the files that {@code init --shards} generates against a stack. */
 record ShardedStack(LocalStack stack, Path folder, int count) {
@@ -57,9 +54,7 @@ record ShardedStack(LocalStack stack, Path folder, int count) {
     }
 
     Outboxctl run(int exitCode, String... arguments) throws Exception {
-        Outboxctl run = Outboxctl.startWith(environment(), arguments);
-        assertThat(run.awaitExit(SOON)).as(run.everything()).isEqualTo(exitCode);
-        return run;
+        return Outboxctl.startWith(environment(), arguments).expect(exitCode, SOON);
     }
 
     /** With the generated configuration. */
@@ -70,25 +65,16 @@ record ShardedStack(LocalStack stack, Path folder, int count) {
                 file,
                 Files.readString(file).replace("state.file=", "state.file=" + folder + "/")
                         + "http.port=0\nsample.interval=1s\n");
-        return SlotMonitor.start(ConfigurationReader.read(file, environment(), AlertRule.names()));
+        return TestMonitors.start(file, environment());
     }
 
     Map<String, String> environment() {
         PostgresAddress database = stack.postgres();
-        return Map.of(
-                "JDBC_URL",
-                database.jdbcUrl(),
-                "KAFKA_BOOTSTRAP_SERVERS",
-                stack.bootstrapServers(),
-                "CONNECT_URL",
-                stack.connectUrl().toString(),
-                "OUTBOX_DB_HOST",
-                database.host(),
-                "OUTBOX_DB_PORT",
-                String.valueOf(database.port()),
-                "OUTBOX_DB_NAME",
-                database.database(),
-                "OUTBOX_MONITOR_PASSWORD",
-                stack.cdcPassword());
+        Map<String, String> variables = new HashMap<>(TestStacks.environment(stack));
+        variables.put("OUTBOX_DB_HOST", database.host());
+        variables.put("OUTBOX_DB_PORT", String.valueOf(database.port()));
+        variables.put("OUTBOX_DB_NAME", database.database());
+        variables.put("OUTBOX_MONITOR_PASSWORD", stack.cdcPassword());
+        return variables;
     }
 }

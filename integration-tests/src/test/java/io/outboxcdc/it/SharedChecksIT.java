@@ -1,13 +1,7 @@
 package io.outboxcdc.it;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.stack.PostgresAddress;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -16,9 +10,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,7 +22,7 @@ import static org.awaitility.Awaitility.await;
 
 /** {@code deploy} and the monitor report the same findings on a running pipeline with two outboxes. */
 @Tag("full")
-class SharedChecksIT {
+class SharedChecksIT extends OnSharedPipeline {
 
     private static final ConnectorVariant TENANTS = ConnectorVariant.named("tenants")
             .with("table.include.list", "t\\d\\.outbox")
@@ -41,15 +32,11 @@ class SharedChecksIT {
     @TempDir
     private static Path folder;
 
-    private static SharedPipeline pipeline;
-    private static OutboxTable database;
     private static SlotMonitor monitor;
 
     @BeforeAll
     static void start() throws Exception {
-        pipeline = SharedPipeline.startWithoutConnector();
-        database = new OutboxTable(pipeline.stack().postgres());
-        database.execute("""
+        outbox.execute("""
                 ALTER ROLE outbox_monitor PASSWORD 'monitor';
                 CREATE SCHEMA t1; CREATE SCHEMA t2;
                 CREATE TABLE t1.outbox (LIKE public.outbox) PARTITION BY RANGE (created_at);
@@ -57,12 +44,10 @@ class SharedChecksIT {
                 CREATE TABLE t2.outbox (LIKE public.outbox);
                 CREATE PUBLICATION tenants FOR TABLE t1.outbox, t2.outbox WITH (publish = 'insert', publish_via_partition_root)
                 """);
-        database.execute("SELECT pg_create_logical_replication_slot('tenants', 'pgoutput')");
+        outbox.execute("SELECT pg_create_logical_replication_slot('tenants', 'pgoutput')");
         assertThat(deploy(0, "tenants", TENANTS)).contains("Connector tenants delivers");
         List<String> settings = List.of(
                 "sample.interval=500ms",
-                "http.port=0",
-                "state.file=" + folder.resolve("state.json"),
                 "action.restart=off",
                 "databases=shop",
                 "database.shop.jdbc.url=" + jdbcUrl(),
@@ -73,17 +58,13 @@ class SharedChecksIT {
                 "connect.clusters=main",
                 "connect.main.url=" + pipeline.stack().connectUrl(),
                 "connect.main.kafka.bootstrap.servers=" + pipeline.stack().bootstrapServers());
-        monitor = SlotMonitor.start(ConfigurationReader.read(
-                Files.write(folder.resolve("monitor.properties"), settings), Map.of(), AlertRule.names()));
+        monitor = TestMonitors.start(folder, Map.of(), settings);
     }
 
     @AfterAll
     static void stop() {
         if (monitor != null) {
             monitor.close();
-        }
-        if (pipeline != null) {
-            pipeline.close();
         }
     }
 
@@ -95,34 +76,38 @@ class SharedChecksIT {
             """)
     @Tag("ci")
     void bothReportLostEventsAndTheirFixRepairsIt(String code, String object, String fault) throws Exception {
-        database.execute(fault);
+        outbox.execute(fault);
 
         String[] finding =
                 line(deploy(1, "tenants", TENANTS, "--dry-run"), code).split("\\. To do: ", 2);
 
         assertThat(finding[0]).contains(object);
         await().atMost(SOON)
-                .untilAsserted(() -> assertThat(detail().at("/slots/0").toString())
+                .untilAsserted(() -> assertThat(TestMonitors.detail(monitor.url())
+                                .at("/slots/0")
+                                .toString())
                         .contains("PUBLICATION_BROKEN", finding[0], finding[1]));
-        database.execute(finding[1].substring(finding[1].indexOf("ALTER")));
+        outbox.execute(finding[1].substring(finding[1].indexOf("ALTER")));
         await().atMost(SOON)
-                .untilAsserted(
-                        () -> assertThat(detail().at("/slots/0/state").asText()).isEqualTo("OK"));
+                .untilAsserted(() -> assertThat(TestMonitors.detail(monitor.url())
+                                .at("/slots/0/state")
+                                .asText())
+                        .isEqualTo("OK"));
     }
 
     @Test
     void bothReportATopicThatRejectsLargeRecords() throws Exception {
-        try (Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers())) {
-            admin.createTopics(List.of(new NewTopic("outbox.event.small", 1, (short) 1)
-                            .configs(Map.of("max.message.bytes", "65536"))))
-                    .all()
-                    .get();
-        }
+        kafka().createTopic("outbox.event.small", Map.of("max.message.bytes", "65536"));
 
         await().atMost(SOON)
-                .until(() -> detail().at("/databases/0/preflight").toString().contains("outbox.event.small"));
+                .until(() -> TestMonitors.detail(monitor.url())
+                        .at("/databases/0/preflight")
+                        .toString()
+                        .contains("outbox.event.small"));
 
-        assertThat(detail().at("/databases/0/preflight").toString())
+        assertThat(TestMonitors.detail(monitor.url())
+                        .at("/databases/0/preflight")
+                        .toString())
                 .contains(line(deploy(0, "tenants", TENANTS, "--dry-run"), "TOPIC_MAX_MESSAGE_BYTES"));
     }
 
@@ -143,7 +128,7 @@ class SharedChecksIT {
                             .get(0)
                             .state()
                             .equals("PAUSED"));
-            billing.createTable(database, "jsonb");
+            billing.createTable(outbox, "jsonb");
 
             assertThat(deploy(1, "billing", billing)).contains("[TOPIC_PREFIX_SHARED] connector tenants");
             assertThat(deploy(1, "tenants", billing))
@@ -160,12 +145,12 @@ class SharedChecksIT {
         ConnectorVariant stalled = ConnectorVariant.named("stalled")
                 .with("connector.class", "io.debezium.connector.postgresql.PostgresConnector")
                 .with("transforms.outbox.table.fields.additional.placement", "shard:partition");
-        stalled.createTable(database, "jsonb");
-        database.execute("ALTER TABLE stalled ADD shard int");
-        database.execute(
+        stalled.createTable(outbox, "jsonb");
+        outbox.execute("ALTER TABLE stalled ADD shard int");
+        outbox.execute(
                 "INSERT INTO stalled (id, aggregate_type, aggregate_id, payload, shard) VALUES (gen_random_uuid(), 'stalled', '1', '{}', 99)");
         stalled.deploy(pipeline.stack().connect());
-        await().atMost(SOON).until(() -> database.slotIsRead("stalled"));
+        await().atMost(SOON).until(() -> outbox.slotIsRead("stalled"));
 
         assertThat(deploy(1, "stalled", stalled))
                 .contains("No change", "[DELIVERY_STALLED]")
@@ -189,22 +174,15 @@ class SharedChecksIT {
                 "--connect-url=" + pipeline.stack().connectUrl(),
                 "--jdbc-url=" + jdbcUrl() + "?user=outbox_monitor",
                 "--bootstrap-servers=" + pipeline.stack().bootstrapServers());
-        Outboxctl run = Outboxctl.startWith(
-                Map.of("PGPASSWORD", "monitor"),
-                Stream.concat(arguments, Stream.of(more)).toArray(String[]::new));
-        assertThat(run.awaitExit(SOON)).as(run.everything()).isEqualTo(exit);
-        return run.everything();
+        return Outboxctl.startWith(
+                        Map.of("PGPASSWORD", "monitor"),
+                        Stream.concat(arguments, Stream.of(more)).toArray(String[]::new))
+                .expect(exit, SOON)
+                .everything();
     }
 
     private static String jdbcUrl() {
         PostgresAddress postgres = pipeline.stack().postgres();
         return "jdbc:postgresql://%s:%d/%s".formatted(postgres.host(), postgres.port(), postgres.database());
-    }
-
-    private static JsonNode detail() throws IOException {
-        try (InputStream detail =
-                URI.create(monitor.url() + "api/detail").toURL().openStream()) {
-            return new ObjectMapper().readTree(detail);
-        }
     }
 }

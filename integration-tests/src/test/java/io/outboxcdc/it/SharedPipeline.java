@@ -1,10 +1,8 @@
 package io.outboxcdc.it;
 
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackProcess;
-import io.outboxcdc.stack.StartupProgress;
 import org.jspecify.annotations.Nullable;
 
 import java.util.stream.Stream;
@@ -47,8 +45,7 @@ public final class SharedPipeline implements AutoCloseable {
                 System.err.println("The shared stack cannot be reset and is replaced: " + e);
             }
         }
-        return new SharedPipeline(OutboxPipeline.startWithoutConnector(
-                TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT));
+        return new SharedPipeline(TestStacks.startWithoutConnector(TestHome.options()));
     }
 
     /** Makes room for a test's own stack: a JVM runs one at a time. */

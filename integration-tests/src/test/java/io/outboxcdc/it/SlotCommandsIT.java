@@ -1,8 +1,6 @@
 package io.outboxcdc.it;
 
-import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.OutboxPipeline;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -11,13 +9,13 @@ import org.junit.jupiter.api.Test;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -26,9 +24,8 @@ import static org.awaitility.Awaitility.await;
  * an offset that its slot has left behind.
  */
 @Tag("ci")
-class SlotCommandsIT {
+class SlotCommandsIT extends OnSharedPipeline {
 
-    private static final Duration SOON = Duration.ofMinutes(3);
     private static final Pattern SERVER = Pattern.compile("--server (\\d+)");
     /** The one event that is lost, and at most the last that is not. */
     private static final Pattern LOSES_IT = Pattern.compile("loses up to [12] events? in");
@@ -36,15 +33,9 @@ class SlotCommandsIT {
     private static final int REFUSED = 1;
     private static final int WRONG_ARGUMENTS = 2;
 
-    private static SharedPipeline pipeline;
-    private static OutboxTable outbox;
-    private static Topics topics;
-
     @BeforeAll
     static void start() {
-        pipeline = SharedPipeline.start();
-        outbox = new OutboxTable(pipeline.stack().postgres());
-        topics = new Topics(pipeline.stack());
+        deployConnector();
     }
 
     @BeforeEach
@@ -54,16 +45,6 @@ class SlotCommandsIT {
         // What the test before has sent is no loss of this one.
         String position = outbox.walPosition();
         await().atMost(SOON).until(() -> outbox.slotHasConfirmed(position));
-    }
-
-    @AfterAll
-    static void stop() {
-        if (topics != null) {
-            topics.close();
-        }
-        if (pipeline != null) {
-            pipeline.close();
-        }
     }
 
     @Test
@@ -82,8 +63,7 @@ class SlotCommandsIT {
         assertThat(refusal(advance)).contains("DELETE /connectors/outbox/offsets");
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
 
-        Outboxctl dryRun = run(advance);
-        assertThat(dryRun.awaitExit(SOON)).as(dryRun.everything()).isZero();
+        Outboxctl dryRun = run(advance).expect(0, SOON);
         assertThat(dryRun.output()).containsPattern(LOSES_IT).contains("Nothing was changed");
         String confirmed = one("SELECT confirmed_flush_lsn FROM pg_replication_slots");
         String server = server(dryRun);
@@ -99,9 +79,9 @@ class SlotCommandsIT {
                 .as("nothing was done until now")
                 .isEqualTo(confirmed);
 
-        Outboxctl done =
-                run("advance", "outbox", "--to", "end", "--accept-loss", "--server", server, "--confirm", "outbox");
-        assertThat(done.awaitExit(SOON)).as(done.everything()).isZero();
+        Outboxctl done = run(
+                        "advance", "outbox", "--to", "end", "--accept-loss", "--server", server, "--confirm", "outbox")
+                .expect(0, SOON);
         assertThat(done.output()).contains("Done: slot outbox has confirmed");
         assertThat(one("SELECT action FROM outbox_slot_log ORDER BY logged_at DESC LIMIT 1"))
                 .isEqualTo("advance");
@@ -126,8 +106,8 @@ class SlotCommandsIT {
         // On a quiet outbox the slot has mostly confirmed all that is stored.
         if (exitCode == 0) {
             assertThat(dryRun.output()).contains("loses no event");
-            Outboxctl done = run("advance", "outbox", "--server", server(dryRun), "--confirm", "outbox");
-            assertThat(done.awaitExit(SOON)).as(done.everything()).isZero();
+            run("advance", "outbox", "--server", server(dryRun), "--confirm", "outbox")
+                    .expect(0, SOON);
         } else {
             assertThat(dryRun.errors())
                     .containsPattern("is at \\S+ already: there is nothing to do|has confirmed \\S+ already");
@@ -145,19 +125,17 @@ class SlotCommandsIT {
                 .until(() -> one("SELECT active FROM pg_replication_slots").equals("f"));
         UUID lost = outbox.insert(OutboxRow.of("anew").key("lost"));
 
-        Outboxctl dryRun = run("drop", "outbox");
-        assertThat(dryRun.awaitExit(SOON)).as(dryRun.everything()).isZero();
+        Outboxctl dryRun = run("drop", "outbox").expect(0, SOON);
         assertThat(dryRun.output()).containsPattern(LOSES_IT);
         String server = server(dryRun);
-        Outboxctl dropped = run("drop", "outbox", "--accept-loss", "--server", server, "--confirm", "outbox");
-        assertThat(dropped.awaitExit(SOON)).as(dropped.everything()).isZero();
+        run("drop", "outbox", "--accept-loss", "--server", server, "--confirm", "outbox")
+                .expect(0, SOON);
         assertThat(one("SELECT count(*) FROM pg_replication_slots")).isEqualTo("0");
 
         String[] recreate = {"recreate", "outbox", "--accept-loss", "--server", server, "--confirm", "outbox"};
         assertThat(refusal(recreate)).contains("DELETE /connectors/outbox/offsets");
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
-        Outboxctl made = run(recreate);
-        assertThat(made.awaitExit(SOON)).as(made.everything()).isZero();
+        Outboxctl made = run(recreate).expect(0, SOON);
         assertThat(made.output()).contains("50_grants.sql");
 
         connect().resume(OutboxPipeline.CONNECTOR);
@@ -176,23 +154,22 @@ class SlotCommandsIT {
         one("SELECT pg_drop_replication_slot('outbox')::text");
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
 
-        Outboxctl dryRun = run("recreate", "outbox", "--send-again-since", "1h");
-        assertThat(dryRun.awaitExit(SOON)).as(dryRun.everything()).isZero();
+        Outboxctl dryRun = run("recreate", "outbox", "--send-again-since", "1h").expect(0, SOON);
         assertThat(dryRun.output())
                 .contains("recreate  replays the events written since", "only those that were written before")
                 .containsPattern("Replays \\d+ events, including those that Kafka has")
                 .contains("Nothing was changed");
-        Outboxctl done = run(
-                "recreate",
-                "outbox",
-                "--send-again-since",
-                "1h",
-                "--accept-loss",
-                "--server",
-                server(dryRun),
-                "--confirm",
-                "outbox");
-        assertThat(done.awaitExit(SOON)).as(done.everything()).isZero();
+        run(
+                        "recreate",
+                        "outbox",
+                        "--send-again-since",
+                        "1h",
+                        "--accept-loss",
+                        "--server",
+                        server(dryRun),
+                        "--confirm",
+                        "outbox")
+                .expect(0, SOON);
 
         connect().resume(OutboxPipeline.CONNECTOR);
         topics.await("outbox.event.again", waiting, SOON);
@@ -206,16 +183,14 @@ class SlotCommandsIT {
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
         UUID owed = outbox.insert(OutboxRow.of("owed"));
         String server = "--server=" + one("SELECT system_identifier FROM pg_control_system()");
-        Outboxctl made = run("recreate", "outbox", "--accept-loss", server, "--confirm=outbox");
-        assertThat(made.awaitExit(SOON)).as(made.everything()).isZero();
+        run("recreate", "outbox", "--accept-loss", server, "--confirm=outbox").expect(0, SOON);
 
         assertThat(refusal("recreate", "outbox", "--send-again-since=0s", server, "--confirm=outbox"))
                 .contains("replay is pending", "--accept-loss");
 
         assertThat(one("SELECT owes_events FROM outbox_slot")).isEqualTo("t");
-        Outboxctl done =
-                run("recreate", "outbox", "--send-again-since=1h", "--accept-loss", server, "--confirm=outbox");
-        assertThat(done.awaitExit(SOON)).as(done.everything()).isZero();
+        run("recreate", "outbox", "--send-again-since=1h", "--accept-loss", server, "--confirm=outbox")
+                .expect(0, SOON);
         connect().resume(OutboxPipeline.CONNECTOR);
         topics.await("outbox.event.owed", owed, SOON);
     }
@@ -229,8 +204,7 @@ class SlotCommandsIT {
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
         assertThat(failure(WRONG_ARGUMENTS, "recreate", "outbox", "--send-again-since", "2999-01-01T00:00:00Z"))
                 .contains("is in the future");
-        Outboxctl dryRun = run("recreate", "outbox", "--send-again-since", "1s");
-        assertThat(dryRun.awaitExit(SOON)).as(dryRun.everything()).isZero();
+        Outboxctl dryRun = run("recreate", "outbox", "--send-again-since", "1s").expect(0, SOON);
         UUID open;
         try (Connection writer = pipeline.stack().postgres().connect();
                 Statement insert = writer.createStatement()) {
@@ -253,7 +227,7 @@ class SlotCommandsIT {
             recreate.awaitLine("Waiting for open transactions to end: process \\d+\\.", SOON);
             assertThat(one("SELECT count(*) FROM pg_replication_slots")).isEqualTo("1");
             writer.commit();
-            assertThat(recreate.awaitExit(SOON)).as(recreate.everything()).isZero();
+            recreate.expect(0, SOON);
         }
 
         connect().resume(OutboxPipeline.CONNECTOR);
@@ -274,13 +248,11 @@ class SlotCommandsIT {
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
 
         String[] recreate = {"recreate", "outbox", "--send-again-since", "1h"};
-        Outboxctl dryRun = run(recreate);
-        assertThat(dryRun.awaitExit(SOON)).as(dryRun.everything()).isZero();
+        Outboxctl dryRun = run(recreate).expect(0, SOON);
         assertThat(dryRun.output()).contains("Cannot replay 1,", illegal + ": ");
         List<String> confirmed = new ArrayList<>(List.of(recreate));
         confirmed.addAll(List.of("--accept-loss", "--server", server(dryRun), "--confirm", "outbox"));
-        Outboxctl done = run(confirmed.toArray(String[]::new));
-        assertThat(done.awaitExit(SOON)).as(done.everything()).isZero();
+        run(confirmed.toArray(String[]::new)).expect(0, SOON);
         outbox.execute("ALTER TABLE outbox DROP CONSTRAINT newer");
 
         connect().resume(OutboxPipeline.CONNECTOR);
@@ -305,14 +277,12 @@ class SlotCommandsIT {
             pipeline.stack().postgres().jdbcUrl()
         };
 
-        Outboxctl dryRun = Outboxctl.start(drop);
-        assertThat(dryRun.awaitExit(SOON)).as(dryRun.everything()).isZero();
+        Outboxctl dryRun = Outboxctl.start(drop).expect(0, SOON);
         assertThat(dryRun.output()).contains("events that cannot be counted (the server cannot decode it: ");
 
         List<String> confirmed = new ArrayList<>(List.of(drop));
         confirmed.addAll(List.of("--accept-loss", "--server", server(dryRun), "--confirm", "foreign"));
-        Outboxctl done = Outboxctl.start(confirmed.toArray(String[]::new));
-        assertThat(done.awaitExit(SOON)).as(done.everything()).isZero();
+        Outboxctl.start(confirmed.toArray(String[]::new)).expect(0, SOON);
         one("DELETE FROM outbox_slot WHERE slot_name = 'foreign' RETURNING 1");
     }
 
@@ -346,9 +316,7 @@ class SlotCommandsIT {
     }
 
     private static String failure(int exitCode, String... arguments) throws Exception {
-        Outboxctl run = run(arguments);
-        assertThat(run.awaitExit(SOON)).as(run.everything()).isEqualTo(exitCode);
-        return run.errors();
+        return run(arguments).expect(exitCode, SOON).errors();
     }
 
     private static String server(Outboxctl dryRun) {
@@ -357,16 +325,7 @@ class SlotCommandsIT {
         return matcher.group(1);
     }
 
-    private static ConnectRest connect() {
-        return pipeline.stack().connect();
-    }
-
     private static String one(String sql) throws Exception {
-        try (Connection connection = pipeline.stack().postgres().connect();
-                Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(sql)) {
-            row.next();
-            return String.valueOf(row.getString(1));
-        }
+        return String.valueOf(outbox.text(sql));
     }
 }

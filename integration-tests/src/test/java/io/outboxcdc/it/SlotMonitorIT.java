@@ -6,8 +6,8 @@ import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackProcess;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -31,6 +31,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -41,7 +42,6 @@ import static org.awaitility.Awaitility.await;
 @Tag("full")
 class SlotMonitorIT {
 
-    private static final Duration SOON = Duration.ofMinutes(3);
     private static final Map<String, String> SETTINGS = Map.ofEntries(
             Map.entry("state.stalled.after", "3s"),
             Map.entry("state.writer.age", "1s"),
@@ -58,6 +58,7 @@ class SlotMonitorIT {
     @TempDir
     static Path folder;
 
+    @AutoClose
     private static WatchedPipeline watched;
 
     @BeforeAll
@@ -66,13 +67,6 @@ class SlotMonitorIT {
         // A frozen worker is let go soon, and not before some samples have seen it.
         watched.execute("ALTER SYSTEM SET wal_sender_timeout = '20s'");
         watched.execute("SELECT pg_reload_conf()");
-    }
-
-    @AfterAll
-    static void stop() {
-        if (watched != null) {
-            watched.close();
-        }
     }
 
     @BeforeEach

@@ -139,7 +139,7 @@ class SlotRecoverIT extends OperatedPipeline {
                             .equals("RUNNING"));
         }
 
-        assertThat(recovery.awaitExit(SOON)).as(recovery.everything()).isEqualTo(1);
+        recovery.expect(1, SOON);
         assertThat(recovery.errors()).contains("spec.state: stopped", "strimzi.io/pause-reconciliation");
         assertThat(outbox.text("SELECT owes_events FROM outbox_slot")).isEqualTo("t");
 

@@ -2,17 +2,13 @@ package io.outboxcdc.it;
 
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.stack.ConnectRest;
-import io.outboxcdc.stack.GivenDatabaseConsent;
-import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackOptions;
 import io.outboxcdc.stack.StackSize;
-import io.outboxcdc.stack.StartupProgress;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -57,8 +53,7 @@ class StalledTaskIT {
         StackOptions options = TestHome.options()
                 .withBrokerSettings(Map.of("auto.create.topics.enable", autoCreate), Map.of())
                 .withWorkerSettings(Map.of("exactly.once.source.support", exactlyOnce));
-        try (OutboxPipeline pipeline =
-                OutboxPipeline.startWithoutConnector(options, GivenDatabaseConsent.NONE, StartupProgress.SILENT)) {
+        try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(options)) {
             deleteATopicUnderTheTask(pipeline);
         }
     }
@@ -67,12 +62,8 @@ class StalledTaskIT {
     @Tag("full")
     void smallRowsReachATopicWhoseLimitIsBelowTheBatchSize() throws Exception {
         try (SharedPipeline pipeline = SharedPipeline.startWithoutConnector();
-                Admin admin = admin(pipeline.stack());
                 Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
-            admin.createTopics(List.of(new NewTopic("outbox.event.small", 1, (short) 1)
-                            .configs(Map.of("max.message.bytes", "8192"))))
-                    .all()
-                    .get();
+            TestKafka.of(pipeline.stack()).createTopic("outbox.event.small", Map.of("max.message.bytes", "8192"));
             OutboxTable outbox = new OutboxTable(pipeline.stack().postgres());
             Map<UUID, OutboxRow> rows = new LinkedHashMap<>();
             while (rows.size() < 2_000) {
@@ -111,7 +102,7 @@ class StalledTaskIT {
     void theOffsetsTopicOfAnOlderInstallationGetsSmallSegments() throws Exception {
         ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "outbox-connect-offsets");
         try (SharedPipeline pipeline = SharedPipeline.startWithoutConnector();
-                Admin admin = admin(pipeline.stack())) {
+                Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers())) {
             admin.incrementalAlterConfigs(Map.of(
                             topic,
                             List.of(
@@ -141,9 +132,8 @@ class StalledTaskIT {
         StackOptions options = TestHome.options()
                 .withSize(new StackSize(3, 1))
                 .withWorkerSettings(Map.of("exactly.once.source.support", exactlyOnce));
-        try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
-                        options, GivenDatabaseConsent.NONE, StartupProgress.SILENT);
-                Admin admin = admin(pipeline.stack());
+        try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(options);
+                Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers());
                 Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
             ConnectRest connect = pipeline.stack().connect();
             connect.put(NAME, ConnectorVariant.json(ConnectorVariant.shipped("outbox-connector-at-least-once.json")));
@@ -169,8 +159,7 @@ class StalledTaskIT {
     @Test
     @Tag("full")
     void aMissingWalSegmentFailsTheTask() throws Exception {
-        try (OutboxPipeline pipeline =
-                OutboxPipeline.start(TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT)) {
+        try (OutboxPipeline pipeline = TestStacks.start(TestHome.options())) {
             ConnectRest connect = pipeline.stack().connect();
             OutboxTable outbox = new OutboxTable(pipeline.stack().postgres());
             awaitConfirmed(outbox);
@@ -190,8 +179,7 @@ class StalledTaskIT {
     @Test
     @Tag("ci")
     void aSlotInvalidatedUnderTheTaskFailsIt() throws Exception {
-        try (OutboxPipeline pipeline =
-                OutboxPipeline.start(TestHome.options(), GivenDatabaseConsent.NONE, StartupProgress.SILENT)) {
+        try (SharedPipeline pipeline = SharedPipeline.start()) {
             OutboxTable outbox = new OutboxTable(pipeline.stack().postgres());
             awaitConfirmed(outbox);
 
@@ -210,7 +198,7 @@ class StalledTaskIT {
     }
 
     private static void deleteATopicUnderTheTask(OutboxPipeline pipeline) throws Exception {
-        try (Admin admin = admin(pipeline.stack());
+        try (Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers());
                 Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
             ConnectRest connect = pipeline.stack().connect();
             connect.put(NAME, ConnectorVariant.json(ConnectorVariant.shipped("outbox-connector-at-least-once.json")));
@@ -255,9 +243,5 @@ class StalledTaskIT {
                 .flatMap(status -> status.tasks().stream())
                 .flatMap(task -> TaskFailure.of(task.trace()).stream())
                 .findFirst();
-    }
-
-    private static Admin admin(LocalStack stack) {
-        return TestStacks.admin(stack.bootstrapServers());
     }
 }

@@ -71,16 +71,10 @@ class StatusIT {
 
     private static String status(WatchedPipeline watched, int exitCode, String... options) throws Exception {
         LocalStack stack = watched.pipeline().stack();
-        Outboxctl run = Outboxctl.startWith(
-                Map.of(
-                        "JDBC_URL",
-                        stack.postgres().jdbcUrl(),
-                        "CONNECT_URL",
-                        stack.connectUrl().toString(),
-                        "KAFKA_BOOTSTRAP_SERVERS",
-                        stack.bootstrapServers()),
-                Stream.concat(Stream.of("status"), Stream.of(options)).toArray(String[]::new));
-        assertThat(run.awaitExit(SOON)).as(run::everything).isEqualTo(exitCode);
-        return run.output();
+        return Outboxctl.startWith(
+                        TestStacks.environment(stack),
+                        Stream.concat(Stream.of("status"), Stream.of(options)).toArray(String[]::new))
+                .expect(exitCode, SOON)
+                .output();
     }
 }

@@ -1,7 +1,6 @@
 package io.outboxcdc.it;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.it.faults.WorkerInstallation;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.PostgresAddress;
@@ -11,7 +10,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -95,16 +93,16 @@ class StockPipelineSwitchIT {
     }
 
     private static void run(LocalStack stack, String command, String argument) throws Exception {
-        Outboxctl run = Outboxctl.startWith(
-                Map.of("PGPASSWORD", stack.postgres().password()),
-                command,
-                "--connector=shop",
-                "--connect-url=" + stack.connectUrl(),
-                "--bootstrap-servers=" + stack.bootstrapServers(),
-                "--jdbc-url=" + RelayStack.jdbcUrl(stack.postgres()) + "?user="
-                        + stack.postgres().user(),
-                argument);
-        assertThat(run.awaitExit(SOON)).as(run::everything).isZero();
+        Outboxctl.startWith(
+                        Map.of("PGPASSWORD", stack.postgres().password()),
+                        command,
+                        "--connector=shop",
+                        "--connect-url=" + stack.connectUrl(),
+                        "--bootstrap-servers=" + stack.bootstrapServers(),
+                        "--jdbc-url=" + RelayStack.jdbcUrl(stack.postgres()) + "?user="
+                                + stack.postgres().user(),
+                        argument)
+                .expect(0, SOON);
     }
 
     private void assertMonitorIsOk(LocalStack stack) throws Exception {
@@ -133,14 +131,10 @@ class StockPipelineSwitchIT {
                         stack.connectUrl().toString())));
         try (MonitorProcess monitor = MonitorProcess.start(file, home.resolve("monitor.log"))) {
             await().during(Duration.ofSeconds(12)).atMost(SOON).untilAsserted(() -> {
-                try (InputStream detail =
-                        monitor.url().resolve("api/detail").toURL().openStream()) {
-                    JsonNode slot =
-                            new ObjectMapper().readTree(detail).path("slots").path(0);
-                    assertThat(slot.path("state").asText())
-                            .as(slot::toPrettyString)
-                            .isEqualTo("OK");
-                }
+                JsonNode slot = TestMonitors.json(monitor.url(), "api/detail")
+                        .path("slots")
+                        .path(0);
+                assertThat(slot.path("state").asText()).as(slot::toPrettyString).isEqualTo("OK");
             });
         }
     }

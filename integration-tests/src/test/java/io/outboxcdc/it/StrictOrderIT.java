@@ -156,7 +156,7 @@ class StrictOrderIT extends OperatedPipeline {
 
         try (SlotMonitor monitor = WatchedPipeline.monitor(file)) {
             await().atMost(SOON)
-                    .untilAsserted(() -> assertThat(DeadLettersIT.metrics(monitor))
+                    .untilAsserted(() -> assertThat(TestMonitors.page(monitor.url(), "metrics"))
                             .contains("held_aggregates" + labels + 1, "held_events" + labels + 1));
             await().atMost(SOON)
                     .until(() -> !outbox.text("SELECT deleted FROM strict.outbox_delete_old()")
@@ -168,8 +168,8 @@ class StrictOrderIT extends OperatedPipeline {
             run(0, REDRIVE + letter + " --set-null headers");
 
             await().atMost(SOON)
-                    .untilAsserted(
-                            () -> assertThat(DeadLettersIT.metrics(monitor)).contains("held_aggregates" + labels + 0));
+                    .untilAsserted(() -> assertThat(TestMonitors.page(monitor.url(), "metrics"))
+                            .contains("held_aggregates" + labels + 0));
         }
         topics.await("strict.event.old", follower, SOON);
         assertThat(topics.idsOf("strict.event.old")).hasSize(3).containsSubsequence(letter, follower);

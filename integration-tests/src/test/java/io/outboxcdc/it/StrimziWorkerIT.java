@@ -2,9 +2,7 @@ package io.outboxcdc.it;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.it.kubernetes.Resources;
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.OutboxPipeline;
-import io.outboxcdc.stack.StartupProgress;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,10 +40,8 @@ class StrimziWorkerIT {
                         .resolve(connector));
         settings.put("plugin.path", plugins.toString());
 
-        try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
-                        TestHome.options().withWorkerSettings(settings),
-                        GivenDatabaseConsent.NONE,
-                        StartupProgress.SILENT);
+        try (OutboxPipeline pipeline =
+                        TestStacks.startWithoutConnector(TestHome.options().withWorkerSettings(settings));
                 Topics topics = new Topics(pipeline.stack())) {
             JsonNode resource = Resources.only(
                     Resources.of(TestHome.path().resolve("connector-configs/strimzi/connectors/outbox-connector.yml")),

@@ -3,10 +3,8 @@ package io.outboxcdc.it;
 import io.outboxcdc.it.faults.WorkerInstallation;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.ConnectorStatus;
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackOptions;
-import io.outboxcdc.stack.StartupProgress;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -121,8 +119,7 @@ class SupportedVersionsIT {
         Releases.install(installation, connect, debezium);
         if (pipeline == null) {
             SharedPipeline.stopIdle();
-            pipeline = OutboxPipeline.startWithoutConnector(
-                    StackOptions.of(home), GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+            pipeline = TestStacks.startWithoutConnector(StackOptions.of(home));
         } else {
             pipeline.stack().connectProcess().start();
         }

@@ -1,6 +1,10 @@
 package io.outboxcdc.it;
 
+import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.LocalStack;
+import io.outboxcdc.stack.OutboxPipeline;
+import io.outboxcdc.stack.StackOptions;
+import io.outboxcdc.stack.StartupProgress;
 import org.apache.kafka.clients.admin.Admin;
 
 import java.time.Duration;
@@ -19,11 +23,25 @@ public final class TestStacks {
         return Admin.create(Map.of("bootstrap.servers", bootstrapServers));
     }
 
+    /** A pipeline on a stack of its own, with the shipped connector running. */
+    public static OutboxPipeline start(StackOptions options) {
+        return OutboxPipeline.start(options, GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+    }
+
+    public static OutboxPipeline startWithoutConnector(StackOptions options) {
+        return OutboxPipeline.startWithoutConnector(options, GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+    }
+
     /** The variables that {@code outboxctl up} prints. */
     public static Map<String, String> environment(LocalStack stack) {
+        return environment(stack, stack.postgres().jdbcUrl());
+    }
+
+    /** With another database or login. */
+    public static Map<String, String> environment(LocalStack stack, String jdbcUrl) {
         return Map.of(
                 "JDBC_URL",
-                stack.postgres().jdbcUrl(),
+                jdbcUrl,
                 "KAFKA_BOOTSTRAP_SERVERS",
                 stack.bootstrapServers(),
                 "CONNECT_URL",

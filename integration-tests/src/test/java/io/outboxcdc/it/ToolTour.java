@@ -6,7 +6,6 @@ import io.outboxcdc.monitor.SlotMonitor;
 import org.assertj.core.api.SoftAssertions;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,13 +110,10 @@ final class ToolTour implements Callable<SoftAssertions> {
         expect(spec.expected(phase, "find"), read("find", id.toString(), "--output=json", "--grace=2s"));
         expect(spec.expected(phase, "deadletters"), read("deadletters", "list", "--output=json"));
         softly.assertThatCode(() -> await().atMost(Duration.ofSeconds(15)).untilAsserted(() -> {
-                    try (InputStream body =
-                            monitor.url().resolve("api/status").toURL().openStream()) {
-                        JsonNode status = OperatedPipeline.JSON.readTree(body);
-                        assertThat(status.path("verdict").asText().toLowerCase(Locale.ROOT))
-                                .as("monitor: %s", status)
-                                .matches(health);
-                    }
+                    JsonNode status = TestMonitors.json(monitor.url(), "api/status");
+                    assertThat(status.path("verdict").asText().toLowerCase(Locale.ROOT))
+                            .as("monitor: %s", status)
+                            .matches(health);
                 }))
                 .doesNotThrowAnyException();
     }

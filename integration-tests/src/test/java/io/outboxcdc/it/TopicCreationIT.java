@@ -1,12 +1,10 @@
 package io.outboxcdc.it;
 
 import io.outboxcdc.stack.ConnectorStatus;
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackProcess;
 import io.outboxcdc.stack.StackSize;
-import io.outboxcdc.stack.StartupProgress;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,18 +29,11 @@ class TopicCreationIT {
 
     @Test
     void waitsWhileKafkaHasTooFewBrokers() throws Exception {
-        try (OutboxPipeline pipeline = OutboxPipeline.start(
-                        TestHome.options()
-                                .withSize(new StackSize(3, 1))
-                                .withBrokerSettings(
-                                        Map.of(
-                                                "broker.session.timeout.ms",
-                                                "9000",
-                                                "broker.heartbeat.interval.ms",
-                                                "2000"),
-                                        Map.of()),
-                        GivenDatabaseConsent.NONE,
-                        StartupProgress.SILENT);
+        try (OutboxPipeline pipeline = TestStacks.start(TestHome.options()
+                        .withSize(new StackSize(3, 1))
+                        .withBrokerSettings(
+                                Map.of("broker.session.timeout.ms", "9000", "broker.heartbeat.interval.ms", "2000"),
+                                Map.of()));
                 Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers());
                 Topics topics = new Topics(pipeline.stack())) {
             LocalStack stack = pipeline.stack();

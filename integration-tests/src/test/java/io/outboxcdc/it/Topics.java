@@ -27,7 +27,7 @@ import java.util.stream.StreamSupport;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Kafka's side of a test: what a {@code read_committed} consumer finds in a topic, as raw bytes. */
-final class Topics implements AutoCloseable {
+public final class Topics implements AutoCloseable {
 
     private final KafkaConsumer<byte[], byte[]> consumer;
 
@@ -49,7 +49,7 @@ final class Topics implements AutoCloseable {
                 () -> connect.get().status(OutboxPipeline.CONNECTOR).ifPresent(ConnectorStatus::throwIfFailed));
     }
 
-    Topics(String bootstrapServers) {
+    public Topics(String bootstrapServers) {
         this(bootstrapServers, () -> {});
     }
 
@@ -75,7 +75,7 @@ final class Topics implements AutoCloseable {
     }
 
     /** All that is committed in the topic now; none when there is no such topic. */
-    List<ConsumerRecord<byte[], byte[]>> records(String topic) {
+    public List<ConsumerRecord<byte[], byte[]>> records(String topic) {
         List<TopicPartition> partitions = consumer.listTopics().getOrDefault(topic, List.of()).stream()
                 .map(partition -> new TopicPartition(topic, partition.partition()))
                 .toList();
@@ -120,7 +120,7 @@ final class Topics implements AutoCloseable {
         }
     }
 
-    static String header(ConsumerRecord<byte[], byte[]> record, String name) {
+    public static String header(ConsumerRecord<byte[], byte[]> record, String name) {
         return new String(record.headers().lastHeader(name).value(), UTF_8);
     }
 

@@ -1,12 +1,10 @@
 package io.outboxcdc.it;
 
 import io.outboxcdc.stack.ConnectorStatus;
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.JvmProfile;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackOptions;
-import io.outboxcdc.stack.StartupProgress;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
@@ -46,8 +44,7 @@ class TwentyBacklogsIT {
         StackOptions options = TestHome.options()
                 .withJvms(JvmProfile.BENCHMARK)
                 .withWorkerSettings(Map.of("session.timeout.ms", "10000", "rebalance.timeout.ms", "20000"));
-        try (OutboxPipeline pipeline = OutboxPipeline.startWithoutConnector(
-                        options, GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(options);
                 Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers());
                 Topics topics = new Topics(pipeline.stack())) {
             LocalStack stack = pipeline.stack();

@@ -109,14 +109,10 @@ class UnattendedFailoverIT {
     }
 
     private void watch(LocalStack stack, TestServer primary, TestServer standby) throws IOException {
-        Map<String, String> environment = Map.of(
-                "JDBC_URL",
+        Map<String, String> environment = TestStacks.environment(
+                stack,
                 "jdbc:postgresql://localhost:%s,localhost:%s/postgres?user=postgres&targetServerType=primary"
-                        .formatted(primary.port(), standby.port()),
-                "KAFKA_BOOTSTRAP_SERVERS",
-                stack.bootstrapServers(),
-                "CONNECT_URL",
-                stack.connectUrl().toString());
+                        .formatted(primary.port(), standby.port()));
         for (int instance = 0; instance < 2; instance++) {
             services.add(Outboxctl.spawn(environment, "slot", "recover", "--watch", "--interval=1s"));
         }

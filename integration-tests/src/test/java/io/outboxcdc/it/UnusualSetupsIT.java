@@ -1,11 +1,8 @@
 package io.outboxcdc.it;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.ConnectorStatus;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,32 +29,11 @@ import static org.awaitility.Awaitility.await;
  * makes no event too many, loses none and stops nothing.
  */
 @Tag("full")
-class UnusualSetupsIT {
+class UnusualSetupsIT extends OnSharedPipeline {
 
     private static final String ROUTER = ConnectorVariant.ROUTER;
     private static final String DEAD_LETTERS = "outbox.dead-letter";
     private static final ObjectMapper JSON = new ObjectMapper();
-
-    private static SharedPipeline pipeline;
-    private static OutboxTable database;
-    private static Topics topics;
-
-    @BeforeAll
-    static void start() {
-        pipeline = SharedPipeline.startWithoutConnector();
-        database = new OutboxTable(pipeline.stack().postgres());
-        topics = new Topics(pipeline.stack().bootstrapServers());
-    }
-
-    @AfterAll
-    static void stop() {
-        if (topics != null) {
-            topics.close();
-        }
-        if (pipeline != null) {
-            pipeline.close();
-        }
-    }
 
     /** Publication and connector let every operation through, and tombstones behind deletes. */
     @ParameterizedTest
@@ -66,25 +42,25 @@ class UnusualSetupsIT {
         String name = "captured_" + skipped;
         ConnectorVariant everything =
                 ConnectorVariant.named(name).with("skipped.operations", skipped).with("tombstones.on.delete", "true");
-        everything.createTable(database, "jsonb");
-        database.execute("ALTER PUBLICATION " + name + " SET (publish = 'insert, update, delete, truncate')");
+        everything.createTable(outbox, "jsonb");
+        outbox.execute("ALTER PUBLICATION " + name + " SET (publish = 'insert, update, delete, truncate')");
         // Kept outside the row, so that an UPDATE of another column does not bring it.
-        database.execute("ALTER TABLE public." + name + " ALTER COLUMN payload SET STORAGE EXTERNAL");
+        outbox.execute("ALTER TABLE public." + name + " ALTER COLUMN payload SET STORAGE EXTERNAL");
         everything.deploy(connect());
 
         UUID changed = UUID.randomUUID();
         insert(name, changed, "'\"" + "x".repeat(5_000) + "\"'");
         UUID renamed = UUID.randomUUID();
-        database.execute("UPDATE public." + name + " SET event_type = 'Changed'");
-        database.execute("UPDATE public." + name + " SET id = '" + renamed + "'");
-        database.execute("INSERT INTO public." + name + " (id, aggregate_type, aggregate_id, payload) VALUES ('"
-                + renamed + "', '" + name + "', '1', '{}') ON CONFLICT (id) DO UPDATE SET event_type = 'Upserted'");
-        database.execute("DELETE FROM public." + name);
+        outbox.execute("UPDATE public." + name + " SET event_type = 'Changed'");
+        outbox.execute("UPDATE public." + name + " SET id = '" + renamed + "'");
+        outbox.execute("INSERT INTO public." + name + " (id, aggregate_type, aggregate_id, payload) VALUES ('" + renamed
+                + "', '" + name + "', '1', '{}') ON CONFLICT (id) DO UPDATE SET event_type = 'Upserted'");
+        outbox.execute("DELETE FROM public." + name);
         UUID filledLater = UUID.randomUUID();
-        database.execute(
+        outbox.execute(
                 "BEGIN; INSERT INTO public." + name + " (id, aggregate_type, aggregate_id) VALUES ('" + filledLater
                         + "', '" + name + "', '1'); UPDATE public." + name + " SET payload = '{\"late\": 1}'; COMMIT");
-        database.execute("TRUNCATE public." + name);
+        outbox.execute("TRUNCATE public." + name);
         UUID follower = UUID.randomUUID();
         insert(name, follower, "'{}'");
 
@@ -104,15 +80,15 @@ class UnusualSetupsIT {
                 .with("skipped.operations", "none")
                 .with("tombstones.on.delete", "true")
                 .with("provide.transaction.metadata", "true");
-        beside.createTable(database, "jsonb");
-        database.execute("CREATE TABLE public.beside_orders (id int PRIMARY KEY, state text)");
-        database.execute("ALTER PUBLICATION beside ADD TABLE public.beside_orders");
-        database.execute("ALTER PUBLICATION beside SET (publish = 'insert, update, delete')");
+        beside.createTable(outbox, "jsonb");
+        outbox.execute("CREATE TABLE public.beside_orders (id int PRIMARY KEY, state text)");
+        outbox.execute("ALTER PUBLICATION beside ADD TABLE public.beside_orders");
+        outbox.execute("ALTER PUBLICATION beside SET (publish = 'insert, update, delete')");
         beside.deploy(connect());
 
-        database.execute("INSERT INTO public.beside_orders VALUES (1, 'new')");
-        database.execute("UPDATE public.beside_orders SET state = 'paid'");
-        database.execute("DELETE FROM public.beside_orders");
+        outbox.execute("INSERT INTO public.beside_orders VALUES (1, 'new')");
+        outbox.execute("UPDATE public.beside_orders SET state = 'paid'");
+        outbox.execute("DELETE FROM public.beside_orders");
         UUID follower = UUID.randomUUID();
         insert(name, follower, "'{}'");
 
@@ -136,19 +112,19 @@ class UnusualSetupsIT {
         String name = "snapshot_" + mode + "_" + events;
         ConnectorVariant snapshot =
                 ConnectorVariant.named(name).with("snapshot.mode", mode).with(ROUTER + "snapshot.events", events);
-        snapshot.createTable(database, "jsonb");
+        snapshot.createTable(outbox, "jsonb");
         List<UUID> rows = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             rows.add(UUID.randomUUID());
             insert(name, rows.get(i), "'{}'");
         }
-        database.execute("SELECT pg_replication_slot_advance('" + name + "', pg_current_wal_lsn())");
+        outbox.execute("SELECT pg_replication_slot_advance('" + name + "', pg_current_wal_lsn())");
         rows.add(UUID.randomUUID());
         insert(name, rows.get(5), "'{}'");
-        database.execute("GRANT SELECT ON public." + name + " TO outbox_cdc");
+        outbox.execute("GRANT SELECT ON public." + name + " TO outbox_cdc");
         snapshot.deploy(connect());
         // Only then is the snapshot over.
-        await().atMost(SOON).until(() -> database.slotIsRead(name));
+        await().atMost(SOON).until(() -> outbox.slotIsRead(name));
         rows.add(UUID.randomUUID());
         insert(name, rows.get(6), "'{}'");
 
@@ -164,8 +140,8 @@ class UnusualSetupsIT {
                 .with(ROUTER + "table.field.event.timestamp", "created_at")
                 // The broker would drop records of long ago by their age.
                 .with("topic.creation.default.retention.ms", "-1");
-        timed.createTable(database, "jsonb");
-        database.execute("ALTER TABLE public.timed ALTER COLUMN created_at DROP NOT NULL");
+        timed.createTable(outbox, "jsonb");
+        outbox.execute("ALTER TABLE public.timed ALTER COLUMN created_at DROP NOT NULL");
         timed.deploy(connect());
         Map<String, Long> times = new LinkedHashMap<>();
         times.put("2024-01-02 03:04:05.123456+02", 1_704_157_445_123L);
@@ -194,7 +170,7 @@ class UnusualSetupsIT {
     void aPayloadThatIsNotJsonbKeepsEveryCharacter(String type) throws SQLException {
         String name = "payload_" + type;
         ConnectorVariant variant = ConnectorVariant.named(name);
-        variant.createTable(database, type);
+        variant.createTable(outbox, type);
         variant.deploy(connect());
 
         for (String payload : List.of(
@@ -217,7 +193,7 @@ class UnusualSetupsIT {
     void noRowIsLostWhereTheWorkerIsToTolerateErrors() throws SQLException {
         String name = "tolerant";
         ConnectorVariant tolerant = ConnectorVariant.named(name).with("errors.tolerance", "all");
-        tolerant.createTable(database, "jsonb");
+        tolerant.createTable(outbox, "jsonb");
         tolerant.deploy(connect());
         UUID first = UUID.randomUUID();
         UUID illegal = UUID.randomUUID();
@@ -225,7 +201,7 @@ class UnusualSetupsIT {
         UUID last = UUID.randomUUID();
 
         insert(name, first, "'{}'");
-        database.execute("INSERT INTO public.tolerant (id, aggregate_type, aggregate_id, payload) VALUES ('" + illegal
+        outbox.execute("INSERT INTO public.tolerant (id, aggregate_type, aggregate_id, payload) VALUES ('" + illegal
                 + "', 'a/b', '1', '{}')");
         insert(name, tooLarge, "to_jsonb(repeat('x', 2000000))");
         insert(name, last, "'{}'");
@@ -245,15 +221,15 @@ class UnusualSetupsIT {
                 .with("topic.creation.default.partitions", "2")
                 .with(ROUTER + "table.fields.additional.placement", "shard:partition")
                 .with(ROUTER + "topic.partitions", "2");
-        sharded.createTable(database, "jsonb");
-        database.execute("ALTER TABLE public.sharded ADD COLUMN shard int DEFAULT 1");
+        sharded.createTable(outbox, "jsonb");
+        outbox.execute("ALTER TABLE public.sharded ADD COLUMN shard int DEFAULT 1");
         sharded.deploy(connect());
         UUID first = UUID.randomUUID();
         UUID beyond = UUID.randomUUID();
         UUID last = UUID.randomUUID();
 
         insert(name, first, "'{}'");
-        database.execute("INSERT INTO public.sharded (id, aggregate_type, aggregate_id, payload, shard) VALUES ('"
+        outbox.execute("INSERT INTO public.sharded (id, aggregate_type, aggregate_id, payload, shard) VALUES ('"
                 + beyond + "', 'sharded', '1', '{}', 2)");
         insert(name, last, "'{}'");
 
@@ -264,13 +240,13 @@ class UnusualSetupsIT {
     }
 
     private static void insert(String table, UUID id, String payload) throws SQLException {
-        database.execute("INSERT INTO public." + table + " (id, aggregate_type, aggregate_id, payload) VALUES ('" + id
+        outbox.execute("INSERT INTO public." + table + " (id, aggregate_type, aggregate_id, payload) VALUES ('" + id
                 + "', '" + table + "', '1', " + payload + ")");
     }
 
     private static UUID insertAt(String table, String createdAt) throws SQLException {
         UUID id = UUID.randomUUID();
-        database.execute("INSERT INTO public." + table + " (id, aggregate_type, aggregate_id, payload, created_at)"
+        outbox.execute("INSERT INTO public." + table + " (id, aggregate_type, aggregate_id, payload, created_at)"
                 + " VALUES ('" + id + "', '" + table + "', '1', '{}', " + createdAt + ")");
         return id;
     }
@@ -285,10 +261,6 @@ class UnusualSetupsIT {
 
     private static String reason(UUID id) {
         return Topics.header(topics.await(DEAD_LETTERS, id, SOON), "outbox.error.reason");
-    }
-
-    private static ConnectRest connect() {
-        return pipeline.stack().connect();
     }
 
     private static void assertRunning(String connector) {

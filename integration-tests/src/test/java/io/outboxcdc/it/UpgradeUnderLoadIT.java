@@ -219,8 +219,8 @@ class UpgradeUnderLoadIT {
     }
 
     private String run(int exitCode, String line) throws Exception {
-        Outboxctl run = Outboxctl.startWith(TestStacks.environment(stack), line.split(" "));
-        assertThat(run.awaitExit(SOON)).as(run.everything()).isEqualTo(exitCode);
-        return run.output();
+        return Outboxctl.startWith(TestStacks.environment(stack), line.split(" "))
+                .expect(exitCode, SOON)
+                .output();
     }
 }

@@ -4,8 +4,6 @@ import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,30 +22,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 /** One pipeline for the tests of {@code outboxctl verify} in a class, and the ways in which they spoil it. */
-abstract class VerifiedPipeline {
+abstract class VerifiedPipeline extends OnSharedPipeline {
 
     static final Duration SOON = Duration.ofMinutes(3);
     static final Duration RUN = Duration.ofMinutes(5);
     static final String SECRET_PAYLOAD = "{\"card\": \"4111-not-to-be-shown\"}";
-
-    static SharedPipeline pipeline;
-    static OutboxTable outbox;
 
     @TempDir
     Path folder;
 
     @BeforeAll
     static void startPipeline() throws SQLException {
-        pipeline = SharedPipeline.start();
-        outbox = new OutboxTable(pipeline.stack().postgres());
+        deployConnector();
         outbox.execute("ALTER ROLE " + MONITOR + " PASSWORD '" + PASSWORD + "'");
-    }
-
-    @AfterAll
-    static void stopPipeline() {
-        if (pipeline != null) {
-            pipeline.close();
-        }
     }
 
     VerifyRun verify(String... more) throws Exception {
@@ -75,9 +62,7 @@ abstract class VerifiedPipeline {
 
     static UUID insertAndAwait(OutboxRow row) throws Exception {
         UUID id = outbox.insert(row);
-        try (Topics topics = new Topics(pipeline.stack())) {
-            topics.await("outbox.event." + row.aggregateType(), id, SOON);
-        }
+        topics.await("outbox.event." + row.aggregateType(), id, SOON);
         return id;
     }
 
@@ -113,10 +98,7 @@ abstract class VerifiedPipeline {
         ProducerRecord<String, String> record =
                 new ProducerRecord<>(topic, null, time.toEpochMilli(), "1", SECRET_PAYLOAD);
         record.headers().add("id", id.getBytes(UTF_8));
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", pipeline.stack().bootstrapServers());
-        try (KafkaProducer<String, String> producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        try (KafkaProducer<String, String> producer = kafka().producer(Map.of())) {
             producer.send(record).get();
         }
     }

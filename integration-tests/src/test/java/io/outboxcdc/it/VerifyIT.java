@@ -288,22 +288,21 @@ class VerifyIT extends VerifiedPipeline {
         insertAndAwait(OutboxRow.of("unheard"));
 
         Outboxctl run = Outboxctl.startScript(
-                Path.of("sh"),
-                Map.of("PGPASSWORD", PASSWORD),
-                "-c",
-                "exec \"$0\" \"$@\" >/dev/full",
-                TestHome.path().resolve("outboxctl").toString(),
-                "verify",
-                "--jdbc-url",
-                url(MONITOR),
-                "--bootstrap-servers",
-                pipeline.stack().bootstrapServers(),
-                "--aggregate-type",
-                "unheard",
-                "--json",
-                "-");
-
-        assertThat(run.awaitExit(RUN)).as(run.everything()).isEqualTo(NOT_CHECKED);
+                        Path.of("sh"),
+                        Map.of("PGPASSWORD", PASSWORD),
+                        "-c",
+                        "exec \"$0\" \"$@\" >/dev/full",
+                        TestHome.path().resolve("outboxctl").toString(),
+                        "verify",
+                        "--jdbc-url",
+                        url(MONITOR),
+                        "--bootstrap-servers",
+                        pipeline.stack().bootstrapServers(),
+                        "--aggregate-type",
+                        "unheard",
+                        "--json",
+                        "-")
+                .expect(NOT_CHECKED, RUN);
         assertThat(run.errors()).contains("the standard output cannot be written");
     }
 

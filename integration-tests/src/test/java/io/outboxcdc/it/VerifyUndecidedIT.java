@@ -6,7 +6,6 @@ import io.outboxcdc.it.sql.TestServer;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.sql.OutboxSql;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -82,8 +81,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
         Outboxctl run;
         try (Connection holder = pipeline.stack().postgres().connect();
                 Statement statement = holder.createStatement();
-                Admin admin = Admin.create(
-                        Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()))) {
+                Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers())) {
             holder.setAutoCommit(false);
             statement.execute("LOCK TABLE expiring");
             run = start(url(MONITOR), "--table", "expiring", "--topics", "old.expiring");
@@ -96,7 +94,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
                     .get();
         }
 
-        assertThat(run.awaitExit(RUN)).as(run.everything()).isEqualTo(UNDECIDED);
+        run.expect(UNDECIDED, RUN);
         assertThat(run.output()).contains("has dropped its oldest records");
     }
 
@@ -149,7 +147,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
             other.abortTransaction();
         }
 
-        assertThat(waiting.awaitExit(RUN)).as(waiting.everything()).isEqualTo(CLEAN);
+        waiting.expect(CLEAN, RUN);
     }
 
     @Test
@@ -227,17 +225,11 @@ class VerifyUndecidedIT extends VerifiedPipeline {
         for (int seq = 0; seq < ids.size(); seq++) {
             outbox.execute("INSERT INTO cut VALUES ('%s', 'cut', '1', now(), %d)".formatted(ids.get(seq), seq));
         }
-        try (Admin admin =
-                Admin.create(Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()))) {
-            NewTopic topic = new NewTopic("old.cut", 1, (short) 1).configs(Map.of("retention.bytes", "1000000"));
-            admin.createTopics(List.of(topic)).all().get();
-            for (int sent : List.of(0, 1, 0, 1)) {
-                send("old.cut", ids.get(sent));
-            }
-            admin.deleteRecords(Map.of(new TopicPartition("old.cut", 0), RecordsToDelete.beforeOffset(1)))
-                    .all()
-                    .get();
+        kafka().createTopic("old.cut", Map.of("retention.bytes", "1000000"));
+        for (int sent : List.of(0, 1, 0, 1)) {
+            send("old.cut", ids.get(sent));
         }
+        kafka().deleteRecordsBefore("old.cut", 0, 1);
 
         VerifyRun run = verify("--table", "cut", "--topics", "old.cut", "--order-by", "seq", "--at-least-once");
 

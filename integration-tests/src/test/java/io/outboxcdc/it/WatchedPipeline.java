@@ -4,17 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
-import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.ConnectorStart;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.DeliverySign;
-import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
-import io.outboxcdc.stack.StartupProgress;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -32,10 +28,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -86,8 +79,7 @@ final class WatchedPipeline implements AutoCloseable {
         // For so long a task that Kafka has left alone keeps its slot. By the stack's 10 s it could be gone before its
         // alert was told.
         Map<String, String> worker = Map.of("task.shutdown.graceful.timeout.ms", "60000");
-        OutboxPipeline pipeline = OutboxPipeline.start(
-                TestHome.options().withWorkerSettings(worker), GivenDatabaseConsent.NONE, StartupProgress.SILENT);
+        OutboxPipeline pipeline = TestStacks.start(TestHome.options().withWorkerSettings(worker));
         return watch(pipeline, pipeline::close, folder, settings);
     }
 
@@ -101,15 +93,14 @@ final class WatchedPipeline implements AutoCloseable {
             exchange.close();
         });
         webhook.start();
-        execute(pipeline, "ALTER ROLE outbox_monitor PASSWORD '" + SECRET + "'");
+        new OutboxTable(pipeline.stack().postgres()).execute("ALTER ROLE outbox_monitor PASSWORD '" + SECRET + "'");
         Path configuration = configure(folder, settings, pipeline, webhook);
         return new WatchedPipeline(pipeline, release, webhook, messages, monitor(configuration));
     }
 
     /** Starts a monitor by such a file. Returns when it has taken a sample. */
     static SlotMonitor monitor(Path configuration) throws Exception {
-        SlotMonitor monitor =
-                SlotMonitor.start(ConfigurationReader.read(configuration, Map.of(PASSWORD, SECRET), AlertRule.names()));
+        SlotMonitor monitor = TestMonitors.start(configuration, Map.of(PASSWORD, SECRET));
         URL status = monitor.url().resolve("api/status").toURL();
         await().atMost(Duration.ofMinutes(2))
                 .until(() -> ((HttpURLConnection) status.openConnection()).getResponseCode() == 200);
@@ -301,24 +292,16 @@ final class WatchedPipeline implements AutoCloseable {
     }
 
     void execute(String sql) {
-        execute(pipeline, sql);
-    }
-
-    private static void execute(OutboxPipeline pipeline, String sql) {
-        try (Connection connection = pipeline.stack().postgres().connect();
-                Statement statement = connection.createStatement()) {
-            statement.execute(sql);
+        try {
+            outbox().execute(sql);
         } catch (SQLException e) {
             throw new IllegalStateException(sql, e);
         }
     }
 
     String one(String sql) {
-        try (Connection connection = pipeline.stack().postgres().connect();
-                Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(sql)) {
-            row.next();
-            return row.getString(1);
+        try {
+            return outbox().text(sql);
         } catch (SQLException e) {
             throw new IllegalStateException(sql, e);
         }

@@ -1,14 +1,13 @@
 package io.outboxcdc.it.faults;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.cli.Outboxctl;
+import io.outboxcdc.it.CommandResult;
+import io.outboxcdc.it.TestMonitors;
+import io.outboxcdc.it.TestStacks;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.stack.LocalStack;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -16,7 +15,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -117,7 +115,7 @@ final class AuditedPipeline implements AutoCloseable {
         assertThat(repair.find()).as(status).isTrue();
 
         // Exit code 3 reports the duplicates that put the newest event of each aggregate last again.
-        assertThat(run(Set.of(0, 3), repair.group(1) + " --yes")).containsPattern("lost +0");
+        assertThat(run(repair.group(1) + " --yes").expect(0, 3)).containsPattern("lost +0");
 
         awaitAudited();
         await().atMost(SOON).untilAsserted(() -> assertThat(alerts()).doesNotContain(ALERT));
@@ -131,29 +129,17 @@ final class AuditedPipeline implements AutoCloseable {
     }
 
     String run(int exitCode, String command) {
-        return run(Set.of(exitCode), command);
+        return run(command).expect(exitCode);
     }
 
-    private String run(Set<Integer> exitCodes, String command) {
-        StringWriter output = new StringWriter();
-        PrintWriter printer = new PrintWriter(output, true);
-        Map<String, String> environment = Map.of(
-                "JDBC_URL",
-                stack.postgres().jdbcUrl(),
-                "CONNECT_URL",
-                stack.connectUrl().toString(),
-                "KAFKA_BOOTSTRAP_SERVERS",
-                stack.bootstrapServers());
-        assertThat(Outboxctl.run(environment, printer, printer, command.split(" ")))
-                .as(output::toString)
-                .isIn(exitCodes);
-        System.out.println(output);
-        return output.toString();
+    private CommandResult run(String command) {
+        CommandResult result = CommandResult.of(TestStacks.environment(stack), command.split(" "));
+        System.out.println(result.text());
+        return result;
     }
 
     private String alerts() throws IOException {
-        return new ObjectMapper()
-                .readTree(TrialMonitor.get(monitor, "/api/detail"))
+        return TestMonitors.json(monitor.url(), "/api/detail")
                 .required("alerts")
                 .toString();
     }

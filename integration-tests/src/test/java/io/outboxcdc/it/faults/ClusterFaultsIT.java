@@ -1,6 +1,7 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.client.ledger.Aggregate;
+import io.outboxcdc.it.TestKafka;
 import io.outboxcdc.it.TestStacks;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.OutboxPipeline;
@@ -96,12 +97,10 @@ class ClusterFaultsIT extends PipelineTrials {
     void aWorkerKilledWhileOneTopicWaitsForItsBroker() throws Exception {
         Aggregate waiting = new Aggregate("waiting", "w1");
         StackProcess broker = stack.brokers().get(1);
-        try (Trial trial = stack.trial("one topic without its broker, then worker SIGKILL");
-                Admin admin = admin()) {
-            admin.createTopics(List.of(new NewTopic("outbox.event.waiting", Map.of(0, List.of(2)))
-                            .configs(Map.of("min.insync.replicas", "1"))))
-                    .all()
-                    .get();
+        try (Trial trial = stack.trial("one topic without its broker, then worker SIGKILL")) {
+            TestKafka.of(stack.stack())
+                    .createTopics(List.of(new NewTopic("outbox.event.waiting", Map.of(0, List.of(2)))
+                            .configs(Map.of("min.insync.replicas", "1"))));
             trial.hurt(broker::kill);
             try (Connection connection = stack.open()) {
                 List<UUID> rows = FaultStack.insert(connection, waiting.type(), waiting.id(), 100);
@@ -149,7 +148,7 @@ class ClusterFaultsIT extends PipelineTrials {
     }
 
     private StackProcess leaderOf(String topic) throws Exception {
-        try (Admin admin = admin()) {
+        try (Admin admin = TestStacks.admin(stack.stack().bootstrapServers())) {
             // A topic that was just made is not known to each broker yet.
             TopicDescription found = await().atMost(SOON)
                     .ignoreExceptionsMatching(e -> e.getCause() instanceof UnknownTopicOrPartitionException)
@@ -161,9 +160,5 @@ class ClusterFaultsIT extends PipelineTrials {
                             Objects::nonNull);
             return stack.brokers().get(found.partitions().get(0).leader().id() - 1);
         }
-    }
-
-    private Admin admin() {
-        return TestStacks.admin(stack.stack().bootstrapServers());
     }
 }

@@ -4,6 +4,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.outboxcdc.client.inbox.InboxConsumer;
 import io.outboxcdc.client.inbox.InboxConsumerBuilder;
 import io.outboxcdc.it.SharedPipeline;
+import io.outboxcdc.it.TestKafka;
 import io.outboxcdc.it.TestStacks;
 import io.outboxcdc.sql.SqlScripts;
 import org.apache.kafka.clients.admin.Admin;
@@ -12,7 +13,6 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -192,15 +192,9 @@ class ConsumerFailoverIT {
     /** Sends the next ten numbers to each partition. The transaction's marker leaves a gap in the offsets. */
     @SuppressWarnings("FutureReturnValueIgnored") // The commit reports failures.
     private void send() {
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers",
-                pipeline.stack().bootstrapServers(),
-                "transactional.id",
-                topic,
-                "max.in.flight.requests.per.connection",
-                1);
+        Map<String, Object> settings = Map.of("transactional.id", topic, "max.in.flight.requests.per.connection", 1);
         try (KafkaProducer<String, String> producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+                TestKafka.of(pipeline.stack()).producer(settings)) {
             producer.initTransactions();
             producer.beginTransaction();
             for (int i = 0; i < 10; i++) {

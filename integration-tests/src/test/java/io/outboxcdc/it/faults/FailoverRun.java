@@ -6,6 +6,7 @@ import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.cli.Outboxctl;
 import io.outboxcdc.client.ledger.Ledger;
 import io.outboxcdc.devcli.demo.EventReader;
+import io.outboxcdc.it.TestMonitors;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.OutboxPipeline;
@@ -139,7 +140,7 @@ final class FailoverRun implements AutoCloseable {
     /** The tools report these events, and no gap. */
     void assertReported(Set<UUID> abandoned) throws Exception {
         await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(TrialMonitor.get(monitor, "/api/detail"))
+                .untilAsserted(() -> assertThat(TestMonitors.page(monitor.url(), "/api/detail"))
                         .contains("\"state\":\"OK\"", "HISTORY_DIVERGED")
                         .doesNotContain("OutboxOffset"));
         stack.execute("SELECT outbox_delete_old()");

@@ -5,6 +5,7 @@ import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.client.ledger.Aggregate;
 import io.outboxcdc.it.Shell;
+import io.outboxcdc.it.SqlDatabase;
 import io.outboxcdc.it.TestHome;
 import io.outboxcdc.it.VerifyRun;
 import io.outboxcdc.stack.ConnectorStart;
@@ -37,7 +38,7 @@ import java.util.function.Function;
 import static org.awaitility.Awaitility.await;
 
 /** One stack for the trials of a class, and what they do to it. */
-final class FaultStack implements AutoCloseable {
+final class FaultStack implements SqlDatabase, AutoCloseable {
 
     private static final double TRANSACTIONS_PER_SECOND = 250;
     private static final Aggregate ORDER = new Aggregate("order", "o1");
@@ -252,21 +253,9 @@ final class FaultStack implements AutoCloseable {
         return connection;
     }
 
-    void execute(String sql) throws SQLException {
-        try (Connection connection = stack().postgres().connect();
-                Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        }
-    }
-
-    /** The first column of the only row. */
-    String text(String query) throws SQLException {
-        try (Connection connection = stack().postgres().connect();
-                Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(query)) {
-            row.next();
-            return row.getString(1);
-        }
+    @Override
+    public Connection connect() throws SQLException {
+        return stack().postgres().connect();
     }
 
     /** Inserts rows of one aggregate in the caller's transaction; their ids, in order. */

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.it.TestHome;
+import io.outboxcdc.it.TestKafka;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.StackProcess;
 import io.outboxcdc.stack.StackSize;
@@ -10,7 +11,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -278,9 +278,7 @@ class KafkaContinuityMatrixIT {
     }
 
     static void create(KafkaIncident incident, NewTopic topic) throws Exception {
-        try (Admin admin = incident.admin()) {
-            admin.createTopics(List.of(topic)).all().get();
-        }
+        TestKafka.of(incident.stack()).createTopics(List.of(topic));
     }
 
     /** Asks with a new client each time, because one that has reached an isolated broker keeps getting its stale answer. */
@@ -302,10 +300,7 @@ class KafkaContinuityMatrixIT {
     /** With aborted records, which take offsets but are not read. */
     @SuppressWarnings("FutureReturnValueIgnored") // flushed
     private static void refill(LocalStack stack) {
-        try (KafkaProducer<String, String> other = new KafkaProducer<>(
-                Map.of("bootstrap.servers", stack.bootstrapServers(), "transactional.id", "other"),
-                new StringSerializer(),
-                new StringSerializer())) {
+        try (KafkaProducer<String, String> other = TestKafka.of(stack).producer(Map.of("transactional.id", "other"))) {
             other.initTransactions();
             other.beginTransaction();
             for (int n = 0; n < 500; n++) {

@@ -1,20 +1,18 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.cli.Outboxctl;
+import io.outboxcdc.it.OutboxTable;
+import io.outboxcdc.it.TestStacks;
+import io.outboxcdc.it.Topics;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.LocalStack;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -99,7 +97,7 @@ record KafkaIncident(LocalStack stack, Profile profile, String connector, Map<St
     }
 
     Admin admin() {
-        return Admin.create(Map.of("bootstrap.servers", stack.bootstrapServers()));
+        return TestStacks.admin(stack.bootstrapServers());
     }
 
     void deleteTopics(String... names) throws Exception {
@@ -110,37 +108,15 @@ record KafkaIncident(LocalStack stack, Profile profile, String connector, Map<St
     }
 
     String query(String sql) throws SQLException {
-        try (Connection connection = stack.postgres().connect();
-                Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(sql)) {
-            row.next();
-            return row.getString(1);
-        }
+        return new OutboxTable(stack.postgres()).text(sql);
     }
 
     Map<String, List<UUID>> inKafka() {
         Map<String, List<UUID>> found = new HashMap<>();
-        try (KafkaConsumer<String, String> consumer = new KafkaConsumer<>(
-                Map.of(
-                        "bootstrap.servers",
-                        stack.bootstrapServers(),
-                        "isolation.level",
-                        "read_committed",
-                        "fetch.max.wait.ms",
-                        20),
-                new StringDeserializer(),
-                new StringDeserializer())) {
-            List<TopicPartition> partitions = consumer.listTopics().getOrDefault(TOPIC, List.of()).stream()
-                    .map(each -> new TopicPartition(TOPIC, each.partition()))
-                    .toList();
-            consumer.assign(partitions);
-            consumer.seekToBeginning(partitions);
-            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
-            while (ends.entrySet().stream().anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {
-                consumer.poll(Duration.ofMillis(50))
-                        .forEach(record -> found.computeIfAbsent(record.key(), unused -> new ArrayList<>())
-                                .add(UUID.fromString(new String(
-                                        record.headers().lastHeader("id").value(), UTF_8))));
+        try (Topics topics = new Topics(stack.bootstrapServers())) {
+            for (ConsumerRecord<byte[], byte[]> record : topics.records(TOPIC)) {
+                found.computeIfAbsent(new String(record.key(), UTF_8), unused -> new ArrayList<>())
+                        .add(UUID.fromString(Topics.header(record, "id")));
             }
         }
         return found;
@@ -155,16 +131,6 @@ record KafkaIncident(LocalStack stack, Profile profile, String connector, Map<St
 
     int outboxctl(StringWriter output, String... arguments) {
         PrintWriter printer = new PrintWriter(output, true);
-        return Outboxctl.run(
-                Map.of(
-                        "JDBC_URL",
-                        stack.postgres().jdbcUrl(),
-                        "CONNECT_URL",
-                        stack.connectUrl().toString(),
-                        "KAFKA_BOOTSTRAP_SERVERS",
-                        stack.bootstrapServers()),
-                printer,
-                printer,
-                arguments);
+        return Outboxctl.run(TestStacks.environment(stack), printer, printer, arguments);
     }
 }

@@ -1,15 +1,10 @@
 package io.outboxcdc.it.faults;
 
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.config.ConfigResource;
+import io.outboxcdc.it.TestKafka;
 import org.junit.jupiter.api.Test;
 
 import java.io.StringWriter;
 import java.nio.file.Files;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.FutureTask;
 
 import static io.outboxcdc.it.faults.OffsetCollection.SOON;
@@ -41,12 +36,7 @@ class OffsetWriteIT extends PipelineTrials {
     }
 
     private static void limitOffsetRecords(KafkaIncident incident, int bytes) throws Exception {
-        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "outbox-connect-offsets");
-        ConfigEntry limit = new ConfigEntry("max.message.bytes", Integer.toString(bytes));
-        try (Admin admin = incident.admin()) {
-            admin.incrementalAlterConfigs(Map.of(topic, List.of(new AlterConfigOp(limit, AlterConfigOp.OpType.SET))))
-                    .all()
-                    .get();
-        }
+        TestKafka.of(incident.stack())
+                .configure("outbox-connect-offsets", "max.message.bytes", Integer.toString(bytes));
     }
 }

@@ -1,18 +1,14 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
+import io.outboxcdc.it.TestMonitors;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,21 +38,13 @@ final class TrialMonitor {
 
     /** The JSON that it has of its slots and connectors. */
     static String status(SlotMonitor monitor) throws IOException {
-        return get(monitor, "/api/status");
-    }
-
-    static String get(SlotMonitor monitor, String path) throws IOException {
-        try (InputStream answer = monitor.url().resolve(path).toURL().openStream()) {
-            return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
-        }
+        return TestMonitors.page(monitor.url(), "/api/status");
     }
 
     /** It calls the database {@code shop} and the Connect cluster {@code main}; {@code more} are further lines of its file. */
     static SlotMonitor start(Path folder, PostgresAddress database, URI worker, String... more) throws Exception {
         List<String> lines = new ArrayList<>(List.of(
-                "http.port=0",
                 "sample.interval=500ms",
-                "state.file=" + folder.resolve("state.json"),
                 "databases=shop",
                 "database.shop.jdbc.url=jdbc:postgresql://%s:%d/%s"
                         .formatted(database.host(), database.port(), database.database()),
@@ -65,8 +53,6 @@ final class TrialMonitor {
                 "connect.clusters=main",
                 "connect.main.url=" + worker));
         lines.addAll(List.of(more));
-        Path file = Files.write(folder.resolve("monitor.properties"), lines);
-        return SlotMonitor.start(
-                ConfigurationReader.read(file, Map.of("PASSWORD", database.password()), AlertRule.names()));
+        return TestMonitors.start(folder, Map.of("PASSWORD", database.password()), lines);
     }
 }

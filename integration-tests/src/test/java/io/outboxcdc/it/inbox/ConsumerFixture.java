@@ -4,7 +4,7 @@ import io.outboxcdc.client.inbox.InboxConsumer;
 import io.outboxcdc.client.inbox.InboxConsumerBuilder;
 import io.outboxcdc.client.inbox.MessageHandler;
 import io.outboxcdc.client.inbox.RetryPolicy;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
@@ -23,6 +23,7 @@ abstract class ConsumerFixture {
     static final Duration SOON = Duration.ofMinutes(3);
     static final RetryPolicy QUICK = RetryPolicy.forever().withDelays(Duration.ofMillis(50), Duration.ofMillis(200));
 
+    @AutoClose
     static InboxStack stack;
 
     /** The topic of a test, and the name of its consumer. */
@@ -34,13 +35,6 @@ abstract class ConsumerFixture {
     @BeforeAll
     static void start() throws SQLException {
         stack = InboxStack.start();
-    }
-
-    @AfterAll
-    static void stop() {
-        if (stack != null) {
-            stack.close();
-        }
     }
 
     @BeforeEach

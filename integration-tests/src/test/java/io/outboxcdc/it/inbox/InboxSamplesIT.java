@@ -17,18 +17,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** The consumers and the statements of the how-tos and of the page on natural idempotence. */
 class InboxSamplesIT {
-
-    private static final Duration SOON = Duration.ofMinutes(3);
 
     @TempDir
     private Path folder;

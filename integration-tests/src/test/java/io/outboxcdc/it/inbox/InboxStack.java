@@ -2,6 +2,7 @@ package io.outboxcdc.it.inbox;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.outboxcdc.it.SharedPipeline;
+import io.outboxcdc.it.SqlDatabase;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.apache.kafka.clients.admin.Admin;
@@ -35,7 +36,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 /** The pipeline, a pool as a consumer has one, a producer, and what a test asks of database and broker. */
-final class InboxStack implements AutoCloseable {
+final class InboxStack implements SqlDatabase, AutoCloseable {
 
     private static final String EFFECTS = """
             CREATE TABLE IF NOT EXISTS public.effect (
@@ -175,11 +176,9 @@ final class InboxStack implements AutoCloseable {
         return lag;
     }
 
-    void execute(String sql) throws SQLException {
-        try (Connection connection = pipeline.stack().postgres().connect();
-                Statement statement = connection.createStatement()) {
-            statement.execute(sql);
-        }
+    @Override
+    public Connection connect() throws SQLException {
+        return pipeline.stack().postgres().connect();
     }
 
     /** The first column as text. */

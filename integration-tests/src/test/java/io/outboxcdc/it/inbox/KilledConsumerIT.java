@@ -1,6 +1,6 @@
 package io.outboxcdc.it.inbox;
 
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +26,7 @@ class KilledConsumerIT {
     private static final int KEYS = 20;
     private static final Duration PAUSE = Duration.ofSeconds(40);
 
+    @AutoClose
     private static InboxStack stack;
 
     @TempDir
@@ -37,13 +38,6 @@ class KilledConsumerIT {
     @BeforeAll
     static void start() throws SQLException {
         stack = InboxStack.start();
-    }
-
-    @AfterAll
-    static void stop() {
-        if (stack != null) {
-            stack.close();
-        }
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.outboxcdc.it.ConnectorVariant;
 import io.outboxcdc.it.MySqlPipeline;
 import io.outboxcdc.it.MySqlServer.Flavor;
 import io.outboxcdc.it.RequiresProgram;
+import io.outboxcdc.it.TestStacks;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.JvmProfile;
 import org.apache.kafka.clients.admin.Admin;
@@ -47,8 +48,7 @@ class MySqlBenchmarkIT {
             pipeline.server.sql(insert(-2, -1));
             ROUTERS.forEach(router -> pipeline.awaitIds(router, 2));
             ROUTERS.forEach(connect::stop);
-            try (Admin admin =
-                    Admin.create(Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()))) {
+            try (Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers())) {
                 ROUTERS.forEach(router -> awaitStopped(connect, router));
                 for (int round = 0; round <= ROUNDS; round++) {
                     pipeline.server.sql(IntStream.range(round * BACKLOG / 10, (round + 1) * BACKLOG / 10)

@@ -3,9 +3,8 @@ package io.outboxcdc.it.sql;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
-import io.outboxcdc.admin.internal.alert.AlertRule;
+import io.outboxcdc.it.TestMonitors;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.config.ConfigurationReader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -14,10 +13,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -169,10 +166,7 @@ class AlertmanagerIT {
     }
 
     private static String firing(SlotMonitor monitor) throws IOException {
-        try (InputStream stream =
-                URI.create(monitor.url() + "api/detail").toURL().openStream()) {
-            return new ObjectMapper().readTree(stream).required("alerts").toString();
-        }
+        return TestMonitors.detail(monitor.url()).required("alerts").toString();
     }
 
     /** The names of alerts that a person was told of, with this status. */
@@ -186,12 +180,11 @@ class AlertmanagerIT {
     }
 
     private SlotMonitor watch(TestDatabase shop, TestDatabase stock) throws Exception {
-        Path file = Files.write(
-                folder.resolve("monitor.properties"),
+        return TestMonitors.start(
+                folder,
+                Map.of(),
                 List.of(
                         "sample.interval=500ms",
-                        "http.port=0",
-                        "state.file=" + folder.resolve("state.json"),
                         "databases=shop,stock",
                         "database.shop.jdbc.url=" + url(shop),
                         "database.shop.slots=outbox",
@@ -199,7 +192,6 @@ class AlertmanagerIT {
                         "database.stock.slots=outbox",
                         "alert.alertmanager.url=" + url,
                         "alert.resolve.after=1s"));
-        return SlotMonitor.start(ConfigurationReader.read(file, Map.of(), AlertRule.names()));
     }
 
     private static String url(TestDatabase database) {

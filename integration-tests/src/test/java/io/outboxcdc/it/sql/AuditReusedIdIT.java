@@ -2,14 +2,12 @@ package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.cli.Outboxctl;
+import io.outboxcdc.it.CommandResult;
 import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
 
@@ -115,12 +113,9 @@ class AuditReusedIdIT extends AuditedDatabase {
     }
 
     private void replay(int count) {
-        StringWriter text = new StringWriter();
-        PrintWriter out = new PrintWriter(text);
         String command = "replay --since=1d --rate=100000 --yes --name=r" + count;
-        assertThat(Outboxctl.run(Map.of("JDBC_URL", database.url("postgres")), out, out, command.split(" ")))
-                .as(text::toString)
-                .isZero();
+        CommandResult.of(Map.of("JDBC_URL", database.url("postgres")), command.split(" "))
+                .expect(0);
     }
 
     private void publishReplay(List<String> ids, int count) {

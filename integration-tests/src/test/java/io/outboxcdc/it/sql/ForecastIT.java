@@ -1,17 +1,13 @@
 package io.outboxcdc.it.sql;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.admin.internal.alert.AlertRule;
+import io.outboxcdc.it.TestMonitors;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.config.ConfigurationReader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -55,7 +51,6 @@ class ForecastIT {
 
     private static final int MOST_TRIALS = 5;
     private static final Set<Long> SECOND_HALF = Set.of(5L, 6L, 7L, 8L, 9L);
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     @TempDir
     private Path folder;
@@ -156,8 +151,6 @@ class ForecastIT {
     private static SlotMonitor watch(Path folder, TestDatabase database, SmallWalVolume volume, String... settings)
             throws Exception {
         List<String> lines = new ArrayList<>(List.of(
-                "http.port=0",
-                "state.file=" + folder.resolve("state.json"),
                 "databases=shop",
                 "database.shop.jdbc.url=" + database.url("outbox_monitor").replaceAll("\\?.*", ""),
                 "database.shop.slots=outbox",
@@ -166,12 +159,11 @@ class ForecastIT {
                 "action.heartbeat=on",
                 "action.stop=on"));
         lines.addAll(List.of(settings));
-        Path file = Files.write(folder.resolve("monitor.properties"), lines);
-        return SlotMonitor.start(ConfigurationReader.read(file, Map.of(), AlertRule.names()));
+        return TestMonitors.start(folder, Map.of(), lines);
     }
 
     private static Prediction look(SlotMonitor monitor) throws IOException {
-        JsonNode detail = detail(monitor);
+        JsonNode detail = TestMonitors.detail(monitor.url());
         Set<String> alerts = new HashSet<>();
         detail.path("alerts").forEach(alert -> alerts.add(alert.path("name").asText()));
         JsonNode slot = detail.path("slots").path(0);
@@ -181,13 +173,6 @@ class ForecastIT {
                 slot.path("retained_bytes").asLong(),
                 slot.path("eta_seconds").asDouble(Double.POSITIVE_INFINITY),
                 alerts);
-    }
-
-    private static JsonNode detail(SlotMonitor monitor) throws IOException {
-        try (InputStream stream =
-                URI.create(monitor.url() + "api/detail").toURL().openStream()) {
-            return JSON.readTree(stream);
-        }
     }
 
     /** Somebody who writes beside the outbox, at a steady pace; rounds that were missed are made up for. */

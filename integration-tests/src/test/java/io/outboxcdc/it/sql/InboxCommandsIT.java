@@ -1,13 +1,11 @@
 package io.outboxcdc.it.sql;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.admin.internal.alert.AlertRule;
-import io.outboxcdc.cli.Outboxctl;
 import io.outboxcdc.client.inbox.Inbox;
 import io.outboxcdc.client.inbox.InboxReceiver;
 import io.outboxcdc.client.inbox.RetryPolicy;
+import io.outboxcdc.it.CommandResult;
+import io.outboxcdc.it.TestMonitors;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
@@ -18,9 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -118,19 +113,20 @@ class InboxCommandsIT extends EachPostgresVersion {
                         "database.test.jdbc.url="
                                 + database.url("outbox_monitor").replaceFirst("\\?.*", "")));
 
-        try (SlotMonitor monitor = SlotMonitor.start(ConfigurationReader.read(file, Map.of(), AlertRule.names()))) {
+        try (SlotMonitor monitor = TestMonitors.start(file, Map.of())) {
             await().atMost(Duration.ofSeconds(30))
                     .ignoreExceptions()
-                    .until(() -> page(monitor, "api/detail").contains("OutboxInboxParked"));
-            assertThat(page(monitor, "metrics")).contains("outbox_slot_inbox_parked_messages{database=\"test\"} 1");
-            assertThat(new ObjectMapper().readTree(page(monitor, "api/detail")).findValuesAsText("command"))
+                    .until(() -> TestMonitors.page(monitor.url(), "api/detail").contains("OutboxInboxParked"));
+            assertThat(TestMonitors.page(monitor.url(), "metrics"))
+                    .contains("outbox_slot_inbox_parked_messages{database=\"test\"} 1");
+            assertThat(TestMonitors.json(monitor.url(), "api/detail").findValuesAsText("command"))
                     .contains("outboxctl inbox list --table '\"public\".\"Mail In\"'");
             assertThat(inbox(2, "list")).contains(table.sql());
 
             inbox(0, "retry --all --yes --table=public.\"Mail In\"");
 
             await().atMost(Duration.ofSeconds(30))
-                    .until(() -> !page(monitor, "api/detail").contains("OutboxInboxParked"));
+                    .until(() -> !TestMonitors.page(monitor.url(), "api/detail").contains("OutboxInboxParked"));
         }
     }
 
@@ -153,18 +149,8 @@ class InboxCommandsIT extends EachPostgresVersion {
         return receiver;
     }
 
-    private static String page(SlotMonitor monitor, String path) throws IOException {
-        try (InputStream page = monitor.url().resolve(path).toURL().openStream()) {
-            return new String(page.readAllBytes(), UTF_8);
-        }
-    }
-
     private String inbox(int exitCode, String line) {
-        StringWriter text = new StringWriter();
-        PrintWriter out = new PrintWriter(text);
-        int actual = Outboxctl.run(
-                Map.of("JDBC_URL", database.url("postgres")), out, out, ("inbox " + line).split(" (?![A-Z])"));
-        assertThat(actual).as(text.toString()).isEqualTo(exitCode);
-        return text.toString();
+        return CommandResult.of(Map.of("JDBC_URL", database.url("postgres")), ("inbox " + line).split(" (?![A-Z])"))
+                .expect(exitCode);
     }
 }

@@ -1,11 +1,9 @@
 package io.outboxcdc.it.sql;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.it.TestMonitors;
 import io.outboxcdc.monitor.SlotMonitor;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -19,7 +17,6 @@ public final class LimitAdvice {
     private static final Pattern STATEMENTS =
             Pattern.compile("(ALTER SYSTEM SET [^;]+), and then (SELECT pg_reload_conf\\(\\))");
     private static final Duration LONG_ENOUGH = Duration.ofMinutes(5);
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private LimitAdvice() {}
 
@@ -31,9 +28,6 @@ public final class LimitAdvice {
     }
 
     private static String preflight(SlotMonitor monitor) throws IOException {
-        try (InputStream detail =
-                URI.create(monitor.url() + "api/detail").toURL().openStream()) {
-            return JSON.readTree(detail).at("/databases/0/preflight").toString();
-        }
+        return TestMonitors.detail(monitor.url()).at("/databases/0/preflight").toString();
     }
 }

@@ -1,10 +1,7 @@
 package io.outboxcdc.it.sql;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.admin.internal.alert.AlertRule;
+import io.outboxcdc.it.TestMonitors;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
@@ -14,9 +11,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.replication.PGReplicationStream;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -49,17 +43,23 @@ class MonitorWithoutConnectIT extends EachPostgresVersion {
                 PGReplicationStream stream = TestDatabase.outboxStream(client).start();
                 SlotMonitor monitor = start(folder, "\uFEFF" + CONNECTOR)) {
             await().atMost(SOON)
-                    .until(() -> detail(monitor).at("/slots/0/state").asText().equals("OK"));
-            assertThat(detail(monitor).at("/databases/0/preflight").toString())
+                    .until(() -> TestMonitors.detail(monitor.url())
+                            .at("/slots/0/state")
+                            .asText()
+                            .equals("OK"));
+            assertThat(TestMonitors.detail(monitor.url())
+                            .at("/databases/0/preflight")
+                            .toString())
                     .contains("[slot.drop.on.stop]")
                     .doesNotContain("[snapshot.mode]", "[max_slot_wal_keep_size]");
 
             database.run("ALTER PUBLICATION outbox DROP TABLE billing.events");
 
             await().atMost(SOON)
-                    .untilAsserted(
-                            () -> assertThat(detail(monitor).at("/slots/0").toString())
-                                    .contains("[PUBLICATION_WITHOUT_TABLE]", "billing.events"));
+                    .untilAsserted(() -> assertThat(TestMonitors.detail(monitor.url())
+                                    .at("/slots/0")
+                                    .toString())
+                            .contains("[PUBLICATION_WITHOUT_TABLE]", "billing.events"));
             await().atMost(SOON)
                     .until(() -> database.one("SELECT owes_events FROM billing.events_slot")
                             .equals("t"));
@@ -77,22 +77,12 @@ class MonitorWithoutConnectIT extends EachPostgresVersion {
     private SlotMonitor start(Path folder, String connector) throws Exception {
         List<String> lines = List.of(
                 "sample.interval=200ms",
-                "http.port=0",
-                "state.file=" + folder.resolve("state.json"),
                 "databases=test",
                 "database.test.jdbc.url=" + database.url("outbox_monitor"),
                 "database.test.slots=outbox",
                 "database.test.slot.outbox.accept=snapshot.mode, max_slot_wal_keep_size",
                 "database.test.slot.outbox.connector.file="
                         + Files.writeString(folder.resolve("connector.json"), connector));
-        return SlotMonitor.start(ConfigurationReader.read(
-                Files.write(folder.resolve("monitor.properties"), lines), Map.of(), AlertRule.names()));
-    }
-
-    private static JsonNode detail(SlotMonitor monitor) throws IOException {
-        try (InputStream detail =
-                URI.create(monitor.url() + "api/detail").toURL().openStream()) {
-            return new ObjectMapper().readTree(detail);
-        }
+        return TestMonitors.start(folder, Map.of(), lines);
     }
 }

@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static io.outboxcdc.it.sql.Upkeep.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -26,8 +26,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  */
 @Tag("ci")
 class PartitionLocksIT extends EachPostgresVersion {
-
-    private static final Duration SOON = Duration.ofMinutes(3);
 
     private static final String PENDING =
             "SELECT 1 FROM pg_inherits WHERE inhparent = 'outbox'::regclass AND inhdetachpending";

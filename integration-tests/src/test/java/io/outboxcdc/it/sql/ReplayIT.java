@@ -1,14 +1,12 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.cli.Outboxctl;
+import io.outboxcdc.it.CommandResult;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
@@ -221,11 +219,7 @@ class ReplayIT extends EachPostgresVersion {
     }
 
     private String replay(int exitCode, String options) {
-        StringWriter text = new StringWriter();
-        PrintWriter out = new PrintWriter(text);
-        int actual =
-                Outboxctl.run(Map.of("JDBC_URL", database.url("postgres")), out, out, ("replay " + options).split(" "));
-        assertThat(actual).as(text.toString()).isEqualTo(exitCode);
-        return text.toString();
+        return CommandResult.of(Map.of("JDBC_URL", database.url("postgres")), ("replay " + options).split(" "))
+                .expect(exitCode);
     }
 }

@@ -1,9 +1,8 @@
 package io.outboxcdc.it.sql;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.admin.internal.alert.AlertRule;
+import io.outboxcdc.it.TestMonitors;
 import io.outboxcdc.monitor.SlotMonitor;
-import io.outboxcdc.monitor.config.ConfigurationReader;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,24 +15,21 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Upkeep that the monitor runs by itself. What would break: no event can be written, and nobody was told in time. */
 @Tag("ci")
 class ScheduledUpkeepIT extends EachPostgresVersion {
-
-    private static final Duration SOON = Duration.ofMinutes(3);
 
     @TempDir
     private Path folder;
@@ -218,14 +214,11 @@ class ScheduledUpkeepIT extends EachPostgresVersion {
     private SlotMonitor start(String... more) throws Exception {
         List<String> lines = new ArrayList<>(List.of(
                 "sample.interval=200ms",
-                "http.port=0",
-                "state.file=" + folder.resolve("state.json"),
                 "databases=test",
                 "database.test.jdbc.url=" + database.url("outbox_monitor").replaceFirst("\\?.*", ""),
                 "database.test.slots=outbox"));
         lines.addAll(List.of(more));
-        Path file = Files.write(folder.resolve("monitor.properties"), lines);
-        return SlotMonitor.start(ConfigurationReader.read(file, Map.of(), AlertRule.names()));
+        return TestMonitors.start(folder, Map.of(), lines);
     }
 
     private double ahead(SlotMonitor monitor) throws Exception {

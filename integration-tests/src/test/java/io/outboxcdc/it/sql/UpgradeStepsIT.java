@@ -9,11 +9,11 @@ import org.junit.jupiter.api.Test;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -23,7 +23,6 @@ class UpgradeStepsIT extends EachPostgresVersion {
 
     private static final List<String> BLOCKS = DocumentedSql.of("how-to/upgrade.md", "PostgreSQL");
     private static final String NOBODY_CAN_WRITE = BLOCKS.get(1);
-    private static final Duration SOON = Duration.ofMinutes(3);
 
     @BeforeEach
     void createOutbox() throws SQLException {

@@ -1,16 +1,14 @@
 package io.outboxcdc.it.platforms.brokers;
 
-import io.outboxcdc.cli.Outboxctl;
+import io.outboxcdc.it.CommandResult;
 import io.outboxcdc.it.ReservedPorts;
 import io.outboxcdc.it.TestHome;
+import io.outboxcdc.it.TestMonitors;
 import io.outboxcdc.it.sql.PostgresVersion;
 import io.outboxcdc.it.sql.TestServer;
 import org.awaitility.Awaitility;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,9 +26,6 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** PostgreSQL, Debezium Server and a broker, installed from the files of {@code init}. */
 final class ServerPipeline implements AutoCloseable {
@@ -135,19 +130,11 @@ final class ServerPipeline implements AutoCloseable {
     }
 
     String outboxctl(int exitCode, String arguments) {
-        StringWriter output = new StringWriter();
-        PrintWriter writer = new PrintWriter(output);
-        assertThat(Outboxctl.run(environment, writer, writer, arguments.strip().split("\\s+")))
-                .as("%s", output)
-                .isEqualTo(exitCode);
-        return output.toString();
+        return CommandResult.of(environment, arguments.strip().split("\\s+")).expect(exitCode);
     }
 
     String monitorPage(String path) throws IOException {
-        try (InputStream page =
-                URI.create("http://127.0.0.1:" + monitorPort + path).toURL().openStream()) {
-            return new String(page.readAllBytes(), UTF_8);
-        }
+        return TestMonitors.page(URI.create("http://127.0.0.1:" + monitorPort), path);
     }
 
     Connection connect() throws SQLException {
