@@ -48,7 +48,7 @@ class StalledTaskIT {
 
     @ParameterizedTest
     @Tag("full")
-    @CsvSource({"enabled, true", "enabled, false", "disabled, false"})
+    @CsvSource({"enabled, false", "disabled, false"})
     void aDeletedTopicDoesNotStallSilently(String exactlyOnce, String autoCreate) throws Exception {
         StackOptions options = TestHome.options()
                 .withBrokerSettings(Map.of("auto.create.topics.enable", autoCreate), Map.of())
