@@ -2,29 +2,15 @@ package io.outboxcdc.it;
 
 import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-
-import static org.awaitility.Awaitility.await;
 
 /** The monitor's jar in a process of its own, which can be killed. */
-final class MonitorProcess implements AutoCloseable {
+final class MonitorProcess extends LoggedProcess {
 
-    private static final Duration START = Duration.ofMinutes(3);
-    private static final Pattern ADDRESS = Pattern.compile("runs at (\\S+)");
-
-    private final Process process;
-    private final Path log;
-
-    private MonitorProcess(Process process, Path log) {
-        this.process = process;
-        this.log = log;
+    private MonitorProcess(ProcessBuilder builder, Path log, Map<String, String> environment) {
+        super(builder, log, environment);
     }
 
     /** Starts it, and returns when it serves. */
@@ -40,54 +26,18 @@ final class MonitorProcess implements AutoCloseable {
     static MonitorProcess start(Path home, Path configuration, Path log, Map<String, String> environment)
             throws IOException {
         Files.deleteIfExists(log);
-        ProcessBuilder builder = new ProcessBuilder(List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx128m",
-                        "-XX:TieredStopAtLevel=1",
-                        "-jar",
-                        home.resolve("monitoring/target/slot-monitor.jar").toString(),
-                        configuration.toString()))
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile());
-        builder.environment().putAll(environment);
-        MonitorProcess monitor = new MonitorProcess(builder.start(), log);
-        await().atMost(START).until(() -> ADDRESS.matcher(monitor.log()).find());
+        String jar = home.resolve("monitoring/target/slot-monitor.jar").toString();
+        MonitorProcess monitor = new MonitorProcess(java(128, "-jar", jar, configuration.toString()), log, environment);
+        monitor.start();
+        monitor.url();
         return monitor;
     }
 
     long pid() {
-        return process.pid();
+        return process().pid();
     }
 
     URI url() {
-        Matcher address = ADDRESS.matcher(log());
-        if (!address.find()) {
-            throw new IllegalStateException(log());
-        }
-        return URI.create(address.group(1));
-    }
-
-    String log() {
-        try {
-            return Files.readString(log, StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            return "";
-        }
-    }
-
-    /** SIGTERM. */
-    void stop() {
-        process.destroy();
-        process.onExit().join();
-    }
-
-    /** SIGKILL. */
-    void kill() {
-        process.destroyForcibly().onExit().join();
-    }
-
-    @Override
-    public void close() {
-        kill();
+        return URI.create(awaitOutput("runs at (\\S+)").group(1));
     }
 }

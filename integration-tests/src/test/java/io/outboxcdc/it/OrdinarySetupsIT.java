@@ -3,6 +3,7 @@ package io.outboxcdc.it;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.stack.DelayingProxy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -125,8 +126,10 @@ class OrdinarySetupsIT extends OperatedPipeline {
         deploy(ownTable("slow"), "slow");
         int port = Integer.parseInt(pipeline.stack().bootstrapServers().replaceFirst(".*:", ""));
         String options;
-        try (SlowProxy proxy = new SlowProxy(port, Duration.ofSeconds(6))) {
-            options = " --connector=slow --bootstrap-servers=" + proxy.address();
+        try (DelayingProxy proxy = new DelayingProxy()) {
+            // A client needs two round trips for its first metadata.
+            proxy.setRoundTrip(Duration.ofSeconds(3));
+            options = " --connector=slow --bootstrap-servers=127.0.0.1:" + proxy.forward(port);
 
             assertThat(run(3, "doctor" + options).output()).containsPattern("\\[KAFKA].*timed out.*--timeout");
             run(0, "doctor --timeout=30s" + options);

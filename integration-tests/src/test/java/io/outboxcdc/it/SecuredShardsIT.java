@@ -192,7 +192,7 @@ class SecuredShardsIT {
 
         try (LoggedProcess relay = archive.start("polling-relay", withPlugin(), settings)) {
             relay.awaitUntil(() -> topics.idsOf("outbox.event.polled").contains(event));
-            assertThat(relay.output()).doesNotContain("AuthorizationException");
+            assertThat(relay.log()).doesNotContain("AuthorizationException");
         }
     }
 

@@ -176,7 +176,7 @@ class TracingAgentIT extends OperatedPipeline {
     private static JsonNode span(LoggedProcess process, int kind, String text) throws Exception {
         return first(process, () -> {
             List<JsonNode> spans = new ArrayList<>();
-            Matcher batch = Pattern.compile("(\\{\"resource.*)\n").matcher(process.output());
+            Matcher batch = Pattern.compile("(\\{\"resource.*)\n").matcher(process.log());
             while (batch.find()) {
                 JSON.readTree(batch.group(1)).findValues("spans").forEach(list -> list.forEach(spans::add));
             }

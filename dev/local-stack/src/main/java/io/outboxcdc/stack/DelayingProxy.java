@@ -8,6 +8,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -17,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntSupplier;
 
 /**
  * Forwards loopback ports, and delays each direction by half a round trip. As on a network, data in transit does not hold up the data
@@ -35,12 +37,15 @@ public final class DelayingProxy implements AutoCloseable {
     private record Chunk(byte[] bytes, long dueNanos) {}
 
     private final Set<Closeable> sockets = ConcurrentHashMap.newKeySet();
+    private final Set<Closeable> silenced = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads = Executors.newCachedThreadPool(work -> {
         Thread thread = new Thread(work, "delaying-proxy");
         thread.setDaemon(true);
         return thread;
     });
     private volatile long oneWayNanos;
+    private volatile long heldUntilNanos = System.nanoTime();
+    private volatile boolean splitsWrites;
 
     /** Applies to open connections too. The initial value is zero. */
     public void setRoundTrip(Duration roundTrip) {
@@ -49,13 +54,18 @@ public final class DelayingProxy implements AutoCloseable {
 
     /** Returns a new loopback port that leads to {@code port}, on which nothing needs to listen yet. */
     public int forward(int port) {
+        return forward(() -> port);
+    }
+
+    /** Like {@link #forward(int)}, but asks for the target port at each new connection. */
+    public int forward(IntSupplier port) {
         try {
             ServerSocket entry = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
             sockets.add(entry);
             threads.execute(() -> accept(entry, port));
             return entry.getLocalPort();
         } catch (IOException e) {
-            throw new StackException("The proxy for port " + port + " cannot listen: " + e.getMessage(), e);
+            throw new StackException("The proxy for port " + port.getAsInt() + " cannot listen: " + e.getMessage(), e);
         }
     }
 
@@ -65,7 +75,30 @@ public final class DelayingProxy implements AutoCloseable {
                 local.host(), forward(local.port()), local.database(), local.user(), local.password());
     }
 
-    private void accept(ServerSocket entry, int port) {
+    /** Both sockets of each open connection. Closing one ends its connection. */
+    public List<Socket> connections() {
+        return sockets.stream()
+                .filter(Socket.class::isInstance)
+                .map(Socket.class::cast)
+                .toList();
+    }
+
+    /** Passes no more data on the open connections, and tells neither end. New connections work. */
+    public void silenceConnections() {
+        silenced.addAll(connections());
+    }
+
+    /** Passes no data for this time, and then all that waits. */
+    public void hold(Duration time) {
+        heldUntilNanos = System.nanoTime() + time.toNanos();
+    }
+
+    /** Writes each chunk in two halves from now on, so that a fault can come in the middle of a message. */
+    public void splitWrites() {
+        splitsWrites = true;
+    }
+
+    private void accept(ServerSocket entry, IntSupplier port) {
         try {
             while (true) {
                 connect(entry.accept(), port);
@@ -75,11 +108,11 @@ public final class DelayingProxy implements AutoCloseable {
         }
     }
 
-    private void connect(Socket client, int port) {
+    private void connect(Socket client, IntSupplier port) {
         Socket server = new Socket();
         sockets.addAll(Set.of(client, server));
         try {
-            server.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            server.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port.getAsInt()));
             copy(client, server);
             copy(server, client);
         } catch (IOException | RejectedExecutionException unavailable) {
@@ -97,7 +130,9 @@ public final class DelayingProxy implements AutoCloseable {
         threads.execute(() -> {
             write(transit, to);
             reader.cancel(true);
-            release(from, to);
+            if (!silenced.contains(to)) {
+                release(from, to);
+            }
         });
     }
 
@@ -119,19 +154,33 @@ public final class DelayingProxy implements AutoCloseable {
         transit.put(new Chunk(new byte[0], 0));
     }
 
-    private static void write(BlockingQueue<Chunk> transit, Socket to) {
+    private void write(BlockingQueue<Chunk> transit, Socket to) {
         try {
             for (Chunk chunk = transit.take(); chunk.bytes.length > 0; chunk = transit.take()) {
-                while (chunk.dueNanos - System.nanoTime() > 0 && !to.isClosed()) {
-                    LockSupport.parkNanos(chunk.dueNanos - System.nanoTime());
-                }
-                to.getOutputStream().write(chunk.bytes);
+                int half = splitsWrites ? chunk.bytes.length / 2 : 0;
+                pass(chunk, 0, half, to);
+                pass(chunk, half, chunk.bytes.length, to);
             }
         } catch (IOException closed) {
-            // The caller closes the other side.
+            // The caller closes the other side, unless the connection is silenced.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private void pass(Chunk chunk, int begin, int end, Socket to) throws IOException {
+        for (long wait; (wait = nanosUntilDue(chunk)) > 0 && !to.isClosed(); ) {
+            LockSupport.parkNanos(wait);
+        }
+        if (silenced.contains(to)) {
+            throw new IOException("The connection is silenced.");
+        }
+        to.getOutputStream().write(chunk.bytes, begin, end - begin);
+    }
+
+    private long nanosUntilDue(Chunk chunk) {
+        long now = System.nanoTime();
+        return Math.max(chunk.dueNanos - now, heldUntilNanos - now);
     }
 
     private void release(Closeable... finished) {

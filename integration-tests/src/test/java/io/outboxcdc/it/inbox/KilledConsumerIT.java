@@ -51,7 +51,7 @@ class KilledConsumerIT {
         stack.flush();
         try (ConsumerProcess dying = ConsumerProcess.start(
                 stack, "between", "between", logs.resolve("dying.log"), Map.of("HALT_AFTER_COMMITS", "2"))) {
-            assertThat(dying.exitCode()).isEqualTo(137);
+            dying.awaitExit(137);
         }
         long committed = stack.effects("between");
         assertThat(committed).isPositive().isLessThan(50 * KEYS);

@@ -55,7 +55,7 @@ abstract class BrokerContract {
     void theManualsStepsOperateThePipeline() throws Exception {
         deliversAnyRow();
         pipeline.monitor.start();
-        pipeline.monitor.await(
+        pipeline.monitor.awaitUntil(
                 () -> pipeline.monitorPage("/metrics").matches("(?s).*dead_letters_unresolved\\{[^}]*} 3.*"));
         assertThat(pipeline.outboxctl(3, STATUS))
                 .contains("3 unresolved dead letters", PAGE + "#redrive-a-dead-letter");
@@ -107,7 +107,7 @@ abstract class BrokerContract {
         // The second round no longer protects rows by their size.
         for (String setting : List.of("SELECT 1", block("Monitoring and retention", "sql"))) {
             pipeline.sql(setting);
-            pipeline.engine.await(() -> {
+            pipeline.engine.awaitUntil(() -> {
                 pipeline.outboxctl(0, "maintain --table \"Shop\".outbox");
                 return pipeline.sql("SELECT id FROM outbox").size() <= 3;
             });
@@ -234,7 +234,7 @@ abstract class BrokerContract {
     }
 
     private void supervise(Callable<Boolean> until) throws IOException {
-        pipeline.engine.await(() -> {
+        pipeline.engine.awaitUntil(() -> {
             pipeline.engine.start();
             return until.call();
         });

@@ -54,10 +54,10 @@ class BrokerDrainBenchIT {
           COMMIT;
         END LOOP; END $$""".formatted(EVENTS / 100));
         pipeline.engine.start();
-        pipeline.engine.await(() -> broker.count("events") >= before + EVENTS / 5);
+        pipeline.engine.awaitUntil(() -> broker.count("events") >= before + EVENTS / 5);
         long left = before + EVENTS - broker.count("events");
         long start = System.nanoTime();
-        pipeline.engine.await(() -> broker.count("events") >= before + EVENTS);
+        pipeline.engine.awaitUntil(() -> broker.count("events") >= before + EVENTS);
         double seconds = (System.nanoTime() - start) / 1e9;
         pipeline.deliver();
         pipeline.killEngine();

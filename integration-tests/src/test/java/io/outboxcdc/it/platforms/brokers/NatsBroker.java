@@ -6,6 +6,7 @@ import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.PushSubscribeOptions;
+import io.outboxcdc.it.LoggedProcess;
 import io.outboxcdc.it.ReservedPorts;
 
 import java.io.IOException;
@@ -28,11 +29,11 @@ final class NatsBroker extends TestBroker {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final int monitorPort = ReservedPorts.next();
-    private final Daemon server;
+    private final LoggedProcess server;
 
     NatsBroker(Path folder) {
         super("nats", folder);
-        server = new Daemon(
+        server = LoggedProcess.isolated(
                 folder,
                 Map.of(),
                 "nats-server",
@@ -52,7 +53,7 @@ final class NatsBroker extends TestBroker {
     }
 
     @Override
-    List<Daemon> processes() {
+    List<LoggedProcess> processes() {
         return List.of(server);
     }
 

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.platforms.brokers;
 
+import io.outboxcdc.it.LoggedProcess;
 import io.outboxcdc.it.RequiresProgram;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,15 +49,15 @@ class NatsIT extends BrokerContract {
     @Test
     void aWaitingInstanceTakesOverAtTheLatestOffset() throws Exception {
         pipeline.deliver();
-        Daemon successor = pipeline.newEngine();
+        LoggedProcess successor = pipeline.newEngine();
         successor.start();
-        successor.await(() -> successor.log().contains("SLOT_IN_USE"));
+        successor.awaitUntil(() -> successor.log().contains("SLOT_IN_USE"));
         pipeline.write(1, 2, "NULL");
         pipeline.deliver();
 
         pipeline.engine.kill();
         pipeline.write(3, 3, "NULL");
-        successor.await(pipeline.caughtUp());
+        successor.awaitUntil(pipeline.caughtUp());
 
         assertThat(bodies("events")).containsExactly("1", "2", "3");
     }

@@ -3,6 +3,7 @@ package io.outboxcdc.it.platforms.brokers;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.Delivery;
+import io.outboxcdc.it.LoggedProcess;
 import io.outboxcdc.it.ReservedPorts;
 
 import java.io.IOException;
@@ -25,9 +26,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 final class RabbitBroker extends TestBroker {
 
     private final Map<String, List<Received>> taken = new HashMap<>();
-    private final Daemon portMapper;
-    private final Daemon server;
-    private final Daemon importer;
+    private final LoggedProcess portMapper;
+    private final LoggedProcess server;
+    private final LoggedProcess importer;
 
     RabbitBroker(Path folder) throws IOException {
         super("rabbitmq", folder);
@@ -51,9 +52,9 @@ final class RabbitBroker extends TestBroker {
                         Files.writeString(folder.resolve("plugins"), "[].\n").toString()),
                 Map.entry("RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS", erlang),
                 Map.entry("RABBITMQ_CTL_ERL_ARGS", erlang));
-        portMapper = new Daemon(folder, environment, "epmd");
-        server = new Daemon(folder, environment, "rabbitmq-server");
-        importer = new Daemon(
+        portMapper = LoggedProcess.isolated(folder, environment, "epmd");
+        server = LoggedProcess.isolated(folder, environment, "rabbitmq-server");
+        importer = LoggedProcess.isolated(
                 folder, environment, "rabbitmqctl", "import_definitions", folder + "/rabbitmq-definitions.json");
     }
 
@@ -63,7 +64,7 @@ final class RabbitBroker extends TestBroker {
     }
 
     @Override
-    List<Daemon> processes() {
+    List<LoggedProcess> processes() {
         return List.of(portMapper, server);
     }
 

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.platforms.brokers;
 
 import io.outboxcdc.it.CommandResult;
+import io.outboxcdc.it.LoggedProcess;
 import io.outboxcdc.it.ReservedPorts;
 import io.outboxcdc.it.TestHome;
 import io.outboxcdc.it.TestMonitors;
@@ -34,8 +35,8 @@ final class ServerPipeline implements AutoCloseable {
     static final String HOME = "debezium.server.home";
 
     final TestBroker broker;
-    final Daemon engine;
-    final Daemon monitor;
+    final LoggedProcess engine;
+    final LoggedProcess monitor;
 
     private final Path folder;
     private final String jvmOptions;
@@ -43,7 +44,7 @@ final class ServerPipeline implements AutoCloseable {
     private final int monitorPort = ReservedPorts.next();
     private final String url = "jdbc:postgresql://127.0.0.1:" + databasePort + "/postgres?user=postgres";
     private final Map<String, String> environment = new HashMap<>();
-    private final List<Daemon> engines = new ArrayList<>();
+    private final List<LoggedProcess> engines = new ArrayList<>();
     private TestServer database;
 
     ServerPipeline(Path folder, TestBroker broker, String jvmOptions) throws IOException {
@@ -66,7 +67,7 @@ final class ServerPipeline implements AutoCloseable {
                 .forEach((name, value) -> environment.put("OUTBOX_BILLING_" + name, value));
         environment.putAll(Map.of("JDBC_URL", url, "NATS_URL", broker.url(), "RABBITMQ_URL", broker.url()));
         engine = newEngine();
-        monitor = new Daemon(
+        monitor = LoggedProcess.isolated(
                 folder,
                 environment,
                 System.getProperty("java.home") + "/bin/java",
@@ -92,7 +93,7 @@ final class ServerPipeline implements AutoCloseable {
     }
 
     /** Another installation with the same configuration. Links leave the distribution unchanged. */
-    Daemon newEngine() throws IOException {
+    LoggedProcess newEngine() throws IOException {
         Path original = Path.of(System.getProperty(HOME));
         Path home = folder.resolve("engine-" + engines.size());
         Files.createDirectories(home.resolve("lib"));
@@ -119,7 +120,7 @@ final class ServerPipeline implements AutoCloseable {
                 "--add-opens=java.base/java.lang=ALL-UNNAMED -Dkubernetes.disable.autoConfig=true"
                         + " -Dkubernetes.auth.tryKubeConfig=false -Dkubernetes.auth.tryServiceAccount=false"
                         + " -Xmx512m -Dquarkus.http.port=0 " + jvmOptions);
-        Daemon created = new Daemon(home, variables, "bash", "run.sh");
+        LoggedProcess created = LoggedProcess.isolated(home, variables, "bash", "run.sh");
         engines.add(created);
         return created;
     }
@@ -172,7 +173,7 @@ final class ServerPipeline implements AutoCloseable {
 
     void deliver() throws Exception {
         engine.start();
-        engine.await(caughtUp());
+        engine.awaitUntil(caughtUp());
     }
 
     void killEngine() {
@@ -195,7 +196,7 @@ final class ServerPipeline implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        engines.forEach(Daemon::kill);
+        engines.forEach(LoggedProcess::kill);
         monitor.kill();
         broker.kill();
         database.close();

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.platforms.brokers;
 
+import io.outboxcdc.it.LoggedProcess;
 import io.outboxcdc.it.ReservedPorts;
 
 import java.io.IOException;
@@ -28,22 +29,22 @@ abstract class TestBroker {
     abstract String url();
 
     /** In the order of their start, with the server last. */
-    abstract List<Daemon> processes();
+    abstract List<LoggedProcess> processes();
 
     abstract AutoCloseable connect() throws Exception;
 
     void start() throws IOException {
-        for (Daemon process : processes()) {
+        for (LoggedProcess process : processes()) {
             process.start();
         }
-        processes().get(processes().size() - 1).await(() -> {
+        processes().get(processes().size() - 1).awaitUntil(() -> {
             connect().close();
             return true;
         });
     }
 
     void kill() {
-        processes().forEach(Daemon::kill);
+        processes().forEach(LoggedProcess::kill);
     }
 
     /** Restarts the broker without its messages and destinations. */
