@@ -201,7 +201,7 @@ class DeadLettersIT extends OperatedPipeline {
                         "state.file=" + folder.resolve("state"),
                         "databases=shop",
                         "database.shop.jdbc.url="
-                                + RelayStack.jdbcUrl(pipeline.stack().postgres()),
+                                + TestStacks.jdbcUrl(pipeline.stack().postgres()),
                         "database.shop.password=" + VerifyRun.PASSWORD,
                         "database.shop.slots=outbox",
                         "database.shop.slot.outbox.connector=main/outbox",

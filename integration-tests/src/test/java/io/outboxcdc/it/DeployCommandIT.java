@@ -263,8 +263,7 @@ class DeployCommandIT extends OnSharedPipeline {
                 "--connect-url",
                 connectUrl(),
                 "--jdbc-url",
-                "jdbc:postgresql://%s:%d/%s?user=outbox_monitor"
-                        .formatted(postgres.host(), postgres.port(), postgres.database())));
+                TestStacks.jdbcUrl(postgres) + "?user=outbox_monitor"));
         arguments.addAll(List.of(more));
         return Outboxctl.startWith(Map.of("PGPASSWORD", PASSWORD), arguments.toArray(String[]::new));
     }

@@ -127,8 +127,7 @@ class DoctorCommandIT extends OnSharedPipeline {
         PostgresAddress postgres = pipeline.stack().postgres();
         Map<String, String> environment = Map.of(
                 "JDBC_URL",
-                "jdbc:postgresql://%s:%d/%s?user=%s"
-                        .formatted(postgres.host(), postgres.port(), postgres.database(), postgres.user()),
+                TestStacks.jdbcUrl(postgres) + "?user=" + postgres.user(),
                 "PGPASSWORD",
                 postgres.password(),
                 "CONNECT_URL",

@@ -1,7 +1,5 @@
 package io.outboxcdc.it;
 
-import io.outboxcdc.stack.ConnectorStart;
-import io.outboxcdc.stack.DeliverySign;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
@@ -139,15 +137,8 @@ class OffsetsAgeBenchmarkIT {
 
     private static long restartMillis(LocalStack stack) {
         long begin = System.nanoTime();
-        starting(stack).by(() -> stack.connect().restart(OutboxPipeline.CONNECTOR), AT_MOST);
+        TestStacks.connectorStart(stack).by(() -> stack.connect().restart(OutboxPipeline.CONNECTOR), AT_MOST);
         return Duration.ofNanos(System.nanoTime() - begin).toMillis();
-    }
-
-    private static ConnectorStart starting(LocalStack stack) {
-        return new ConnectorStart(
-                stack.connect(),
-                OutboxPipeline.CONNECTOR,
-                DeliverySign.inSlot(stack.postgres(), OutboxPipeline.CONNECTOR));
     }
 
     private static long topicBytes(Admin admin) throws Exception {

@@ -89,13 +89,7 @@ class OneAnswerIT extends OperatedPipeline {
 
             routine.own.execute("UPDATE outbox SET event_type = 'migrated'");
 
-            assertThat(routine.own
-                            .run("slot recover")
-                            .expect(0)
-                            .json()
-                            .path("action")
-                            .asText())
-                    .isEqualTo("none");
+            assertNothingToRecover(routine);
             routine.audit();
             assertThat(routine.findings("missing")).isEmpty();
             assertThat(routine.findings("unverified")).hasSameElementsAs(events);
@@ -104,13 +98,7 @@ class OneAnswerIT extends OperatedPipeline {
                             .path("status")
                             .asText())
                     .isEqualTo("unknown");
-            assertThat(routine.own
-                            .run("slot recover")
-                            .expect(0)
-                            .json()
-                            .path("action")
-                            .asText())
-                    .isEqualTo("none");
+            assertNothingToRecover(routine);
             assertThat(routine.own.run("doctor").text()).contains("EVENTS_UNVERIFIED", "101 unverified");
             routine.own.run("replay " + events.get(0)).expect(0);
             routine.audit();
@@ -135,13 +123,7 @@ class OneAnswerIT extends OperatedPipeline {
                             .path("status")
                             .asText())
                     .isEqualTo("delivered");
-            assertThat(routine.own
-                            .run("slot recover")
-                            .expect(0)
-                            .json()
-                            .path("action")
-                            .asText())
-                    .isEqualTo("none");
+            assertNothingToRecover(routine);
         }
     }
 
@@ -179,5 +161,15 @@ class OneAnswerIT extends OperatedPipeline {
 
     private static JsonNode report(RoutinePipeline routine, String line, int exitCode) throws IOException {
         return routine.own.run(line).expect(exitCode).json();
+    }
+
+    private static void assertNothingToRecover(RoutinePipeline routine) throws Exception {
+        assertThat(routine.own
+                        .run("slot recover")
+                        .expect(0)
+                        .json()
+                        .path("action")
+                        .asText())
+                .isEqualTo("none");
     }
 }

@@ -7,10 +7,13 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+
+import static org.awaitility.Awaitility.await;
 
 /** The database's side of a test. */
 public final class OutboxTable implements SqlDatabase {
@@ -136,6 +139,12 @@ public final class OutboxTable implements SqlDatabase {
         return text("SELECT (confirmed_flush_lsn >= '" + position
                         + "'::pg_lsn)::text FROM pg_replication_slots WHERE slot_name = 'outbox'")
                 .equals("true");
+    }
+
+    /** Waits until the slot has confirmed all that was written before this call. */
+    public void awaitConfirmed(Duration atMost) throws SQLException {
+        String position = walPosition();
+        await().atMost(atMost).until(() -> slotHasConfirmed(position));
     }
 
     boolean slotIsFree() throws SQLException {

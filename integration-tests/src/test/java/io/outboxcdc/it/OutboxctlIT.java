@@ -6,11 +6,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -39,9 +37,7 @@ class OutboxctlIT {
     void theDemoEndsWithACleanVerdictAndLeavesNothingRunning() throws Exception {
         Outboxctl demo = Outboxctl.start("demo", "--events", "300", "--exit");
 
-        int exitCode = demo.awaitExit(LONG_ENOUGH);
-
-        assertThat(exitCode).as(demo.everything()).isZero();
+        demo.expect(0, LONG_ENOUGH);
         assertThat(demo.lastLine()).matches(VERDICT);
         assertThat(demo.output().lines().filter(line -> line.contains("outbox.event.")))
                 .hasSize(300);
@@ -70,9 +66,9 @@ class OutboxctlIT {
         Outboxctl demo = Outboxctl.start("demo");
 
         demo.awaitError("MONITOR_URL=http://\\S+:\\d+/", LONG_ENOUGH);
-        URI metrics = URI.create(demo.value("MONITOR_URL") + "metrics");
+        URI monitor = URI.create(demo.value("MONITOR_URL"));
         await().atMost(LONG_ENOUGH)
-                .untilAsserted(() -> assertThat(read(metrics))
+                .untilAsserted(() -> assertThat(TestMonitors.page(monitor, "metrics"))
                         .contains("state=\"OK\"} 1.0")
                         .contains("outbox_slot_preflight_findings{database=\"local\"} 0.0"));
         demo.signal("INT");
@@ -277,13 +273,6 @@ class OutboxctlIT {
                 .last()
                 .asString()
                 .contains("the build failed", "build.log");
-    }
-
-    /** The script in a folder where nothing is built, with this in place of Maven. */
-    private static String read(URI address) throws IOException {
-        try (InputStream content = address.toURL().openStream()) {
-            return new String(content.readAllBytes(), StandardCharsets.UTF_8);
-        }
     }
 
     private static Outboxctl startUnbuilt(Path home, String maven) throws IOException {

@@ -237,8 +237,7 @@ class RecoveryScenariosIT {
     }
 
     private void stopConnector() throws SQLException {
-        String position = outbox.walPosition();
-        await().atMost(SOON).until(() -> outbox.slotHasConfirmed(position));
+        outbox.awaitConfirmed(SOON);
         connect.stop(NAME);
         await().atMost(SOON).until(outbox::slotIsFree);
     }

@@ -73,7 +73,7 @@ class RelayContractIT extends OnSharedPipeline {
         try (RelayProcess relay = RelayProcess.start(
                 folder,
                 "relay",
-                RelayStack.jdbcUrl(pipeline.stack().postgres()),
+                TestStacks.jdbcUrl(pipeline.stack().postgres()),
                 pipeline.stack().bootstrapServers(),
                 RelayProcess.COUNTING)) {
             relay.awaitReady();

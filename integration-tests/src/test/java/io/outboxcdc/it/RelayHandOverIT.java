@@ -83,7 +83,7 @@ class RelayHandOverIT {
                 try (RelayProcess relay = RelayProcess.start(
                         folder,
                         "relay",
-                        RelayStack.jdbcUrl(pipeline.stack().postgres()),
+                        TestStacks.jdbcUrl(pipeline.stack().postgres()),
                         pipeline.stack().bootstrapServers(),
                         Map.of())) {
                     relay.awaitReady();

@@ -208,7 +208,7 @@ class RelayHoldIT extends OnRelayStack {
                 "--bootstrap-servers",
                 stack.parts().bootstrapServers(),
                 "--jdbc-url",
-                RelayStack.jdbcUrl(database) + "?user=" + database.user() + "&password=" + database.password()));
+                TestStacks.jdbcUrl(database) + "?user=" + database.user() + "&password=" + database.password()));
         Outboxctl.start(all.toArray(String[]::new)).expect(0, SOON);
     }
 

@@ -230,7 +230,7 @@ class RelayIT extends OnRelayStack {
     void whereTransactionsAreSerializableThoseOfTheRelayAreNot() throws Exception {
         outbox.execute("ALTER ROLE outbox_relay SET default_transaction_isolation = 'serializable'");
         try (Connection relay = new Database(
-                        RelayStack.jdbcUrl(stack.parts().postgres()),
+                        TestStacks.jdbcUrl(stack.parts().postgres()),
                         "outbox_relay",
                         RelayStack.PASSWORD,
                         TableName.OUTBOX)
@@ -246,7 +246,7 @@ class RelayIT extends OnRelayStack {
     void aWriterCallsTheRelayWhoseShardsSleep() throws Exception {
         AtomicInteger calls = new AtomicInteger();
         Database database = new Database(
-                RelayStack.jdbcUrl(stack.parts().postgres()), "outbox_relay", RelayStack.PASSWORD, TableName.OUTBOX);
+                TestStacks.jdbcUrl(stack.parts().postgres()), "outbox_relay", RelayStack.PASSWORD, TableName.OUTBOX);
         try (Connection relay = database.connect();
                 NotificationListener listener =
                         new NotificationListener(database, Duration.ofSeconds(1), calls::incrementAndGet)) {

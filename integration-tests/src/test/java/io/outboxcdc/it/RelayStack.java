@@ -77,18 +77,13 @@ public final class RelayStack implements SqlDatabase, AutoCloseable {
         List<RelayProcess> relays = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             relays.add(RelayProcess.start(
-                    folder, "relay" + i, jdbcUrl(stack.postgres()), stack.bootstrapServers(), Map.of()));
+                    folder, "relay" + i, TestStacks.jdbcUrl(stack.postgres()), stack.bootstrapServers(), Map.of()));
         }
         return relays;
     }
 
     static void letRelayLogIn(PostgresAddress database) throws SQLException {
         new OutboxTable(database).execute("ALTER ROLE outbox_relay PASSWORD '" + PASSWORD + "'");
-    }
-
-    /** The address without user and password. */
-    static String jdbcUrl(PostgresAddress database) {
-        return "jdbc:postgresql://" + database.host() + ":" + database.port() + "/" + database.database();
     }
 
     LocalStack parts() {
@@ -101,8 +96,8 @@ public final class RelayStack implements SqlDatabase, AutoCloseable {
 
     /** Starts an instance; it ends with the stack. */
     RelayProcess relay(String name, Map<String, String> options) throws IOException {
-        RelayProcess relay =
-                RelayProcess.start(folder, name, jdbcUrl(stack.postgres()), stack.bootstrapServers(), options);
+        RelayProcess relay = RelayProcess.start(
+                folder, name, TestStacks.jdbcUrl(stack.postgres()), stack.bootstrapServers(), options);
         relays.add(relay);
         return relay;
     }

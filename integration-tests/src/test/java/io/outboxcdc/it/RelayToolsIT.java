@@ -127,7 +127,7 @@ class RelayToolsIT extends OnRelayStack {
 
     private static String jdbcUrl() {
         PostgresAddress database = stack.parts().postgres();
-        return RelayStack.jdbcUrl(database) + "?user=" + database.user() + "&password=" + database.password();
+        return TestStacks.jdbcUrl(database) + "?user=" + database.user() + "&password=" + database.password();
     }
 
     /** What would break: a relay says that events are late, and where none is left nobody does. */
@@ -212,7 +212,7 @@ class RelayToolsIT extends OnRelayStack {
                         "sample.interval=200ms",
                         "databases=shop",
                         "database.shop.jdbc.url="
-                                + RelayStack.jdbcUrl(stack.parts().postgres()),
+                                + TestStacks.jdbcUrl(stack.parts().postgres()),
                         "database.shop.password=" + VerifyRun.PASSWORD,
                         "database.shop.slots=none",
                         "alert.OutboxRelayLate.for=1s",

@@ -104,7 +104,7 @@ class ReleaseUpgradeIT {
                         "http.port=0",
                         "state.file=" + state,
                         "databases=shop",
-                        "database.shop.jdbc.url=" + RelayStack.jdbcUrl(stack.postgres()),
+                        "database.shop.jdbc.url=" + TestStacks.jdbcUrl(stack.postgres()),
                         "database.shop.password=" + VerifyRun.PASSWORD,
                         "database.shop.slots=outbox",
                         "database.shop.slot.outbox.connector=main/outbox",
@@ -305,7 +305,7 @@ class ReleaseUpgradeIT {
 
     private static RelayProcess relay(Path home, String name) throws Exception {
         return RelayProcess.startFrom(
-                        home, folder, name, RelayStack.jdbcUrl(stack.postgres()), stack.bootstrapServers())
+                        home, folder, name, TestStacks.jdbcUrl(stack.postgres()), stack.bootstrapServers())
                 .awaitReady();
     }
 

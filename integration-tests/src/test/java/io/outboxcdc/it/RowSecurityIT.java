@@ -87,7 +87,7 @@ class RowSecurityIT extends OnSharedPipeline {
         LocalStack stack = pipeline.stack();
         return Outboxctl.startWith(
                 TestStacks.environment(
-                        stack, RelayStack.jdbcUrl(stack.postgres()) + "?user=operator&password=operator"),
+                        stack, TestStacks.jdbcUrl(stack.postgres()) + "?user=operator&password=operator"),
                 line.split(" "));
     }
 }

@@ -183,6 +183,6 @@ class SharedChecksIT extends OnSharedPipeline {
 
     private static String jdbcUrl() {
         PostgresAddress postgres = pipeline.stack().postgres();
-        return "jdbc:postgresql://%s:%d/%s".formatted(postgres.host(), postgres.port(), postgres.database());
+        return TestStacks.jdbcUrl(postgres);
     }
 }

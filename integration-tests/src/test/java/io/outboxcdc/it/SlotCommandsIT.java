@@ -43,8 +43,7 @@ class SlotCommandsIT extends OnSharedPipeline {
         connect().resume(OutboxPipeline.CONNECTOR);
         connect().awaitRunning(OutboxPipeline.CONNECTOR, SOON);
         // What the test before has sent is no loss of this one.
-        String position = outbox.walPosition();
-        await().atMost(SOON).until(() -> outbox.slotHasConfirmed(position));
+        outbox.awaitConfirmed(SOON);
     }
 
     @Test
@@ -56,9 +55,7 @@ class SlotCommandsIT extends OnSharedPipeline {
                 .contains("connector outbox is RUNNING with 1 task")
                 .contains("is in use by process");
 
-        connect().stop(OutboxPipeline.CONNECTOR);
-        await().atMost(SOON)
-                .until(() -> one("SELECT active FROM pg_replication_slots").equals("f"));
+        stopConnector();
         UUID lost = outbox.insert(OutboxRow.of("moved").key("lost"));
         assertThat(refusal(advance)).contains("DELETE /connectors/outbox/offsets");
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
@@ -95,9 +92,7 @@ class SlotCommandsIT extends OnSharedPipeline {
     @Test
     void upToTheStoredOffsetNothingIsLostAndTheConnectorGoesOn() throws Exception {
         topics.await("outbox.event.kept", outbox.insert(OutboxRow.of("kept").key("before")), SOON);
-        connect().stop(OutboxPipeline.CONNECTOR);
-        await().atMost(SOON)
-                .until(() -> one("SELECT active FROM pg_replication_slots").equals("f"));
+        stopConnector();
         UUID waiting = outbox.insert(OutboxRow.of("kept").key("waiting"));
 
         Outboxctl dryRun = run("advance", "outbox");
@@ -120,9 +115,7 @@ class SlotCommandsIT extends OnSharedPipeline {
     @Test
     void aSlotThatWasDroppedIsMadeAnewAndTheConnectorStartsThere() throws Exception {
         topics.await("outbox.event.anew", outbox.insert(OutboxRow.of("anew").key("before")), SOON);
-        connect().stop(OutboxPipeline.CONNECTOR);
-        await().atMost(SOON)
-                .until(() -> one("SELECT active FROM pg_replication_slots").equals("f"));
+        stopConnector();
         UUID lost = outbox.insert(OutboxRow.of("anew").key("lost"));
 
         Outboxctl dryRun = run("drop", "outbox").expect(0, SOON);
@@ -147,9 +140,7 @@ class SlotCommandsIT extends OnSharedPipeline {
     @Test
     void whatALostSlotHadNotDeliveredIsSentAgainByOneCommand() throws Exception {
         topics.await("outbox.event.again", outbox.insert(OutboxRow.of("again").key("before")), SOON);
-        connect().stop(OutboxPipeline.CONNECTOR);
-        await().atMost(SOON)
-                .until(() -> one("SELECT active FROM pg_replication_slots").equals("f"));
+        stopConnector();
         UUID waiting = outbox.insert(OutboxRow.of("again").key("waiting"));
         one("SELECT pg_drop_replication_slot('outbox')::text");
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
@@ -198,9 +189,7 @@ class SlotCommandsIT extends OnSharedPipeline {
     /** What would break: "loses no event", and one is lost that was committed while the command waited for it. */
     @Test
     void whatIsOpenIsWaitedForWithTheFormerSlotInPlaceAndSentAgain() throws Exception {
-        connect().stop(OutboxPipeline.CONNECTOR);
-        await().atMost(SOON)
-                .until(() -> one("SELECT active FROM pg_replication_slots").equals("f"));
+        stopConnector();
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
         assertThat(failure(WRONG_ARGUMENTS, "recreate", "outbox", "--send-again-since", "2999-01-01T00:00:00Z"))
                 .contains("is in the future");
@@ -239,9 +228,7 @@ class SlotCommandsIT extends OnSharedPipeline {
     void anEventThatIsRefusedByNowIsNamedAndStopsNoOther() throws Exception {
         topics.await(
                 "outbox.event.refused", outbox.insert(OutboxRow.of("refused").key("before")), SOON);
-        connect().stop(OutboxPipeline.CONNECTOR);
-        await().atMost(SOON)
-                .until(() -> one("SELECT active FROM pg_replication_slots").equals("f"));
+        stopConnector();
         UUID illegal = outbox.insert(OutboxRow.of("refused").key("forbidden"));
         UUID waiting = outbox.insert(OutboxRow.of("refused").key("waiting"));
         outbox.execute("ALTER TABLE outbox ADD CONSTRAINT newer CHECK (aggregate_id <> 'forbidden') NOT VALID");
@@ -327,5 +314,11 @@ class SlotCommandsIT extends OnSharedPipeline {
 
     private static String one(String sql) throws Exception {
         return String.valueOf(outbox.text(sql));
+    }
+
+    private static void stopConnector() {
+        connect().stop(OutboxPipeline.CONNECTOR);
+        await().atMost(SOON)
+                .until(() -> one("SELECT active FROM pg_replication_slots").equals("f"));
     }
 }

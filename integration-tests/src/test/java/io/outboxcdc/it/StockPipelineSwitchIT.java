@@ -99,7 +99,7 @@ class StockPipelineSwitchIT {
                         "--connector=shop",
                         "--connect-url=" + stack.connectUrl(),
                         "--bootstrap-servers=" + stack.bootstrapServers(),
-                        "--jdbc-url=" + RelayStack.jdbcUrl(stack.postgres()) + "?user="
+                        "--jdbc-url=" + TestStacks.jdbcUrl(stack.postgres()) + "?user="
                                 + stack.postgres().user(),
                         argument)
                 .expect(0, SOON);
@@ -116,7 +116,7 @@ class StockPipelineSwitchIT {
                         "databases",
                         "shop",
                         "database.shop.jdbc.url",
-                        RelayStack.jdbcUrl(stack.postgres()),
+                        TestStacks.jdbcUrl(stack.postgres()),
                         "database.shop.user",
                         stack.postgres().user(),
                         "database.shop.password",

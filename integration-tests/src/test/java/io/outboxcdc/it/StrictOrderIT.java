@@ -145,7 +145,7 @@ class StrictOrderIT extends OperatedPipeline {
                         "state.file=" + folder.resolve("state"),
                         "databases=shop",
                         "database.shop.jdbc.url="
-                                + RelayStack.jdbcUrl(pipeline.stack().postgres()),
+                                + TestStacks.jdbcUrl(pipeline.stack().postgres()),
                         "database.shop.user=strict_outbox_monitor",
                         "database.shop.password=" + VerifyRun.PASSWORD,
                         "database.shop.slots=" + SLOT,

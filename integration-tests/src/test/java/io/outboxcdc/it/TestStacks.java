@@ -1,8 +1,11 @@
 package io.outboxcdc.it;
 
+import io.outboxcdc.stack.ConnectorStart;
+import io.outboxcdc.stack.DeliverySign;
 import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
+import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.StackOptions;
 import io.outboxcdc.stack.StartupProgress;
 import org.apache.kafka.clients.admin.Admin;
@@ -46,5 +49,16 @@ public final class TestStacks {
                 stack.bootstrapServers(),
                 "CONNECT_URL",
                 stack.connectUrl().toString());
+    }
+
+    /** The address without user and password. */
+    public static String jdbcUrl(PostgresAddress database) {
+        return "jdbc:postgresql://" + database.host() + ":" + database.port() + "/" + database.database();
+    }
+
+    /** Waits, after a request to Connect, until a new task of the shipped connector reads the slot. */
+    public static ConnectorStart connectorStart(LocalStack stack) {
+        return new ConnectorStart(
+                stack.connect(), OutboxPipeline.CONNECTOR, DeliverySign.inSlot(stack.postgres(), "outbox"));
     }
 }

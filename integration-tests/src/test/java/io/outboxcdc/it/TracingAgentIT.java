@@ -114,7 +114,7 @@ class TracingAgentIT extends OperatedPipeline {
         RelayStack.letRelayPublish(pipeline.stack().postgres());
         InstalledArchive archive = InstalledArchive.unpack(folder);
         Map<String, String> settings = Map.of(
-                "jdbc.url", RelayStack.jdbcUrl(pipeline.stack().postgres()), "jdbc.password", RelayStack.PASSWORD);
+                "jdbc.url", TestStacks.jdbcUrl(pipeline.stack().postgres()), "jdbc.password", RelayStack.PASSWORD);
 
         try (LoggedProcess relay = archive.start("polling-relay", traced(Map.of()), settings)) {
             assertOneTrace(relay, "polled");

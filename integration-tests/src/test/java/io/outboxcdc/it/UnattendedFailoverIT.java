@@ -103,8 +103,7 @@ class UnattendedFailoverIT {
         }
         OutboxTable outbox = new OutboxTable(primary.address());
         UUID event = outbox.insert(ROW);
-        String position = outbox.walPosition();
-        await().atMost(SOON).until(() -> outbox.slotHasConfirmed(position));
+        outbox.awaitConfirmed(SOON);
         return event;
     }
 

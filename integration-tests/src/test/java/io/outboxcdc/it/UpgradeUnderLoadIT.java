@@ -187,7 +187,7 @@ class UpgradeUnderLoadIT {
                         "http.port=0",
                         "sample.interval=500ms",
                         "databases=shop",
-                        "database.shop.jdbc.url=" + RelayStack.jdbcUrl(stack.postgres()),
+                        "database.shop.jdbc.url=" + TestStacks.jdbcUrl(stack.postgres()),
                         "database.shop.password=" + VerifyRun.PASSWORD,
                         "database.shop.audit.enabled=on",
                         "database.shop.audit.interval=1s",

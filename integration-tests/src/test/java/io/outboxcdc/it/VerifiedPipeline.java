@@ -57,7 +57,7 @@ abstract class VerifiedPipeline extends OnSharedPipeline {
 
     static String url(String user) {
         PostgresAddress address = pipeline.stack().postgres();
-        return "jdbc:postgresql://%s:%d/%s?user=%s".formatted(address.host(), address.port(), address.database(), user);
+        return TestStacks.jdbcUrl(address) + "?user=" + user;
     }
 
     static UUID insertAndAwait(OutboxRow row) throws Exception {

@@ -332,7 +332,7 @@ class VerifyIT extends VerifiedPipeline {
                     "INSERT INTO outbox VALUES (gen_random_uuid(), 'order', '1', '{not-to-be-shown')",
                     "CREATE ROLE reader LOGIN",
                     "GRANT SELECT ON outbox TO reader");
-            String url = RelayStack.jdbcUrl(server.address()) + "?user=";
+            String url = TestStacks.jdbcUrl(server.address()) + "?user=";
 
             Outboxctl hidden = start(url + "reader");
             assertThat(hidden.awaitExit(RUN)).isEqualTo(NOT_CHECKED);

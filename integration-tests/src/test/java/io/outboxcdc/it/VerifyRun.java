@@ -40,7 +40,7 @@ public record VerifyRun(int exitCode, Outboxctl process, JsonNode json) {
         List<String> arguments = new ArrayList<>(List.of(
                 "verify",
                 "--jdbc-url",
-                RelayStack.jdbcUrl(database) + "?user=" + MONITOR,
+                TestStacks.jdbcUrl(database) + "?user=" + MONITOR,
                 "--bootstrap-servers",
                 bootstrapServers,
                 "--json",

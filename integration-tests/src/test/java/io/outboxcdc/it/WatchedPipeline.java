@@ -6,9 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.stack.ConnectRest;
-import io.outboxcdc.stack.ConnectorStart;
 import io.outboxcdc.stack.ConnectorStatus;
-import io.outboxcdc.stack.DeliverySign;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
 import org.apache.kafka.clients.admin.Admin;
@@ -206,10 +204,7 @@ final class WatchedPipeline implements AutoCloseable {
             // The failure of the old task could pass for one of the new.
             connect().stop(OutboxPipeline.CONNECTOR);
         }
-        new ConnectorStart(
-                        connect(),
-                        OutboxPipeline.CONNECTOR,
-                        DeliverySign.inSlot(pipeline.stack().postgres(), "outbox"))
+        TestStacks.connectorStart(pipeline.stack())
                 .by(
                         () -> {
                             connect().put(OutboxPipeline.CONNECTOR, config.toString());

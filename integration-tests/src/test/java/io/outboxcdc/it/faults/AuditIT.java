@@ -2,8 +2,7 @@ package io.outboxcdc.it.faults;
 
 import io.outboxcdc.it.OutboxTable;
 import io.outboxcdc.it.SharedPipeline;
-import io.outboxcdc.stack.ConnectorStart;
-import io.outboxcdc.stack.DeliverySign;
+import io.outboxcdc.it.TestStacks;
 import io.outboxcdc.stack.LocalStack;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -198,7 +197,7 @@ class AuditIT {
     }
 
     private static void redeploy(LocalStack stack, Map<String, String> overrides) {
-        new ConnectorStart(stack.connect(), "outbox", DeliverySign.inSlot(stack.postgres(), "outbox"))
+        TestStacks.connectorStart(stack)
                 .by(() -> stack.connect().put("outbox", Profile.EXACTLY_ONCE.configuration(overrides)), SOON);
     }
 

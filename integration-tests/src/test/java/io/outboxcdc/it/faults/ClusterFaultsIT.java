@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.Connection;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -32,7 +32,6 @@ class ClusterFaultsIT extends PipelineTrials {
     private static final int WORKER_KILLS = 5;
     private static final int LEADER_KILLS = 5;
     private static final int LATE_AWAKENINGS = 2;
-    private static final Duration SOON = Duration.ofMinutes(3);
 
     @Override
     FaultStack start() {

@@ -5,16 +5,14 @@ import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.Test;
 
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Map;
 
+import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** What people do to a connector while events are written, and take back. What would break: the events of that time. */
 class ConfigurationFaultsIT extends PipelineTrials {
-
-    private static final Duration SOON = Duration.ofMinutes(3);
 
     /** As after a power cut, when all parts start at once. */
     @Test

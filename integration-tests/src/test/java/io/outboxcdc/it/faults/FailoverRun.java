@@ -3,16 +3,14 @@ package io.outboxcdc.it.faults;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.admin.catalog.Queries;
-import io.outboxcdc.cli.Outboxctl;
 import io.outboxcdc.client.ledger.Ledger;
 import io.outboxcdc.devcli.demo.EventReader;
+import io.outboxcdc.it.CommandResult;
 import io.outboxcdc.it.TestMonitors;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.OutboxPipeline;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -173,10 +171,7 @@ final class FailoverRun implements AutoCloseable {
         environment.put(
                 "JDBC_URL",
                 "postgresql://outbox_monitor@127.0.0.1:" + cluster.address().port() + "/postgres");
-        StringWriter text = new StringWriter();
-        PrintWriter out = new PrintWriter(text);
-        Outboxctl.run(environment, out, out, arguments);
-        return text.toString();
+        return CommandResult.of(environment, arguments).text();
     }
 
     private Map<String, List<UUID>> rowsByAggregate() throws SQLException {

@@ -4,12 +4,12 @@ import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.client.ledger.Aggregate;
+import io.outboxcdc.it.OutboxTable;
 import io.outboxcdc.it.Shell;
 import io.outboxcdc.it.SqlDatabase;
 import io.outboxcdc.it.TestHome;
+import io.outboxcdc.it.TestStacks;
 import io.outboxcdc.it.VerifyRun;
-import io.outboxcdc.stack.ConnectorStart;
-import io.outboxcdc.stack.DeliverySign;
 import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.JvmProfile;
 import io.outboxcdc.stack.LocalStack;
@@ -177,11 +177,7 @@ final class FaultStack implements SqlDatabase, AutoCloseable {
     }
 
     private void startAnew(Runnable request) {
-        new ConnectorStart(
-                        stack().connect(),
-                        OutboxPipeline.CONNECTOR,
-                        DeliverySign.inSlot(stack().postgres(), OutboxPipeline.CONNECTOR))
-                .by(request, DEPLOYMENT);
+        TestStacks.connectorStart(stack()).by(request, DEPLOYMENT);
     }
 
     /** Waits until nobody reads the slot, if there is one. */
@@ -193,11 +189,7 @@ final class FaultStack implements SqlDatabase, AutoCloseable {
 
     /** Waits until the slot has confirmed past all that was written before this call. */
     void awaitConfirmed() throws SQLException {
-        String position = text("SELECT pg_current_wal_insert_lsn()");
-        await().atMost(DEPLOYMENT)
-                .until(() -> text("SELECT confirmed_flush_lsn >= '" + position
-                                + "' FROM pg_replication_slots WHERE slot_name = 'outbox'")
-                        .equals("t"));
+        new OutboxTable(stack().postgres()).awaitConfirmed(DEPLOYMENT);
     }
 
     /**

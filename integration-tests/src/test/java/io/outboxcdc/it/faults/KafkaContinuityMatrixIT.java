@@ -1,5 +1,6 @@
 package io.outboxcdc.it.faults;
 
+import io.outboxcdc.it.CommandResult;
 import io.outboxcdc.it.TestHome;
 import io.outboxcdc.it.TestKafka;
 import io.outboxcdc.stack.LocalStack;
@@ -16,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import java.io.StringWriter;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
@@ -150,14 +150,11 @@ class KafkaContinuityMatrixIT {
             stack.worker().start();
             await().atMost(SOON).until(() -> incident.failure().contains("OFFSET_GAP:"));
 
-            StringWriter output = new StringWriter();
-            incident.outboxctl(output, "slot", "recover", "--yes");
-            assertThat(incident.inKafka().get("o1")).as(output::toString).hasSize(10);
-            assertThat(incident.inKafka().get("o0")).as(output::toString).hasSize(5);
+            CommandResult recovery = incident.outboxctl("slot", "recover", "--yes");
+            assertThat(incident.inKafka().get("o1")).as(recovery::text).hasSize(10);
+            assertThat(incident.inKafka().get("o0")).as(recovery::text).hasSize(5);
             stack.deployAnew(Map.of("transforms.outbox.on.invalid.event", "hold"));
-            assertThat(incident.outboxctl(output, "deadletters", "redrive", "--all", "--yes"))
-                    .as(output::toString)
-                    .isZero();
+            incident.outboxctl("deadletters", "redrive", "--all", "--yes").expect(0);
 
             incident.deliver(5);
         }
@@ -215,10 +212,7 @@ class KafkaContinuityMatrixIT {
             assertThat(incident.query("SELECT receipt -> 'loss' IS NULL FROM outbox_slot"))
                     .isEqualTo("t");
 
-            StringWriter output = new StringWriter();
-            assertThat(incident.outboxctl(output, "slot", "recover", "--yes"))
-                    .as(output::toString)
-                    .isZero();
+            incident.outboxctl("slot", "recover", "--yes").expect(0);
             incident.deliver(1);
         }
     }

@@ -1,7 +1,8 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.cli.Outboxctl;
+import io.outboxcdc.it.CommandResult;
 import io.outboxcdc.it.OutboxTable;
+import io.outboxcdc.it.TestKafka;
 import io.outboxcdc.it.TestStacks;
 import io.outboxcdc.it.Topics;
 import io.outboxcdc.stack.ConnectorStatus;
@@ -9,8 +10,6 @@ import io.outboxcdc.stack.LocalStack;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -85,19 +84,15 @@ record KafkaIncident(LocalStack stack, Profile profile, String connector, Map<St
                 .untilAsserted(
                         () -> assertThat(failure()).contains("OFFSET_GAP:", "slot recover --connector " + connector));
         System.out.println(failure().lines().findFirst().orElse(""));
-        StringWriter output = new StringWriter();
-        assertThat(outboxctl(output, "status", "--connector", connector))
-                .as(output::toString)
-                .isNotZero();
-        assertThat(output.toString()).contains("OFFSET_GAP");
-        assertThat(outboxctl(output, "slot", "recover", "--connector", connector, "--yes"))
-                .as(output::toString)
-                .isZero();
+        CommandResult status = outboxctl("status", "--connector", connector);
+        assertThat(status.exitCode()).as(status::text).isNotZero();
+        assertThat(status.text()).contains("OFFSET_GAP");
+        outboxctl("slot", "recover", "--connector", connector, "--yes").expect(0);
         deliver(1);
     }
 
     Admin admin() {
-        return TestStacks.admin(stack.bootstrapServers());
+        return TestKafka.of(stack).admin();
     }
 
     void deleteTopics(String... names) throws Exception {
@@ -129,8 +124,7 @@ record KafkaIncident(LocalStack stack, Profile profile, String connector, Map<St
                 .collect(Collectors.joining());
     }
 
-    int outboxctl(StringWriter output, String... arguments) {
-        PrintWriter printer = new PrintWriter(output, true);
-        return Outboxctl.run(TestStacks.environment(stack), printer, printer, arguments);
+    CommandResult outboxctl(String... arguments) {
+        return CommandResult.of(TestStacks.environment(stack), arguments);
     }
 }

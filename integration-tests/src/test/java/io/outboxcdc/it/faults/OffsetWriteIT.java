@@ -1,14 +1,13 @@
 package io.outboxcdc.it.faults;
 
+import io.outboxcdc.it.CommandResult;
 import io.outboxcdc.it.TestKafka;
 import org.junit.jupiter.api.Test;
 
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.util.concurrent.FutureTask;
 
 import static io.outboxcdc.it.faults.OffsetCollection.SOON;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Kafka rejects the write with which Connect deletes the offset, when a recovery has already replayed its events. */
@@ -25,13 +24,12 @@ class OffsetWriteIT extends PipelineTrials {
         // Admits a transaction marker, which takes 78 bytes. The broker does not retry a marker that is too large.
         limitOffsetRecords(incident, 80);
 
-        StringWriter output = new StringWriter();
-        FutureTask<Integer> recovery = new FutureTask<>(() -> incident.outboxctl(output, "slot", "recover", "--yes"));
+        FutureTask<CommandResult> recovery = new FutureTask<>(() -> incident.outboxctl("slot", "recover", "--yes"));
         new Thread(recovery).start();
         await().atMost(SOON).until(() -> Files.readString(stack.worker().log()).contains("RecordTooLargeException"));
         limitOffsetRecords(incident, 1_000_000);
 
-        assertThat(recovery.get()).as(output::toString).isZero();
+        recovery.get().expect(0);
         incident.deliver(1);
     }
 

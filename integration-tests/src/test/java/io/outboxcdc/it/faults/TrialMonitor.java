@@ -3,6 +3,7 @@ package io.outboxcdc.it.faults;
 import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.it.TestMonitors;
+import io.outboxcdc.it.TestStacks;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
@@ -46,8 +47,7 @@ final class TrialMonitor {
         List<String> lines = new ArrayList<>(List.of(
                 "sample.interval=500ms",
                 "databases=shop",
-                "database.shop.jdbc.url=jdbc:postgresql://%s:%d/%s"
-                        .formatted(database.host(), database.port(), database.database()),
+                "database.shop.jdbc.url=" + TestStacks.jdbcUrl(database),
                 "database.shop.slots=outbox",
                 "database.shop.slot.outbox.connector=main/outbox",
                 "connect.clusters=main",

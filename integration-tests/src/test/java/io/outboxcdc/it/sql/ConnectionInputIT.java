@@ -1,7 +1,7 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.internal.read.PostgresReader;
-import io.outboxcdc.cli.Outboxctl;
+import io.outboxcdc.it.CommandResult;
 import io.outboxcdc.it.RequiresProgram;
 import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.relay.database.Database;
@@ -15,8 +15,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,12 +60,10 @@ class ConnectionInputIT extends EachPostgresVersion {
                         "PGUSER",
                         "postgres"))) {
             for (String command : List.of("maintain", "slot drop outbox --without-connector")) {
-                StringWriter output = new StringWriter();
-                int exit = Outboxctl.run(
-                        environment, new PrintWriter(output), new PrintWriter(output), command.split(" "));
+                CommandResult result = CommandResult.of(environment, command.split(" "));
 
-                assertThat(exit)
-                        .as("%s with %s: %s", command, environment, output)
+                assertThat(result.exitCode())
+                        .as("%s with %s: %s", command, environment, result.text())
                         .isZero();
             }
         }
@@ -129,14 +125,11 @@ class ConnectionInputIT extends EachPostgresVersion {
                 if (command.equals("maintain")) {
                     new Upkeep(database).pastPartition(400);
                 }
-                StringWriter output = new StringWriter();
-                int exit = Outboxctl.run(
-                        Map.of("JDBC_URL", url + "?user=postgres"),
-                        new PrintWriter(output),
-                        new PrintWriter(output),
-                        command.split(" "));
+                CommandResult result = CommandResult.of(Map.of("JDBC_URL", url + "?user=postgres"), command.split(" "));
 
-                assertThat(exit).as("%s: %s", command, output).isZero();
+                assertThat(result.exitCode())
+                        .as("%s: %s", command, result.text())
+                        .isZero();
                 assertThat(sessionState(url)).as(command).isEqualTo(before);
             }
             assertThat(database.query("SELECT partition_name FROM outbox_partition WHERE sealed_at IS NOT NULL"))
@@ -163,18 +156,12 @@ class ConnectionInputIT extends EachPostgresVersion {
             String before = sessionState(url);
             Database relay = new Database(url, "postgres", "", TableName.OUTBOX);
 
-            StringWriter output = new StringWriter();
-            int replay = Outboxctl.run(
-                    Map.of("JDBC_URL", url + "?user=postgres"),
-                    new PrintWriter(output),
-                    new PrintWriter(output),
-                    "replay",
-                    "--since=1h",
-                    "--dry-run");
-            assertThat(output.toString().contains("pool_mode=session"))
-                    .as(output.toString())
+            CommandResult replay =
+                    CommandResult.of(Map.of("JDBC_URL", url + "?user=postgres"), "replay", "--since=1h", "--dry-run");
+            assertThat(replay.text().contains("pool_mode=session"))
+                    .as(replay.text())
                     .isEqualTo(mode.equals("transaction"));
-            assertThat(replay == 1).isEqualTo(mode.equals("transaction"));
+            assertThat(replay.exitCode() == 1).isEqualTo(mode.equals("transaction"));
 
             if (mode.equals("session")) {
                 relay.connect().close();

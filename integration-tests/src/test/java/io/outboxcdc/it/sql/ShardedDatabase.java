@@ -8,11 +8,9 @@ import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.cli.Outboxctl;
+import io.outboxcdc.it.CommandResult;
 import io.outboxcdc.sql.SqlScripts;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -78,19 +76,17 @@ record ShardedDatabase(TestDatabase database) {
     }
 
     int change(String command, String slot, String option) throws SQLException {
-        PrintWriter output = new PrintWriter(new StringWriter());
-        return Outboxctl.run(
-                Map.of(),
-                output,
-                output,
-                "slot",
-                command,
-                slot,
-                "--confirm=" + slot,
-                "--without-connector",
-                option,
-                "--accept-loss",
-                "--server=" + database.one("SELECT system_identifier FROM pg_control_system()"),
-                "--jdbc-url=" + database.url("postgres"));
+        return CommandResult.of(
+                        Map.of(),
+                        "slot",
+                        command,
+                        slot,
+                        "--confirm=" + slot,
+                        "--without-connector",
+                        option,
+                        "--accept-loss",
+                        "--server=" + database.one("SELECT system_identifier FROM pg_control_system()"),
+                        "--jdbc-url=" + database.url("postgres"))
+                .exitCode();
     }
 }
