@@ -8,9 +8,6 @@ import io.outboxcdc.monitor.alert.Alert;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -42,17 +39,14 @@ public record View(
             Map.of(),
             List.of());
 
-    /** The view after another sample. */
+    /** The view after another sample. {@code raised} has the firing alerts, and those that this sample resolved. */
     public View after(
             Snapshot next, List<Measurement> measured, List<Alert> raised, HealthReport report, Histories lines) {
-        Set<String> firing = raised.stream().map(Alert::key).collect(Collectors.toSet());
-        Stream<Alert> ended = alerts.stream()
-                .filter(alert -> !firing.contains(alert.key()))
-                .map(alert -> new Alert(alert.rule(), alert.labels(), "", "", alert.since(), Optional.of(next.time())));
+        Stream<Alert> ended = raised.stream().filter(alert -> alert.resolved().isPresent());
         return new View(
                 next,
                 measured,
-                raised,
+                raised.stream().filter(alert -> alert.resolved().isEmpty()).toList(),
                 report,
                 lines,
                 readiness.next(next),

@@ -41,7 +41,7 @@ function commandBox(command) {
 }
 
 function time(value) {
-  return new Date(value).toLocaleString([], { dateStyle: "medium", timeStyle: "medium", hourCycle: "h23" });
+  return new Date(value).toLocaleString([], { dateStyle: "medium", timeStyle: "long", hourCycle: "h23" });
 }
 
 function bytes(value) {
@@ -115,7 +115,7 @@ function showAlerts(alerts, resolved) {
   replaceChildren(byId("alerts"), cards.length ? cards : [element("p", "group quiet", "None.")]);
   byId("resolved-section").hidden = resolved.length === 0;
   replaceChildren(byId("resolved"), resolved.slice(0, 10).map(alert =>
-    line(runbook(alert), " ended " + time(alert.until) + ", after " + duration((alert.until - alert.since) / 1000))));
+    line(runbook(alert), " lasted " + duration((alert.until - alert.since) / 1000) + " and ended " + time(alert.until))));
 }
 
 function showVerdict(health, reason) {
