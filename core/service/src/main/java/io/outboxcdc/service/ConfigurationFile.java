@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ public final class ConfigurationFile {
     private final Map<String, String> entries = new TreeMap<>();
     private final Set<String> problems = new LinkedHashSet<>();
 
+    private final Set<String> unresolved = new HashSet<>();
     private final Map<String, String> raw;
     private final Map<String, String> environment;
 
@@ -56,7 +58,7 @@ public final class ConfigurationFile {
         Map<String, String> raw = new HashMap<>();
         found.stringPropertyNames().forEach(key -> raw.put(key, found.getProperty(key)));
         ConfigurationFile read = of(file.toString(), raw, environment);
-        found.repeated.forEach(key -> read.problem(key + " is set more than once; keep one entry"));
+        found.repeated.forEach(key -> read.problems.add(key + " is set more than once; keep one entry"));
         return read;
     }
 
@@ -110,6 +112,7 @@ public final class ConfigurationFile {
     /** Discards the file's entry, so that the variables in it need not be set. */
     void discard(String key) {
         entries.remove(key);
+        unresolved.remove(key);
         problems.removeIf(problem -> problem.startsWith(key + UNSET_VARIABLE));
     }
 
@@ -129,14 +132,19 @@ public final class ConfigurationFile {
         return found;
     }
 
-    /** Records an error. The text should give the key, the value and the accepted form, but no secret. */
+    /**
+     * Records an error. The text should give the key, the value and the accepted form, but no secret. An error that begins with
+     * the key of an entry whose variable is unset is dropped, because it only follows from that.
+     */
     public void problem(String what) {
-        problems.add(what);
+        if (unresolved.stream().noneMatch(key -> what.startsWith(key + " ") || what.startsWith(key + ":"))) {
+            problems.add(what);
+        }
     }
 
     /** Records an unknown option and suggests the closest known one. */
     public void unknown(String key, Collection<String> known) {
-        problem(key + " is not a known option"
+        problems.add(key + " is not a known option"
                 + NearestName.of(key, known)
                         .map(found -> "; did you mean " + found + "?")
                         .orElse(""));
@@ -163,7 +171,8 @@ public final class ConfigurationFile {
                 boolean empty = found == null || found.isEmpty();
                 found = empty == matcher.group(2).equals("-") ? matcher.group(3) : found;
             } else if (found == null) {
-                problem(key + UNSET_VARIABLE + matcher.group(1) + ", which is not set");
+                unresolved.add(key);
+                problems.add(key + UNSET_VARIABLE + matcher.group(1) + ", which is not set");
             }
             matcher.appendReplacement(resolved, Matcher.quoteReplacement(found == null ? "" : found));
         }

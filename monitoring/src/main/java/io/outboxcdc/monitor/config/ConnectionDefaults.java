@@ -66,8 +66,15 @@ final class ConnectionDefaults {
         List<String> names = Values.names(file.entries().getOrDefault(list.key(), ""));
         for (Endpoint endpoint : endpoints) {
             if (names.size() != 1 && endpoint.isOverridden(file.environment())) {
-                file.problem("%s (%s) needs exactly one entry in %s, which has %d"
-                        .formatted(endpoint.flag(), endpoint.ownVariable(), list.key(), names.size()));
+                file.problem("%s (%s) needs exactly one entry in %s, which has %d; %s"
+                        .formatted(
+                                endpoint.flag(),
+                                endpoint.ownVariable(),
+                                list.key(),
+                                names.size(),
+                                names.isEmpty()
+                                        ? "add " + endpoints[0].flag()
+                                        : "set each address in the file instead"));
             }
         }
         return names;

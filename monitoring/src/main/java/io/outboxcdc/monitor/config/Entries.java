@@ -1,97 +1,127 @@
 package io.outboxcdc.monitor.config;
 
 import io.outboxcdc.service.ConfigurationFile;
+import io.outboxcdc.service.HttpUrl;
 import io.outboxcdc.service.Values;
 
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** The entries of a file, read by option. */
-final class Entries {
+/**
+ * The entries of a file, read by option.
+ *
+ * @param known collects the keys that were asked for; any other key in the file is unknown
+ * @param scope the names that replace an option's angle brackets, such as those of a database and its slot
+ */
+record Entries(ConfigurationFile file, Set<String> known, List<String> scope) {
 
-    private final ConfigurationFile file;
+    private static final Duration SHORTEST_INTERVAL = Duration.ofMillis(100);
 
-    Entries(ConfigurationFile file) {
-        this.file = file;
+    /** Matches the options of one database or cluster. */
+    private static final Pattern SCOPED = Pattern.compile("(?:database|connect)\\.([^.]+)\\..+");
+
+    Entries of(String name) {
+        return new Entries(
+                file, known, Stream.concat(scope.stream(), Stream.of(name)).toList());
     }
 
-    void problem(String what) {
-        file.problem(what);
+    /** The name of the database, slot, cluster or rule that these entries describe. */
+    String name() {
+        return scope.get(scope.size() - 1);
     }
 
-    void unknown(String key, Set<String> known) {
-        file.unknown(key, known);
+    String key(Option option) {
+        return option.key(scope.toArray(String[]::new));
     }
 
-    Map<String, String> all() {
-        return file.entries();
+    void problem(Option option, String what) {
+        file.problem(key(option) + " " + what);
     }
 
-    Map<String, String> under(String prefix) {
-        return file.under(prefix);
-    }
-
-    String text(Option option, String... names) {
-        String key = option.key(names);
-        Optional<String> value = Optional.ofNullable(all().get(key)).filter(text -> !text.isBlank());
-        if (value.isPresent()) {
-            return value.get().strip();
+    String text(Option option) {
+        String key = key(option);
+        known.add(key);
+        if (file.has(key)) {
+            return file.entries().getOrDefault(key, "").strip();
         }
         if (option.byDefault().isEmpty()) {
-            problem(key + " is missing. " + option.meaning());
+            problem(option, "is missing. " + option.meaning());
         }
         return option.byDefault().orElse("");
     }
 
-    Optional<String> optional(Option option, String... names) {
-        return Optional.of(text(option, names)).filter(text -> !text.isEmpty());
+    Optional<String> optional(Option option) {
+        return Optional.of(text(option)).filter(text -> !text.isEmpty());
     }
 
-    List<String> names(Option option, String... names) {
-        List<String> found = Values.names(text(option, names));
-        for (String name : found) {
+    /** The entries of each name that the option lists. */
+    List<Entries> each(Option option) {
+        List<String> names = Values.names(text(option));
+        for (String name : names) {
             if (!name.matches("[A-Za-z0-9_-]+")) {
-                problem(option.key(names) + " has the name '" + name
-                        + "'; use only letters, digits, underscores and hyphens");
+                problem(option, "has the name '" + name + "'; use only letters, digits, underscores and hyphens");
             }
         }
-        return found;
+        return names.stream().map(this::of).toList();
     }
 
-    Duration duration(Option option, String... names) {
-        return optionalDuration(option, names).orElse(Duration.ofSeconds(1));
+    Duration duration(Option option) {
+        return parsed(option, Values::duration).orElse(Duration.ofSeconds(1));
     }
 
-    Optional<Duration> optionalDuration(Option option, String... names) {
-        return parsed(option, Values::duration, names);
+    Duration interval(Option option) {
+        Duration interval = duration(option);
+        if (interval.compareTo(SHORTEST_INTERVAL) < 0) {
+            problem(option, "must be at least 100ms");
+        }
+        return interval;
     }
 
-    long size(Option option, String... names) {
-        return optionalSize(option, names).orElse(0L);
+    long size(Option option) {
+        return parsed(option, Values::size).orElse(0L);
     }
 
-    Optional<Long> optionalSize(Option option, String... names) {
-        return parsed(option, Values::size, names);
+    boolean isOn(Option option) {
+        return parsed(option, Values::bool).orElse(false);
     }
 
-    boolean isOn(Option option, String... names) {
-        return parsed(option, Values::bool, names).orElse(false);
-    }
-
-    int port(Option option) {
-        return parsed(option, Values::port).orElse(0);
-    }
-
-    private <T> Optional<T> parsed(Option option, Function<String, T> parse, String... names) {
+    /** {@code login} says where to configure credentials, which the URL may not contain. */
+    Optional<URI> httpUrl(Option option, String login) {
         try {
-            return optional(option, names).map(parse);
+            return optional(option).map(text -> HttpUrl.parse(text, login));
         } catch (IllegalArgumentException e) {
-            problem(option.key(names) + ": " + e.getMessage());
+            problem(option, String.valueOf(e.getMessage()));
             return Optional.empty();
         }
+    }
+
+    /** Empty if the option is not set, or is invalid, which is reported. */
+    <T> Optional<T> parsed(Option option, Function<String, T> parse) {
+        try {
+            return optional(option).map(parse);
+        } catch (IllegalArgumentException e) {
+            file.problem(key(option) + ": " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Call this after reading all options. */
+    void refuseUnknown() {
+        file.entries().keySet().stream().filter(key -> !known.contains(key)).forEach(key -> {
+            Matcher scoped = SCOPED.matcher(key);
+            Option list = key.startsWith("database.") ? Option.DATABASES : Option.CLUSTERS;
+            if (scoped.matches() && !Values.names(text(list)).contains(scoped.group(1))) {
+                file.problem(key + " refers to " + scoped.group(1) + ", which is not in " + list.key());
+            } else {
+                file.unknown(key, known);
+            }
+        });
     }
 }

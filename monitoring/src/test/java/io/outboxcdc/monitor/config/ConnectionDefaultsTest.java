@@ -4,6 +4,7 @@ import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
 import org.junit.jupiter.api.Test;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
@@ -46,6 +47,31 @@ class ConnectionDefaultsTest {
     void anOverrideIsAmbiguousWithTwoDatabases() {
         assertThatThrownBy(() -> read(Map.of("databases", "a,b"), Map.of("OUTBOX_JDBC_URL", "postgres://db/shop")))
                 .hasMessageContainingAll("OUTBOX_JDBC_URL", "exactly one");
+    }
+
+    @Test
+    void anUnsetVariableIsReportedWithoutItsConsequences() {
+        Map<String, String> file = new HashMap<>(file("postgres://db/shop"));
+        file.putAll(Map.of(
+                "connect.clusters",
+                "main",
+                "connect.main.url",
+                "${env:CONNECT_URL}",
+                "connect.main.kafka.bootstrap.servers",
+                "${env:BROKERS}"));
+
+        assertThatThrownBy(() -> read(file, Map.of()))
+                .hasMessageContainingAll("CONNECT_URL", "BROKERS")
+                .hasMessageNotContaining("missing");
+        assertThatThrownBy(() -> read(file, Map.of("CONNECT_URL", "up:3", "BROKERS", "")))
+                .hasMessageEndingWith(
+                        "connect.main.kafka.bootstrap.servers is empty; use a comma-separated list of host:port");
+    }
+
+    @Test
+    void brokersWithoutConnectAskForItsUrl() {
+        assertThatThrownBy(() -> read(file("postgres://db/shop"), Map.of("OUTBOX_KAFKA_BOOTSTRAP_SERVERS", "up:2")))
+                .hasMessageContaining("--connect-url");
     }
 
     private static Map<String, String> file(String url) {

@@ -5,20 +5,21 @@ import java.util.OptionalDouble;
 import java.util.stream.LongStream;
 
 /**
- * The sustained growth of retained WAL. Retention is a sawtooth, so the minima of a window's two halves are compared. The
- * fastest of three windows counts, unless growth has stopped in its last quarter, as after a bulk load.
+ * Estimates how fast retained WAL grows. Retained WAL drops at each confirmation, so the rate is taken between the lowest
+ * values of a time window's older and newer half. The result is the highest rate of three windows. A window yields zero if
+ * growth has stopped in its last quarter, as after a bulk load.
  */
 public final class Growth {
 
     /** The samples in the longest window, including both ends. */
     static final int MAX_SAMPLES = 721;
 
-    /** The windows in samples: a minute, five and an hour at one sample in five seconds. */
+    /** The window lengths in sample intervals. At the default interval, they are one minute, five minutes and one hour. */
     private static final long[] WINDOWS = {12, 60, MAX_SAMPLES - 1};
 
     /**
-     * The fraction of a half window that samples must span. In the shortest window, they always span four of a half's six
-     * intervals.
+     * A window is skipped unless samples span this fraction of each half, so that a gap in sampling does not distort the rate.
+     * The value tolerates a late sample at both ends of the shortest half.
      */
     private static final double COVERED = 0.6;
 

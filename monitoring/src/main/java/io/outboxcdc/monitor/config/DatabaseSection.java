@@ -1,0 +1,111 @@
+package io.outboxcdc.monitor.config;
+
+import io.outboxcdc.admin.connect.ConnectorFile;
+import io.outboxcdc.admin.internal.read.DatabaseTarget;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.service.PostgresUrl;
+import io.outboxcdc.service.TextFile;
+import io.outboxcdc.service.Values;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Reads the options of one database and its slots. {@code clusters} names the configured Connect clusters. */
+record DatabaseSection(Entries entries, List<String> clusters) {
+
+    private static final String NAME = "(\"([^\"]|\"\")+\"|[\\p{L}_][\\p{L}\\p{N}_$]*)";
+    private static final Pattern TABLE = Pattern.compile(NAME + "\\." + NAME);
+
+    /** A database without slots needs this explicit value, so that a forgotten option cannot leave a slot unmonitored. */
+    private static final String NO_SLOT = "none";
+
+    DatabaseTarget read() {
+        Optional<Path> wal = entries.optional(Option.DATABASE_WAL_PATH).map(Path::of);
+        if (wal.isPresent() && !Files.isDirectory(wal.get())) {
+            entries.problem(
+                    Option.DATABASE_WAL_PATH,
+                    "is '" + wal.get() + "', which is not a directory; the disk space forecast needs it");
+        }
+        return new DatabaseTarget(
+                entries.name(),
+                entries.text(Option.DATABASE_URL),
+                entries.text(Option.DATABASE_USER),
+                entries.text(Option.DATABASE_PASSWORD),
+                entries.each(Option.DATABASE_SLOTS).stream()
+                        .filter(slot -> !slot.name().equals(NO_SLOT))
+                        .map(this::slot)
+                        .toList(),
+                wal,
+                entries.parsed(Option.DATABASE_WAL_VOLUME, Values::size)
+                        .map(OptionalLong::of)
+                        .orElse(OptionalLong.empty()),
+                entries.optional(Option.DATABASE_IDENTIFIER),
+                entries.parsed(Option.DATABASE_STANDBYS, this::standbys).orElse(List.of()));
+    }
+
+    private List<String> standbys(String text) {
+        List<String> urls = List.of(text.split("\\s+"));
+        if (urls.stream().anyMatch(PostgresUrl::hasPassword)) {
+            entries.problem(
+                    Option.DATABASE_STANDBYS,
+                    "contains a password; standbys use " + entries.key(Option.DATABASE_PASSWORD));
+        }
+        return urls.stream()
+                .map(url -> url.startsWith("jdbc:postgresql:")
+                        ? url
+                        : PostgresUrl.parse(url, Map.of()).jdbcUrl())
+                .toList();
+    }
+
+    private ExpectedSlot slot(Entries slot) {
+        String table = slot.text(Option.SLOT_TABLE);
+        if (!TABLE.matcher(table).matches()) {
+            slot.problem(
+                    Option.SLOT_TABLE, "is '" + table + "'; use schema.table, such as public.outbox, quoted as in SQL");
+        }
+        return new ExpectedSlot(
+                entries.name(),
+                slot.name(),
+                slot.text(Option.SLOT_PUBLICATION),
+                table,
+                slot.optional(Option.SLOT_CONNECTOR).flatMap(text -> connector(slot, text)),
+                slot.isOn(Option.SLOT_FAILOVER),
+                slot.parsed(Option.SLOT_CONNECTOR_FILE, file -> pipeline(file, slot.name())),
+                Set.copyOf(List.of(slot.text(Option.SLOT_ACCEPT).split("[,\\s]+", -1))));
+    }
+
+    private Optional<ConnectorRef> connector(Entries slot, String text) {
+        String[] parts = text.split("/", 2);
+        if (parts.length == 2 && clusters.contains(parts[0])) {
+            return Optional.of(new ConnectorRef(parts[0], parts[1]));
+        }
+        slot.problem(
+                Option.SLOT_CONNECTOR,
+                "is '" + text + "'; use cluster/connector, with a cluster listed in " + Option.CLUSTERS.key());
+        return Optional.empty();
+    }
+
+    private static Pipeline pipeline(String file, String slot) {
+        Pipeline pipeline;
+        try {
+            pipeline = Pipeline.of(
+                    ConnectorFile.parse(TextFile.read(Path.of(file))).settings());
+        } catch (IOException | IllegalArgumentException e) {
+            throw new IllegalArgumentException("cannot read " + file + ": " + e.getMessage(), e);
+        }
+        String named = pipeline.slot().orElse(slot);
+        if (!named.equals(slot)) {
+            throw new IllegalArgumentException(file + " is for slot " + named + ", not " + slot);
+        }
+        return pipeline;
+    }
+}
