@@ -3,8 +3,8 @@ package io.outboxcdc.it;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
-import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.sql.internal.task.Jdbc;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -398,7 +398,7 @@ class ModuleArrowsTest {
                 .should()
                 .dependOnClassesThat(assignableTo(Statement.class)
                         .or(assignableTo(Consumer.class))
-                        .or(belongToAnyOf(ResultSet.class, Sql.class, Queries.class)))
+                        .or(belongToAnyOf(ResultSet.class, Sql.class, Jdbc.class)))
                 .orShould()
                 .callMethodWhere(target(owner(assignableTo(Connection.class))).and(not(target(name("close")))))
                 .because("commands only parse, prompt and print")

@@ -1,10 +1,8 @@
 package io.outboxcdc.monitor;
 
 import io.outboxcdc.admin.internal.alert.AlertRule;
-import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.metric.MaintenanceCounts;
 import io.outboxcdc.admin.internal.metric.Measurement;
-import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.monitor.alert.AlertEngine;
 
@@ -39,13 +37,7 @@ final class AlertDetails {
             @Override
             public String of(AlertRule rule, Map<String, String> labels, boolean over) {
                 if (labels.containsKey("slot")) {
-                    String text = slots.of(rule, labels, over);
-                    return withoutSecrets(snapshot.slots().stream()
-                            .map(SlotStatus::expected)
-                            .filter(slot -> slot.key().equals(labels.get("database") + "/" + labels.get("slot")))
-                            .findFirst()
-                            .map(slot -> CommandHints.of(slot).complete(text))
-                            .orElse(text));
+                    return withoutSecrets(slots.of(rule, labels, over));
                 }
                 return withoutSecrets(
                         labels.containsKey("database")

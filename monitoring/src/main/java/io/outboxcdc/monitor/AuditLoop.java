@@ -1,10 +1,10 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.admin.internal.read.DatabaseTarget;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.operations.audit.Audit;
 import io.outboxcdc.operations.verify.KafkaTopicLog;
 import org.slf4j.Logger;
@@ -16,11 +16,10 @@ import java.util.List;
 import java.util.Optional;
 
 /** Repeats the audit of one pipeline until its thread is interrupted. */
-record AuditLoop(DatabaseTarget database, List<ExpectedSlot> shards, List<ConnectTarget> clusters, Duration interval) {
+record AuditLoop(DatabaseTarget database, List<ExpectedSlot> shards, Configuration configuration, Duration interval) {
 
     private static final Logger LOG = LoggerFactory.getLogger("slot-monitor.audit");
     private static final Duration MAX_EXTENDED_PAUSE = Duration.ofMinutes(1);
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     void run() {
         String name = shards.get(0).key();
@@ -51,18 +50,13 @@ record AuditLoop(DatabaseTarget database, List<ExpectedSlot> shards, List<Connec
     /** Returns why the round failed, or empty text. Shards share their routing, so the configuration of any shard will do. */
     private String attempt(Audit audit) throws InterruptedException {
         try {
-            for (ExpectedSlot.ConnectorRef connector :
-                    shards.stream().flatMap(slot -> slot.connector().stream()).toList()) {
-                ConnectTarget cluster = clusters.stream()
-                        .filter(each -> each.name().equals(connector.cluster()))
-                        .findFirst()
-                        .orElseThrow();
-                Optional<Pipeline> pipeline = new ConnectClient(
-                                cluster.url(), cluster.user(), cluster.password(), CONNECT_TIMEOUT)
-                        .config(connector.name())
-                        .map(Pipeline::of);
-                if (pipeline.isPresent() && !cluster.kafka().isEmpty()) {
-                    audit.round(pipeline.get(), () -> new KafkaTopicLog(cluster.kafka(), pipeline.get()));
+            for (ExpectedSlot shard : shards) {
+                Optional<ConnectTarget> cluster = configuration.clusterWithKafka(shard);
+                Optional<Pipeline> pipeline = cluster.flatMap(found -> found.deployed(shard));
+                if (pipeline.isPresent()) {
+                    audit.round(
+                            pipeline.get(),
+                            () -> new KafkaTopicLog(cluster.orElseThrow().kafka(), pipeline.get()));
                     return "";
                 }
             }

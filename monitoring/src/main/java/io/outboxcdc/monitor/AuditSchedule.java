@@ -24,7 +24,7 @@ final class AuditSchedule implements AutoCloseable {
             database.slots().stream()
                     .collect(Collectors.groupingBy(slot -> Shard.of(slot.slot()).base()))
                     .forEach((name, shards) -> threads.add(Daemons.named("slot-monitor-audit-" + name)
-                            .newThread(new AuditLoop(database, shards, configuration.clusters(), interval)::run)));
+                            .newThread(new AuditLoop(database, shards, configuration, interval)::run)));
         }
     }
 

@@ -6,43 +6,30 @@ import io.outboxcdc.admin.internal.metric.Metric;
 import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.admin.internal.sample.Snapshot.ClusterStatus;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
-import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.Words;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Alert details for a Connect cluster, its Kafka cluster and its connectors. */
-final class ClusterDetails {
-
-    private final Snapshot snapshot;
-
-    ClusterDetails(Snapshot snapshot) {
-        this.snapshot = snapshot;
-    }
+record ClusterDetails(Snapshot snapshot) {
 
     String of(AlertRule rule, Map<String, String> labels, boolean over) {
-        return snapshot.clusters().stream()
-                .filter(cluster -> cluster.name().equals(labels.get("cluster")))
+        return snapshot.cluster(labels.get("cluster"))
                 .map(cluster -> of(cluster, rule, labels.getOrDefault("connector", ""), over))
-                .collect(Collectors.joining());
+                .orElse("");
     }
 
     /** The cause of the task failure that the alert reports. */
     String reason(AlertRule rule, Map<String, String> labels) {
-        return rule.metrics().contains(Metric.CONNECTOR_FAILED_TASKS)
-                ? snapshot.clusters().stream()
-                        .filter(cluster -> cluster.name().equals(labels.get("cluster")))
-                        .flatMap(cluster ->
-                                Optional.ofNullable(cluster.lastKnown().get(labels.getOrDefault("connector", "")))
-                                        .stream())
-                        .flatMap(connector -> connector.firstFailure().stream())
-                        .map(TaskFailure::cause)
-                        .collect(Collectors.joining())
-                : "";
+        return snapshot.cluster(labels.get("cluster"))
+                .filter(cluster -> rule.metrics().contains(Metric.CONNECTOR_FAILED_TASKS))
+                .map(cluster -> cluster.lastKnown().get(labels.getOrDefault("connector", "")))
+                .flatMap(ConnectorFacts::firstFailure)
+                .map(TaskFailure::cause)
+                .orElse("");
     }
 
     private static String of(ClusterStatus cluster, AlertRule rule, String name, boolean over) {
@@ -50,7 +37,7 @@ final class ClusterDetails {
         // A Kafka outage explains any failure of Connect or a task. It is not their cause if only the monitor cannot
         // reach Kafka.
         if (rule == AlertRule.KAFKA_UNREADABLE || !cluster.connectReadsKafka()) {
-            cluster.kafka().flatMap(Reading::reason).map(Words::sentence).ifPresent(sentences::add);
+            cluster.kafkaFailure().map(Words::sentence).ifPresent(sentences::add);
         }
         cluster.reading().reason().map(Words::sentence).ifPresent(sentences::add);
         Optional<ConnectorFacts> connector =

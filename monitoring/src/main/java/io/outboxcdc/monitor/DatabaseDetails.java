@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Alert details for a database server, limited to the subject of the rule. */
-final class DatabaseDetails {
+record DatabaseDetails(Snapshot snapshot, Map<String, MaintenanceCounts> upkeep, Duration writerAge) {
 
     private static final int HOLDERS = 3;
     private static final Set<Metric> OF_WAL = Set.of(
@@ -31,21 +31,10 @@ final class DatabaseDetails {
             Metric.ARCHIVER_FAILING,
             Metric.WAL_HELD_BY_OTHERS_BYTES);
 
-    private final Snapshot snapshot;
-    private final Map<String, MaintenanceCounts> upkeep;
-    private final Duration writerAge;
-
-    DatabaseDetails(Snapshot snapshot, Map<String, MaintenanceCounts> upkeep, Duration writerAge) {
-        this.snapshot = snapshot;
-        this.upkeep = upkeep;
-        this.writerAge = writerAge;
-    }
-
     String of(AlertRule rule, Map<String, String> labels, boolean over) {
-        return snapshot.databases().stream()
-                .filter(database -> database.name().equals(labels.get("database")))
+        return snapshot.database(labels.get("database"))
                 .map(database -> over ? now(rule, database) : found(rule, database))
-                .collect(Collectors.joining());
+                .orElse("");
     }
 
     private String now(AlertRule rule, DatabaseStatus database) {
@@ -122,13 +111,11 @@ final class DatabaseDetails {
 
     /** The remedy for retained WAL. A monitored slot has a more specific one than other holders. */
     private String next(DatabaseStatus database, WalHolder holder) {
-        return snapshot.slots().stream()
-                .filter(slot -> slot.expected().database().equals(database.name())
-                        && holder.slot().equals(Optional.of(slot.expected().slot())))
+        return holder.slot()
+                .flatMap(name -> snapshot.slot(database.name(), name))
                 .map(SlotStatus::finding)
                 .filter(finding -> !finding.next().isEmpty())
                 .map(DatabaseDetails::advice)
-                .findFirst()
                 .orElse(holder.next());
     }
 

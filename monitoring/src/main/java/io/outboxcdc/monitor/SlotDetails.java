@@ -2,6 +2,7 @@ package io.outboxcdc.monitor;
 
 import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.admin.internal.health.AuditStage;
+import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.metric.Measurement;
 import io.outboxcdc.admin.internal.metric.Metric;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
@@ -22,40 +23,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Alert details for a slot and its outbox: the rule's finding, then the slot's state if it is unhealthy. */
-final class SlotDetails {
+record SlotDetails(Snapshot snapshot, List<Measurement> measurements) {
 
     private static final Set<SlotState> FLOWING =
             Set.of(SlotState.OK, SlotState.CATCHING_UP, SlotState.HELD_BY_TRANSACTION, SlotState.BACKPRESSURE);
 
-    private final Snapshot snapshot;
-    private final List<Measurement> measurements;
-
-    SlotDetails(Snapshot snapshot, List<Measurement> measurements) {
-        this.snapshot = snapshot;
-        this.measurements = measurements;
-    }
-
     String of(AlertRule rule, Map<String, String> labels, boolean over) {
-        return slots(labels)
-                .map(slot -> over ? missed(rule, slot) + "Now: " + state(slot) : found(rule, slot))
-                .collect(Collectors.joining());
+        return slot(labels)
+                .map(slot -> CommandHints.of(slot.expected())
+                        .complete(over ? missed(rule, slot) + "Now: " + state(slot) : found(rule, slot)))
+                .orElse("");
     }
 
     /** Why the slot is in the state that the rule is about. */
     String reason(AlertRule rule, Map<String, String> labels) {
         return rule.metrics().contains(Metric.STATE)
-                ? slots(labels).map(slot -> slot.finding().reason()).collect(Collectors.joining())
+                ? slot(labels).map(slot -> slot.finding().reason()).orElse("")
                 : "";
     }
 
-    private Stream<SlotStatus> slots(Map<String, String> labels) {
-        return snapshot.slots().stream()
-                .filter(slot -> slot.expected().database().equals(labels.get("database"))
-                        && slot.expected().slot().equals(labels.get("slot")));
+    private Optional<SlotStatus> slot(Map<String, String> labels) {
+        return snapshot.slot(labels.get("database"), labels.get("slot"));
     }
 
     /** Advice for a resolved alert. After some faults, events can still be missing although the slot is healthy again. */

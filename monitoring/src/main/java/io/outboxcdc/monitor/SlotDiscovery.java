@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Replaces the default slot of a configuration that names none with the slots of the default connector and its shards. */
 final class SlotDiscovery {
@@ -38,10 +37,6 @@ final class SlotDiscovery {
                     "Kafka Connect did not provide the connector's slot name. Monitoring the default slot until the next start.");
             return given;
         }
-        Set<String> connectors = slots.stream()
-                .flatMap(slot -> slot.connector().stream())
-                .map(ExpectedSlot.ConnectorRef::name)
-                .collect(Collectors.toSet());
         return new Configuration(
                 given.sampleInterval(),
                 given.httpAddress(),
@@ -49,7 +44,7 @@ final class SlotDiscovery {
                 given.httpToken(),
                 given.stateFile(),
                 List.of(database.watching(slots)),
-                List.of(cluster.watching(connectors)),
+                List.of(cluster.watching(slots)),
                 given.thresholds(),
                 given.alerts(),
                 given.actions(),
@@ -66,7 +61,7 @@ final class SlotDiscovery {
         String name = assumed.connector().map(ExpectedSlot.ConnectorRef::name).orElse("");
         List<ExpectedSlot> slots = new ArrayList<>();
         for (ConnectorFacts connector : ConnectorFacts.withShards(deployed, name)) {
-            Pipeline pipeline = Pipeline.of(connector.config());
+            Pipeline pipeline = connector.pipeline();
             pipeline.slot()
                     .ifPresent(slot -> slots.add(new ExpectedSlot(
                             assumed.database(),

@@ -20,7 +20,6 @@ import io.outboxcdc.monitor.alert.Receiver;
 import io.outboxcdc.monitor.alert.WebhookReceiver;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.inspect.Inspection;
-import io.outboxcdc.monitor.serve.Histories;
 import io.outboxcdc.monitor.serve.Manual;
 import io.outboxcdc.monitor.serve.Pages;
 import io.outboxcdc.monitor.serve.Trends;
@@ -229,7 +228,7 @@ public final class SlotMonitor implements AutoCloseable {
                         measurements,
                         alerts,
                         HealthReport.of(snapshot, unresolved.backlogs(), conditions),
-                        Histories.of(sampler.histories()).with(trends.after(snapshot)))
+                        trends.after(snapshot, sampler.histories()))
                 .withParked(unresolved.parkedInboxes());
         dispatchers.forEach(dispatcher -> dispatcher.take(alerts));
         if (Duration.between(savedAt, now).abs().compareTo(SAVE_EVERY) >= 0) {

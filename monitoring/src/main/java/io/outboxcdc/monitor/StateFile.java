@@ -32,7 +32,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The state that survives a restart, in one JSON file that is replaced as a whole. */
-final class StateFile {
+record StateFile(Path file) {
 
     private static final Logger LOG = LoggerFactory.getLogger(StateFile.class);
     private static final int FORM = 3;
@@ -46,12 +46,6 @@ final class StateFile {
             // Reject an older file that lacks a field, because the null would crash the monitor at startup.
             .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
             .build();
-
-    private final Path file;
-
-    StateFile(Path file) {
-        this.file = file;
-    }
 
     /**
      * The file's content.

@@ -50,7 +50,7 @@ class StateFileTest {
                         Map.of(), Map.of(), Optional.of(Map.of("main/outbox", Map.of("topic.prefix", "shop")))),
                 List.of(),
                 Map.of("log", Delivery.Saved.NONE),
-                Map.of("main/outbox", RestartPlan.NONE),
+                Map.of("main/outbox", new RestartPlan()),
                 new KafkaHistory.Saved(
                         Map.of("shop/outbox", Instant.EPOCH),
                         Map.of("shop/outbox", new KafkaFacts(Optional.empty(), 2, Map.of(Instant.EPOCH, 2L))),
@@ -58,7 +58,23 @@ class StateFileTest {
 
         file.write(state);
 
-        assertThat(file.read()).contains(state);
+        assertThat(file.read()).get().usingRecursiveComparison().isEqualTo(state);
+    }
+
+    /** What would break: after an upgrade, the monitor restarts a connector whose offset would skip events. */
+    @Test
+    void aReleasedRestartPlanIsKeptWhole() throws IOException {
+        String plan = """
+                {"tries":2,"failedSince":1.000000000,"healthySince":null,"recent":[2.000000000],"standstill":3.000000000,\
+                "ahead":{"position":9},"database":4.000000000,"source":{"reader":7,"address":"db:5432/shop"}}""";
+        Path path = Files.writeString(
+                folder.resolve("state"),
+                SLOT.formatted("").replace("\"restarts\": {", "\"restarts\": {\"main/outbox\": " + plan));
+        StateFile file = new StateFile(path);
+
+        file.write(file.read().orElseThrow());
+
+        assertThat(path).content().contains(plan);
     }
 
     /** What would break: after a change of version the monitor calls everybody once more, and has forgotten its restarts. */

@@ -1,6 +1,6 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.admin.catalog.Queries;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.Shell;
 import io.outboxcdc.stack.PostgresAddress;
 
@@ -44,8 +44,7 @@ interface DatabaseCluster extends AutoCloseable {
     /** The first value of the result; empty text without a row. */
     static String query(PostgresAddress server, String sql) throws SQLException {
         try (Connection connection = server.connect()) {
-            return new Queries(connection)
-                    .first(sql, row -> String.valueOf(row.getString(1)))
+            return Sql.first(connection, sql, row -> String.valueOf(row.getString(1)))
                     .orElse("");
         }
     }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 
@@ -98,7 +99,8 @@ class FailoverFindingsIT {
 
     /** What the monitor reports with {@code failover.required}. */
     private static List<String> readinessProblems(DatabaseCluster cluster) {
-        ExpectedSlot slot = new ExpectedSlot("shop", "outbox", "outbox", "public.outbox", Optional.empty(), true);
+        ExpectedSlot slot = new ExpectedSlot(
+                "shop", "outbox", "outbox", "public.outbox", Optional.empty(), true, Optional.empty(), Set.of());
         String url = "jdbc:postgresql://127.0.0.1:%d/postgres";
         try (PostgresReader reader = new PostgresReader(new DatabaseTarget(
                 "shop",

@@ -2,7 +2,7 @@ package io.outboxcdc.it.faults;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.admin.catalog.Queries;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.client.ledger.Ledger;
 import io.outboxcdc.devcli.demo.EventReader;
 import io.outboxcdc.it.CommandResult;
@@ -176,12 +176,12 @@ final class FailoverRun implements AutoCloseable {
 
     private Map<String, List<UUID>> rowsByAggregate() throws SQLException {
         try (Connection connection = cluster.address().connect()) {
-            return new Queries(connection)
-                            .list(
-                                    "SELECT aggregate_id, id FROM outbox ORDER BY (payload::jsonb ->> 'version')::int",
-                                    row -> Map.entry(row.getString(1), row.getObject(2, UUID.class)))
-                            .stream()
-                            .collect(groupingBy(Map.Entry::getKey, mapping(Map.Entry::getValue, toList())));
+            return Sql.list(
+                            connection,
+                            "SELECT aggregate_id, id FROM outbox ORDER BY (payload::jsonb ->> 'version')::int",
+                            row -> Map.entry(row.getString(1), row.getObject(2, UUID.class)))
+                    .stream()
+                    .collect(groupingBy(Map.Entry::getKey, mapping(Map.Entry::getValue, toList())));
         }
     }
 

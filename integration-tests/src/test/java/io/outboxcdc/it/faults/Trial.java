@@ -1,5 +1,8 @@
 package io.outboxcdc.it.faults;
 
+import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.connect.ConnectRestException;
+import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.client.ledger.Aggregate;
 import io.outboxcdc.client.ledger.Ledger;
 import io.outboxcdc.client.ledger.Verdict;
@@ -250,9 +253,10 @@ final class Trial implements AutoCloseable {
             System.out.println(name + ": " + status.get().tasks());
             nextLook = System.nanoTime() + BETWEEN_RESTARTS.toNanos();
             try {
-                TrialMonitor.reader(worker.get().url()).restart(OutboxPipeline.CONNECTOR);
+                new ConnectClient(worker.get().url(), Optional.empty(), Optional.empty(), ConnectReader.TIMEOUT)
+                        .restart(OutboxPipeline.CONNECTOR, false);
                 taskRestarts++;
-            } catch (IOException e) {
+            } catch (ConnectRestException e) {
                 // The next look tries again.
                 System.out.println(name + ": " + e.getMessage());
             }

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** An audit of a real database. The test plays the connector and Kafka. */
 abstract class AuditedDatabase extends EachPostgresVersion {
@@ -103,6 +104,13 @@ abstract class AuditedDatabase extends EachPostgresVersion {
         return AuditStage.of(
                 facts(),
                 new ExpectedSlot(
-                        "shop", connector.get("slot.name"), "outbox", "public.outbox", Optional.empty(), false));
+                        "shop",
+                        connector.get("slot.name"),
+                        "outbox",
+                        "public.outbox",
+                        Optional.empty(),
+                        false,
+                        Optional.empty(),
+                        Set.of()));
     }
 }

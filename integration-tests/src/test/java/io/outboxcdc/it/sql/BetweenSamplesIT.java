@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -205,7 +206,15 @@ class BetweenSamplesIT {
                 "jdbc:postgresql://localhost:" + server.port() + "/postgres",
                 "outbox_monitor",
                 "",
-                List.of(new ExpectedSlot("test", "outbox", "outbox", "public.outbox", Optional.empty(), false)),
+                List.of(new ExpectedSlot(
+                        "test",
+                        "outbox",
+                        "outbox",
+                        "public.outbox",
+                        Optional.empty(),
+                        false,
+                        Optional.empty(),
+                        Set.of())),
                 Optional.empty(),
                 OptionalLong.empty(),
                 Optional.empty(),

@@ -25,6 +25,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -134,7 +135,8 @@ class FailoverReadinessIT {
     }
 
     private static List<String> problems(TestServer primary, String standbyUrl) {
-        ExpectedSlot expected = new ExpectedSlot("test", "outbox", "outbox", "public.outbox", Optional.empty(), true);
+        ExpectedSlot expected = new ExpectedSlot(
+                "test", "outbox", "outbox", "public.outbox", Optional.empty(), true, Optional.empty(), Set.of());
         List<String> standbys = standbyUrl.isEmpty() ? List.of() : List.of(standbyUrl);
         try (PostgresReader reader =
                 new PostgresReader(target(primary, "outbox_monitor", List.of(expected), standbys))) {

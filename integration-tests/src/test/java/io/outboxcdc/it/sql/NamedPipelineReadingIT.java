@@ -15,6 +15,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,7 +25,14 @@ class NamedPipelineReadingIT extends EachPostgresVersion {
     private static final PipelineNames NAMES =
             PipelineNames.of("mail").withOutbox(new TableName("public", "My Events"));
     private static final ExpectedSlot SLOT = new ExpectedSlot(
-            "main", NAMES.slot(), NAMES.publication(), NAMES.outbox().sql(), Optional.empty(), false);
+            "main",
+            NAMES.slot(),
+            NAMES.publication(),
+            NAMES.outbox().sql(),
+            Optional.empty(),
+            false,
+            Optional.empty(),
+            Set.of());
 
     @Test
     void readsTheDeliveredPositionAndRecordsAPendingReplay() throws SQLException {

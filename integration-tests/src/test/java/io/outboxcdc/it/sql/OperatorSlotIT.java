@@ -3,6 +3,7 @@ package io.outboxcdc.it.sql;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.admin.internal.state.WorkerSettings;
 import io.outboxcdc.operations.slot.Loss;
 import io.outboxcdc.operations.slot.LossEstimator;
 import io.outboxcdc.operations.slot.SlotContext;
@@ -18,6 +19,7 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -232,7 +234,17 @@ class OperatorSlotIT extends EachPostgresVersion {
     }
 
     private static Optional<SlotContext.Connector> stopped(Optional<Lsn> delivered) {
-        return delivered.map(offset -> stoppedAt(Optional.of(new StoredOffset(delivered, delivered, delivered))
+        return delivered.map(offset -> stoppedAt(Optional.of(new StoredOffset(
+                        delivered,
+                        delivered,
+                        delivered,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        WorkerSettings.UNKNOWN,
+                        Set.of()))
                 .filter(stored -> offset.position() > 0)));
     }
 
@@ -255,7 +267,17 @@ class OperatorSlotIT extends EachPostgresVersion {
     private Loss lossOfStored(SlotOperation deed, Lsn offset, Instant time) throws SQLException {
         Optional<Lsn> position = Optional.of(offset);
         return lossBy(
-                Optional.of(stoppedAt(Optional.of(new StoredOffset(position, position, position, Optional.of(time))))),
+                Optional.of(stoppedAt(Optional.of(new StoredOffset(
+                        position,
+                        position,
+                        position,
+                        Optional.of(time),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        WorkerSettings.UNKNOWN,
+                        Set.of())))),
                 deed);
     }
 

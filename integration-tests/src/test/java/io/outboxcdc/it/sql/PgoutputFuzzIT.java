@@ -2,6 +2,7 @@ package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.admin.internal.state.WorkerSettings;
 import io.outboxcdc.operations.slot.Loss;
 import io.outboxcdc.operations.slot.LossEstimator;
 import io.outboxcdc.operations.slot.SlotContext;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -102,7 +104,17 @@ class PgoutputFuzzIT extends EachPostgresVersion {
                 Optional.empty(),
                 Optional.of("outbox"),
                 Optional.of(prefix),
-                Optional.of(new StoredOffset(position, position, position, Optional.of(storedAt))));
+                Optional.of(new StoredOffset(
+                        position,
+                        position,
+                        position,
+                        Optional.of(storedAt),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        WorkerSettings.UNKNOWN,
+                        Set.of())));
         try (Connection connection = database.connect()) {
             SlotContext found = new SlotDatabase(connection, "outbox").read(Optional.of(reader));
             Loss loss = new LossEstimator(connection, "outbox").of(found, new SlotOperation.Advance(end));

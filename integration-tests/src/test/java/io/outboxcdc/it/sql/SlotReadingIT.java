@@ -84,7 +84,8 @@ class SlotReadingIT extends EachPostgresVersion {
                 database.url(user),
                 user,
                 "",
-                List.of(new ExpectedSlot("test", "outbox", "outbox", table, Optional.empty(), false)),
+                List.of(new ExpectedSlot(
+                        "test", "outbox", "outbox", table, Optional.empty(), false, Optional.empty(), Set.of())),
                 Optional.empty(),
                 OptionalLong.empty(),
                 Optional.empty(),
@@ -92,7 +93,8 @@ class SlotReadingIT extends EachPostgresVersion {
     }
 
     private static ExpectedSlot expected() {
-        return new ExpectedSlot("test", "outbox", "outbox", "public.outbox", Optional.empty(), false);
+        return new ExpectedSlot(
+                "test", "outbox", "outbox", "public.outbox", Optional.empty(), false, Optional.empty(), Set.of());
     }
 
     /** What would break: nobody watches the WAL, for want of a right that pg_monitor does not bring. */

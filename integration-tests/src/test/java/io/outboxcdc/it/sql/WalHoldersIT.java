@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -82,7 +83,8 @@ class WalHoldersIT {
     }
 
     private static DatabaseTarget target(TestDatabase database) {
-        ExpectedSlot slot = new ExpectedSlot("test", "outbox", "outbox", "public.outbox", Optional.empty(), false);
+        ExpectedSlot slot = new ExpectedSlot(
+                "test", "outbox", "outbox", "public.outbox", Optional.empty(), false, Optional.empty(), Set.of());
         return new DatabaseTarget(
                 "test",
                 database.url("outbox_monitor"),

@@ -1,5 +1,7 @@
 package io.outboxcdc.monitor.act;
 
+import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.internal.metric.ActionCounts;
 import io.outboxcdc.admin.internal.metric.ActionCounts.Outcome;
 import io.outboxcdc.admin.internal.sample.SlotStatus;
@@ -9,16 +11,12 @@ import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.EscalationPolicy;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
-import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.PendingReplay;
-import io.outboxcdc.admin.internal.state.SlotFacts;
 import io.outboxcdc.admin.internal.state.SlotState;
-import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.monitor.config.Configuration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,7 +49,7 @@ public final class Actions {
 
     @FunctionalInterface
     private interface Action {
-        void perform() throws IOException, SQLException;
+        void perform() throws SQLException;
     }
 
     public Actions(Configuration.Actions settings, Sources sources) {
@@ -93,32 +91,25 @@ public final class Actions {
     }
 
     private void restart(Instant now, SlotStatus slot, ConnectorRef connector, ConnectorFacts facts) {
-        String key = connector.toString();
-        RestartPlan former = plans.getOrDefault(key, RestartPlan.NONE);
-        RestartPlan known = slot.observation()
-                .server()
-                .value()
-                .map(server -> former.seenDatabase(server.started()))
-                .orElse(former);
-        RestartPlan plan = slot.observation()
-                .slot()
-                .flatMap(SlotFacts::walsender)
-                .map(reader -> known.seenReader(reader.pid(), facts.database()))
-                .orElse(known);
+
+        RestartPlan plan = plan(connector);
+        slot.observation().server().value().ifPresent(server -> plan.seenDatabase(server.started()));
+        slot.observation().walsender().ifPresent(reader -> plan.seenReader(reader.pid(), facts.database()));
         boolean failed = facts.state().equals("FAILED") || !facts.failedTasks().isEmpty();
         Instant standstill = slot.observation().memory().progressed();
         boolean dead = silentTasks.seemsDead(now, slot, facts)
                 && RestartRules.databaseAnswers(slot)
                 && !plan.readsElsewhere(facts.database());
         boolean urgent = EscalationPolicy.EMERGENCY.isReached(slot.measures().forecast());
-        boolean stuck = !failed
-                && (dead || urgent)
-                && RestartRules.isStuck(slot, facts)
-                && !plan.standstill().equals(Optional.of(standstill));
-        plan = failed || stuck ? plan.failed(now) : facts.saysRunning() ? plan.healthy(now) : plan;
-        Optional<Lsn> stored = slot.observation().storedOffset().flatMap(StoredOffset::farthest);
-        if (stored.isPresent() && RestartRules.isOfOtherWal(slot)) {
-            plan = plan.seenAhead(stored.get());
+        boolean stuck =
+                !failed && (dead || urgent) && RestartRules.isStuck(slot, facts) && !plan.wasRestartedFor(standstill);
+        if (failed || stuck) {
+            plan.failed(now);
+        } else if (facts.saysRunning()) {
+            plan.healthy(now);
+        }
+        if (RestartRules.isOfOtherWal(slot)) {
+            slot.observation().offsetPosition().ifPresent(plan::seenAhead);
         }
         // During an outage, a restart would fail and only increase the backoff. The monitor's own access to Kafka is
         // no evidence, because its address or login may be wrong.
@@ -128,25 +119,26 @@ public final class Actions {
             logOnce(connector, refusal);
         }
         if (refusal.isPresent()) {
-            plan = plan.refused();
+            plan.refused();
         } else if (settings.restart() && ((failed && canComeUp) || stuck) && plan.isDue(now)) {
             String attempt = "connector " + connector + ", attempt " + (plan.tries() + 1);
-            boolean done = stuck
-                    ? perform(
-                            "restart",
-                            "restart " + attempt + ", since it reports RUNNING but is not reading"
-                                    + (urgent ? ", and slot loss or a full disk is near" : ""),
-                            () -> sources.cluster(connector.cluster()).restart(connector.name()))
-                    : perform(
-                            "restart",
-                            "restart the failed instances of " + attempt + " (" + RestartRules.cause(facts) + ")",
-                            () -> sources.cluster(connector.cluster()).restartFailed(connector.name()));
-            restarts.merge(key, done ? 1L : 0L, Long::sum);
-            plan = done ? plan.restarted(now) : plan.attempted(plan.recent());
-            // One restart per stall: another would only discard the task's progress.
-            plan = done && stuck ? plan.restartedFor(standstill) : plan;
+            String what = stuck
+                    ? attempt + ", since it reports RUNNING but is not reading"
+                            + (urgent ? ", and slot loss or a full disk is near" : "")
+                    : "the failed instances of " + attempt + " (" + RestartRules.cause(facts) + ")";
+            ConnectClient connect = sources.connect(connector.cluster());
+            boolean done = perform("restart", "restart " + what, () -> connect.restart(connector.name(), !stuck));
+            restarts.merge(connector.toString(), done ? 1L : 0L, Long::sum);
+            plan.attempted(now, done);
+            if (done && stuck) {
+                // One restart per stall: another would only discard the task's progress.
+                plan.restartedFor(standstill);
+            }
         }
-        plans.put(key, plan);
+    }
+
+    private RestartPlan plan(ConnectorRef connector) {
+        return plans.computeIfAbsent(connector.toString(), key -> new RestartPlan());
     }
 
     private void logOnce(ConnectorRef connector, Optional<String> refusal) {
@@ -167,7 +159,7 @@ public final class Actions {
                 || status.observation().storedOffset().isPresent();
 
         boolean reads = facts.slotOtherThan(expected.slot()).isEmpty()
-                && !plans.getOrDefault(connector.toString(), RestartPlan.NONE).readsElsewhere(facts.database());
+                && !plan(connector).readsElsewhere(facts.database());
         if (!wasUsed || !reads || !status.observation().isExpectedPrimary()) {
             return;
         }
@@ -175,13 +167,13 @@ public final class Actions {
                 "stop",
                 "stop connector " + connector + ", so that it does not create a new slot: slot " + expected.slot()
                         + " is " + state,
-                () -> sources.cluster(connector.cluster()).stop(connector.name()));
+                () -> sources.connect(connector.cluster()).send("PUT", ConnectClient.path(connector.name()) + "/stop"));
     }
 
     private void heartbeat(Instant now, SlotStatus status) {
         // A slot with unsent WAL can need a heartbeat too: a connector that is searching for its offset needs a new
         // message to finish.
-        boolean idle = status.observation().slot().map(SlotFacts::active).orElse(false)
+        boolean idle = status.observation().isSlotActive()
                 && IDLE.contains(status.finding().state());
         String key = status.expected().key();
         boolean lately = Duration.between(heartbeats.getOrDefault(key, Instant.EPOCH), now)
@@ -226,7 +218,7 @@ public final class Actions {
             operation.perform();
             done(action, what);
             return true;
-        } catch (IOException | SQLException e) {
+        } catch (ConnectRestException | SQLException e) {
             failed(action, what, e);
             return false;
         }

@@ -5,7 +5,6 @@ import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.SlotState;
-import io.outboxcdc.admin.internal.state.StoredOffset;
 
 import java.util.EnumSet;
 import java.util.Optional;
@@ -32,8 +31,8 @@ final class RestartRules {
         if (KEEP_STOPPED.contains(slot.finding().state())) {
             return Optional.of(": its slot is " + slot.finding().state());
         }
-        Optional<Lsn> stored = slot.observation().storedOffset().flatMap(StoredOffset::farthest);
-        if (stored.isPresent() && stored.equals(plan.ahead())) {
+        Optional<Lsn> stored = slot.observation().offsetPosition();
+        if (stored.isPresent() && plan.wasSeenAhead(stored.get())) {
             return Optional.of(": its stored offset " + stored.get()
                     + " is not from this server's WAL, so it would skip all earlier events");
         }

@@ -1,8 +1,6 @@
 package io.outboxcdc.monitor.config;
 
 import io.outboxcdc.admin.internal.read.ConnectTarget;
-import io.outboxcdc.admin.internal.read.DatabaseTarget;
-import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.service.Values;
 
 import java.net.URI;
@@ -10,20 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /** Reads the options of one Connect cluster. */
 record ClusterSection(Entries entries) {
 
     private static final String SERVERS = "bootstrap.servers";
 
-    ConnectTarget read(List<DatabaseTarget> databases) {
-        Set<String> connectors = databases.stream()
-                .flatMap(database -> database.slots().stream())
-                .flatMap(slot -> slot.connector().stream())
-                .filter(reference -> reference.cluster().equals(entries.name()))
-                .map(ConnectorRef::name)
-                .collect(Collectors.toSet());
+    ConnectTarget read() {
         Map<String, String> kafka = kafka();
         List<String> groups = Values.names(entries.text(Option.CLUSTER_GROUPS));
         if (kafka.isEmpty() && !groups.isEmpty()) {
@@ -37,7 +28,7 @@ record ClusterSection(Entries entries) {
                 entries.httpUrl(Option.CLUSTER_URL, login).orElse(URI.create("")),
                 entries.optional(Option.CLUSTER_USER),
                 entries.optional(Option.CLUSTER_PASSWORD),
-                connectors,
+                Set.of(),
                 kafka,
                 groups);
     }

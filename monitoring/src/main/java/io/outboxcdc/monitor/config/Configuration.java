@@ -2,6 +2,7 @@ package io.outboxcdc.monitor.config;
 
 import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.admin.internal.read.DatabaseTarget;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Thresholds;
 import io.outboxcdc.sql.TableName;
 
@@ -74,6 +75,16 @@ public record Configuration(
         public String toString() {
             return "maintenance of database " + database + " as " + user;
         }
+    }
+
+    public Optional<DatabaseTarget> database(String name) {
+        return databases.stream().filter(each -> each.name().equals(name)).findFirst();
+    }
+
+    /** The cluster of a slot's connector, if its Kafka properties are configured. */
+    public Optional<ConnectTarget> clusterWithKafka(ExpectedSlot slot) {
+        return ConnectTarget.of(slot, clusters)
+                .filter(cluster -> !cluster.kafka().isEmpty());
     }
 
     @Override

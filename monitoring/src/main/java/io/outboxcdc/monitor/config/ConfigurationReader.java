@@ -2,6 +2,7 @@ package io.outboxcdc.monitor.config;
 
 import io.outboxcdc.admin.check.SecretRules;
 import io.outboxcdc.admin.internal.read.DatabaseTarget;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Thresholds;
 import io.outboxcdc.monitor.config.Configuration.Actions;
 import io.outboxcdc.monitor.config.Configuration.Alerts;
@@ -68,6 +69,8 @@ public final class ConfigurationReader {
         List<DatabaseTarget> targets = databases.stream()
                 .map(database -> new DatabaseSection(database, clusterNames).read())
                 .toList();
+        List<ExpectedSlot> slots =
+                targets.stream().flatMap(target -> target.slots().stream()).toList();
         Optional<String> token = entries.optional(Option.HTTP_TOKEN);
         if (token.filter(text -> !text.matches("\\p{Graph}{16,}")).isPresent()) {
             entries.problem(
@@ -82,7 +85,7 @@ public final class ConfigurationReader {
                 Path.of(entries.text(Option.STATE_FILE)),
                 targets,
                 clusters.stream()
-                        .map(cluster -> new ClusterSection(cluster).read(targets))
+                        .map(cluster -> new ClusterSection(cluster).read().watching(slots))
                         .toList(),
                 thresholds(),
                 alerts(),

@@ -46,9 +46,8 @@ record InspectedPipeline(
                 .filter(each -> each.expected().pipelineKey().equals(key))
                 .findFirst();
         String name = slot.map(found -> found.expected().database()).orElse(key);
-        return configuration.databases().stream()
-                .filter(database -> database.name().equals(name))
-                .findFirst()
+        return configuration
+                .database(name)
                 .map(database -> new InspectedPipeline(configuration, database, slot, timeout));
     }
 
@@ -116,11 +115,8 @@ record InspectedPipeline(
     }
 
     ConnectTarget cluster() {
-        return slot.flatMap(found -> found.expected().connector())
-                .flatMap(connector -> configuration.clusters().stream()
-                        .filter(each -> each.name().equals(connector.cluster()))
-                        .findFirst())
-                .filter(cluster -> !cluster.kafka().isEmpty())
+        return slot.map(SlotStatus::expected)
+                .flatMap(configuration::clusterWithKafka)
                 .orElseThrow(() -> new OperationException(
                         "This needs the slot's connector, and kafka.bootstrap.servers for its Connect cluster."));
     }

@@ -10,11 +10,7 @@ import org.commonmark.node.Node;
 import org.commonmark.parser.Parser;
 import org.commonmark.renderer.html.HtmlRenderer;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
-import java.net.URL;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -40,20 +36,18 @@ public final class Manual {
     private Manual() {}
 
     /** The page of this path as HTML; empty when there is none. */
-    static Optional<String> at(String path) throws IOException {
+    static Optional<String> at(String path) {
         Optional<String> replacement = MovedPages.replacement(path);
         if (replacement.isPresent()) {
             return replacement.map(Manual::redirect);
         }
-        Optional<URL> file = file(path);
-        if (file.isEmpty()) {
+        if (!exists(path)) {
             return Optional.empty();
         }
-        try (InputStream content = file.get().openStream()) {
-            String text = new String(content.readAllBytes(), StandardCharsets.UTF_8);
-            String markdown = file.get().getPath().endsWith(MARKDOWN) ? text : asMarkdown(path, text);
-            return Optional.of(MovedPages.withFormerAnchors(fileName(path), html(path, markdown)));
-        }
+        String name = fileName(path);
+        String text = PageFile.text("manual" + name);
+        String markdown = name.endsWith(MARKDOWN) ? text : asMarkdown(path, text);
+        return Optional.of(MovedPages.withFormerAnchors(name, html(path, markdown)));
     }
 
     /**
@@ -73,11 +67,9 @@ public final class Manual {
         return path.endsWith("/") ? path + "README" + MARKDOWN : path;
     }
 
-    private static Optional<URL> file(String path) {
+    private static boolean exists(String path) {
         String name = fileName(path);
-        return PATH.matcher(name).matches()
-                ? Optional.ofNullable(Manual.class.getResource("manual" + name))
-                : Optional.empty();
+        return PATH.matcher(name).matches() && Manual.class.getResource("manual" + name) != null;
     }
 
     private static String asMarkdown(String path, String code) {
@@ -92,7 +84,7 @@ public final class Manual {
             @Override
             public void visit(Link link) {
                 URI target = base.resolve(link.getDestination());
-                if (target.isAbsolute() || file(target.getPath()).isPresent()) {
+                if (target.isAbsolute() || exists(target.getPath())) {
                     return;
                 }
                 replaceByText(link);

@@ -1,9 +1,5 @@
 package io.outboxcdc.monitor.serve;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Pattern;
@@ -11,7 +7,7 @@ import java.util.regex.Pattern;
 /** Former addresses of the manual, which survive in bookmarks, tickets and the error hints of installed SQL. */
 final class MovedPages {
 
-    private static final Properties MOVED = load();
+    private static final Properties MOVED = PageFile.properties("moved.properties");
 
     private MovedPages() {}
 
@@ -35,15 +31,5 @@ final class MovedPages {
             }
         }
         return result;
-    }
-
-    private static Properties load() {
-        try (InputStream content = Objects.requireNonNull(MovedPages.class.getResourceAsStream("moved.properties"))) {
-            Properties moved = new Properties();
-            moved.load(content);
-            return moved;
-        } catch (IOException e) {
-            throw new UncheckedIOException("Cannot read moved.properties from the monitor's jar", e);
-        }
     }
 }

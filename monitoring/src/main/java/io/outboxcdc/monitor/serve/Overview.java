@@ -46,8 +46,7 @@ record Overview(View view) {
                 .isPresent();
 
         boolean paused = slot.filter(found -> Stage.slot(found.finding()).health() != Health.FAILING)
-                .flatMap(found -> found.observation().connectorFacts())
-                .filter(found -> found.state().matches("PAUSED|STOPPED"))
+                .filter(found -> found.observation().isConnector("PAUSED", "STOPPED"))
                 .isPresent();
         String command = switch (alert.rule()) {
             case DEAD_LETTERS, DEAD_LETTERS_MANY, DEAD_LETTERS_UNRESOLVED -> "outboxctl deadletters list";

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -44,7 +43,7 @@ public record Pages(Supplier<View> view, InstantSource clock, Instant started, D
             case "/metrics" -> Answer.metrics(Exposition.of(now.measurements()), request.accept());
             case "/api/status" -> status(now);
             case "/health/live" -> live(now.snapshot().time());
-            case "/health/ready" -> Answer.health("ready", String.join("\n", silent(now.readiness())));
+            case "/health/ready" -> Answer.health("ready", now.readiness().problems());
             default -> {
                 Optional<ChartRange> range = ChartRange.of(path, DETAIL);
                 yield range.isPresent() ? Answer.ok(JSON, StatusJson.detail(now, range.get(), pipeline)) : page(path);
@@ -65,18 +64,9 @@ public record Pages(Supplier<View> view, InstantSource clock, Instant started, D
                 silence.compareTo(longestSilence) < 0 ? "" : "no sample was taken for " + Words.duration(silence));
     }
 
-    private static Iterable<String> silent(Readiness readiness) {
-        if (readiness.isReady()) {
-            return List.of();
-        }
-        return readiness.last().isEmpty() ? readiness.before() : readiness.last();
-    }
-
-    private static Answer page(String path) throws IOException {
-        Optional<PageFile> file = PageFile.at(path);
-        if (file.isPresent()) {
-            return Answer.ok(file.get().contentType(), file.get().content());
-        }
-        return Manual.at(path).map(text -> Answer.ok(HTML, text)).orElseGet(Answer::notFound);
+    private static Answer page(String path) {
+        return PageFile.at(path)
+                .or(() -> Manual.at(path).map(text -> Answer.ok(HTML, text)))
+                .orElseGet(Answer::notFound);
     }
 }

@@ -56,7 +56,7 @@ record PipelineRows(View view) {
 
     private void figures(ObjectNode row, List<SlotStatus> shards) {
         ExpectedSlot first = shards.get(0).expected();
-        List<Point> rates = view.histories().trend(first.key() + "/rate", ChartRange.HOUR);
+        List<Point> rates = view.histories().points(first.key() + "/rate", ChartRange.HOUR);
         if (!rates.isEmpty()) {
             row.put("rate", rates.get(rates.size() - 1).value() / 1000.0);
         }

@@ -19,18 +19,17 @@ public record Readiness(List<String> last, List<String> before) {
 
     Readiness next(Snapshot snapshot) {
         List<String> silent = new ArrayList<>();
-        snapshot.databases().stream()
-                .filter(database -> database.reading().value().isEmpty())
-                .forEach(database -> silent.add("database " + database.name() + ": "
-                        + database.reading().reason().orElse("")));
-        snapshot.clusters().stream()
-                .filter(cluster -> cluster.reading().value().isEmpty())
-                .forEach(cluster -> silent.add("Connect cluster " + cluster.name() + ": "
-                        + cluster.reading().reason().orElse("")));
+        for (Snapshot.DatabaseStatus database : snapshot.databases()) {
+            database.reading().reason().ifPresent(why -> silent.add("database " + database.name() + ": " + why));
+        }
+        for (Snapshot.ClusterStatus cluster : snapshot.clusters()) {
+            cluster.reading().reason().ifPresent(why -> silent.add("Connect cluster " + cluster.name() + ": " + why));
+        }
         return new Readiness(List.copyOf(silent), last);
     }
 
-    boolean isReady() {
-        return last.isEmpty() && before.isEmpty();
+    /** Empty text if the monitor is ready. */
+    String problems() {
+        return String.join("\n", last.isEmpty() ? before : last);
     }
 }

@@ -13,7 +13,6 @@ import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Forecast;
 import io.outboxcdc.admin.internal.state.OutboxFacts;
-import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.RelayFacts;
 import io.outboxcdc.admin.internal.state.ServerFacts;
 import io.outboxcdc.admin.internal.state.ServerFacts.Holder;
@@ -37,13 +36,16 @@ final class StatusJson {
         ObjectNode status = JSON.createObjectNode();
         ArrayNode slots = status.putArray("slots");
         view.snapshot().slots().forEach(slot -> slot(slots.addObject(), view, slot));
-        ArrayNode connectors = status.putArray("connectors");
-        view.snapshot().clusters().forEach(cluster -> connectors(connectors, cluster));
-
-        status.put("verdict", view.health().verdict().name());
-        status.set("pipelines", JSON.valueToTree(view.health().pipelines()));
-        status.set("conditions", JSON.valueToTree(view.health().alerts()));
+        health(status, view);
         return status.toString();
+    }
+
+    private static void health(ObjectNode json, View view) {
+        ArrayNode connectors = json.putArray("connectors");
+        view.snapshot().clusters().forEach(cluster -> connectors(connectors, cluster));
+        json.put("verdict", view.health().verdict().name());
+        json.set("pipelines", JSON.valueToTree(view.health().pipelines()));
+        json.set("conditions", JSON.valueToTree(view.health().alerts()));
     }
 
     /** The bytes of WAL that a healthy standby or archiver can briefly retain. */
@@ -90,10 +92,7 @@ final class StatusJson {
                     cluster.reading().reason().isPresent()
                             ? "UNKNOWN"
                             : facts.map(ConnectorFacts::state).orElse("MISSING"));
-            cluster.reading()
-                    .reason()
-                    .or(() -> cluster.kafka().flatMap(Reading::reason))
-                    .ifPresent(reason -> json.put("cause", reason));
+            cluster.reading().reason().or(() -> cluster.kafkaFailure()).ifPresent(reason -> json.put("cause", reason));
             ArrayNode tasks = json.putArray("tasks");
             facts.ifPresent(found -> found.tasks().forEach(task -> {
                 ObjectNode one = tasks.addObject();
@@ -114,9 +113,7 @@ final class StatusJson {
         ObjectNode detail = JSON.createObjectNode();
         detail.put("time", view.snapshot().time().toEpochMilli());
         Overview overview = new Overview(view);
-        detail.put("verdict", view.health().verdict().name());
-        detail.set("pipelines", JSON.valueToTree(view.health().pipelines()));
-        detail.set("conditions", JSON.valueToTree(view.health().alerts()));
+        health(detail, view);
         new PipelineRows(view).addTo(detail.putArray("overview"));
         ArrayNode slots = detail.putArray("slots");
         for (SlotStatus slot : view.snapshot().slots()) {
@@ -154,18 +151,13 @@ final class StatusJson {
             if (pipeline.isPresent() && !pipeline.get().equals(slot.expected().pipelineKey())) {
                 continue;
             }
-            for (String trend : List.of("lag", "rate")) {
-                points(
-                        json.putArray(trend),
-                        view.histories().trend(slot.expected().key() + "/" + trend, range));
+            for (String name : List.of("lag", "rate", "retained", "unconfirmed")) {
+                ArrayNode line = json.putArray(name);
+                for (Point point : view.histories().points(slot.expected().key() + "/" + name, range)) {
+                    line.addArray().add(point.millis()).add(point.value());
+                }
             }
-            view.histories().line(slot.expected().key(), range).ifPresent(line -> {
-                points(json.putArray("retained"), line.retained());
-                points(json.putArray("unconfirmed"), line.unconfirmed());
-            });
         }
-        ArrayNode connectors = detail.putArray("connectors");
-        view.snapshot().clusters().forEach(cluster -> connectors(connectors, cluster));
         ArrayNode databases = detail.putArray("databases");
         for (DatabaseStatus database : view.snapshot().databases()) {
             ObjectNode json = databases.addObject();
@@ -210,9 +202,5 @@ final class StatusJson {
         return view.snapshot()
                 .lastKnown(slot.expected())
                 .map(facts -> facts.outboxes().get(slot.expected().slot()));
-    }
-
-    private static void points(ArrayNode list, List<Point> points) {
-        points.forEach(point -> list.addArray().add(point.millis()).add(point.value()));
     }
 }

@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** Records lag and write rate for the charts, in thousandths of their unit. Kept in memory only. Not thread-safe. */
 public final class Trends {
@@ -21,8 +20,8 @@ public final class Trends {
     private final Map<String, TimeSeries> series = new HashMap<>();
     private final Map<String, InsertCount> counts = new HashMap<>();
 
-    /** Adds a sample, and returns all series by {@code database/slot/name}. */
-    public Map<String, List<Point>> after(Snapshot snapshot) {
+    /** Adds a sample, and returns its series together with the {@code stored} ones. */
+    public Histories after(Snapshot snapshot, Map<String, List<Point>> stored) {
         for (SlotStatus slot : snapshot.slots()) {
             String key = slot.expected().key();
             if (slot.observation().slot().isPresent()) {
@@ -32,17 +31,15 @@ public final class Trends {
                         slot.measures().lag().seconds());
             }
             slot.observation()
-                    .server()
-                    .value()
-                    .map(server -> server.outboxes().get(slot.expected().slot()))
+                    .outbox()
                     .flatMap(OutboxFacts::inserts)
                     .ifPresent(count -> Optional.ofNullable(counts.put(key, count))
                             .flatMap(count::perSecondSince)
                             .ifPresent(rate -> add(key + "/rate", count.millis(), rate)));
         }
-        return series.entrySet().stream()
-                .collect(Collectors.toMap(
-                        Map.Entry::getKey, entry -> entry.getValue().points()));
+        Map<String, List<Point>> all = new HashMap<>(stored);
+        series.forEach((name, trend) -> all.put(name, trend.points()));
+        return new Histories(all);
     }
 
     private void add(String name, long millis, double value) {

@@ -13,15 +13,16 @@ class RestartPlanTest {
 
     private static final Instant BEGIN = Instant.parse("2026-03-01T12:00:00Z");
 
+    private final RestartPlan plan = new RestartPlan();
+
     @Test
     void thePausesGrow() {
         List<Long> restarts = new ArrayList<>();
-        RestartPlan plan = RestartPlan.NONE;
         for (long second = 0; second < 3600; second++) {
             Instant now = BEGIN.plusSeconds(second);
-            plan = plan.failed(now);
+            plan.failed(now);
             if (plan.isDue(now)) {
-                plan = plan.restarted(now);
+                plan.attempted(now, true);
                 restarts.add(second);
             }
         }
@@ -31,51 +32,60 @@ class RestartPlanTest {
 
     @Test
     void halfAnHourInHealthBeginsAnew() {
-        RestartPlan tried = RestartPlan.NONE.restarted(BEGIN).restarted(BEGIN.plusSeconds(30));
+        restartAt(0, 30);
 
-        RestartPlan soon = tried.healthy(BEGIN.plusSeconds(60)).healthy(BEGIN.plusSeconds(60 + 1799));
-        RestartPlan later = soon.healthy(BEGIN.plusSeconds(60 + 1800));
+        plan.healthy(BEGIN.plusSeconds(60));
+        plan.healthy(BEGIN.plusSeconds(60 + 1799));
+        assertThat(plan.tries()).isEqualTo(2);
 
-        assertThat(soon.tries()).isEqualTo(2);
-        assertThat(later.tries()).isZero();
+        plan.healthy(BEGIN.plusSeconds(60 + 1800));
+        assertThat(plan.tries()).isZero();
     }
 
     @Test
     void healthThatIsBrokenOffDoesNotCount() {
-        RestartPlan tried = RestartPlan.NONE.restarted(BEGIN);
+        restartAt(0);
 
-        RestartPlan broken = tried.healthy(BEGIN.plusSeconds(60))
-                .failed(BEGIN.plusSeconds(1000))
-                .healthy(BEGIN.plusSeconds(1860));
+        plan.healthy(BEGIN.plusSeconds(60));
+        plan.failed(BEGIN.plusSeconds(1000));
+        plan.healthy(BEGIN.plusSeconds(1860));
 
-        assertThat(broken.tries()).isEqualTo(1);
+        assertThat(plan.tries()).isEqualTo(1);
     }
 
     @Test
     void aDatabaseThatWasStartedBeginsAnew() {
-        RestartPlan tried =
-                RestartPlan.NONE.seenDatabase(BEGIN).restarted(BEGIN).restarted(BEGIN.plusSeconds(30));
+        plan.seenDatabase(BEGIN);
+        restartAt(0, 30);
 
-        RestartPlan sameServer = tried.seenDatabase(BEGIN).failed(BEGIN.plusSeconds(60));
-        RestartPlan startedAgain = sameServer.seenDatabase(BEGIN.plusSeconds(61));
+        plan.seenDatabase(BEGIN);
+        plan.failed(BEGIN.plusSeconds(60));
+        assertThat(plan.isDue(BEGIN.plusSeconds(65))).isFalse();
 
-        assertThat(sameServer.isDue(BEGIN.plusSeconds(65))).isFalse();
-        assertThat(startedAgain.isDue(BEGIN.plusSeconds(65))).isTrue();
+        plan.seenDatabase(BEGIN.plusSeconds(61));
+        assertThat(plan.isDue(BEGIN.plusSeconds(65))).isTrue();
     }
 
     @Test
     void aClockThatWasSetBackDoesNotPutARestartOff() {
-        RestartPlan failed = RestartPlan.NONE.failed(BEGIN.plusSeconds(3600)).failed(BEGIN);
+        plan.failed(BEGIN.plusSeconds(3600));
+        plan.failed(BEGIN);
+        plan.failed(BEGIN.plusSeconds(5));
 
-        assertThat(failed.failed(BEGIN.plusSeconds(5)).isDue(BEGIN.plusSeconds(5)))
-                .isTrue();
+        assertThat(plan.isDue(BEGIN.plusSeconds(5))).isTrue();
     }
 
     @Test
     void restartsOfTheLastQuarterOfAnHourAreCounted() {
-        RestartPlan tried = RestartPlan.NONE.restarted(BEGIN).restarted(BEGIN.plusSeconds(600));
+        restartAt(0, 600);
 
-        assertThat(tried.recentAt(BEGIN.plusSeconds(601))).hasSize(2);
-        assertThat(tried.recentAt(BEGIN.plusSeconds(900))).hasSize(1);
+        assertThat(plan.recentAt(BEGIN.plusSeconds(601))).hasSize(2);
+        assertThat(plan.recentAt(BEGIN.plusSeconds(900))).hasSize(1);
+    }
+
+    private void restartAt(long... seconds) {
+        for (long second : seconds) {
+            plan.attempted(BEGIN.plusSeconds(second), true);
+        }
     }
 }

@@ -1,14 +1,13 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.admin.internal.sample.Sampler.History;
 import io.outboxcdc.admin.internal.state.TimeSeries;
 import io.outboxcdc.admin.internal.state.TimeSeries.Point;
-import io.outboxcdc.monitor.serve.Histories.Line;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -76,9 +75,10 @@ class HistoriesTest {
         }
     }
 
+    private record Line(List<Point> retained, List<Point> unconfirmed) {}
+
     private Line line(ChartRange range) {
-        return Histories.of(Map.of("shop/outbox", new History(retained, unconfirmed)))
-                .line("shop/outbox", range)
-                .orElseThrow();
+        Histories histories = new Histories(Map.of("retained", retained.points(), "unconfirmed", unconfirmed.points()));
+        return new Line(histories.points("retained", range), histories.points("unconfirmed", range));
     }
 }

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -39,7 +40,9 @@ class OverviewTest {
                 "b",
                 "billing.events",
                 Optional.ofNullable(connector).map(name -> new ExpectedSlot.ConnectorRef("main", name)),
-                false);
+                false,
+                Optional.empty(),
+                Set.of());
         Observation usual = SampleBuilder.healthy().build();
         Observation sample = new Observation(
                 usual.now(),

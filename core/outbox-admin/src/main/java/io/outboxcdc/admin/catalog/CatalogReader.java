@@ -4,8 +4,10 @@ import io.outboxcdc.admin.catalog.Catalog.Publication;
 import io.outboxcdc.admin.catalog.Catalog.Role;
 import io.outboxcdc.admin.catalog.CatalogTable.Column;
 import io.outboxcdc.admin.catalog.CatalogTable.Relation;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -22,11 +24,11 @@ import static java.util.stream.Collectors.toList;
 /** Reads a pipeline's objects from PostgreSQL 14 to 18. It needs no privileges, and writes and locks nothing. */
 public final class CatalogReader {
 
-    private final Queries queries;
+    private final Connection connection;
     private final String with;
 
     public CatalogReader(Connection connection) throws SQLException {
-        this.queries = new Queries(connection);
+        this.connection = connection;
         this.with = CatalogSql.withPublication(connection.getMetaData().getDatabaseMajorVersion());
     }
 
@@ -36,34 +38,34 @@ public final class CatalogReader {
         List<CatalogTable> tables = tables(selection);
         String slot = pipeline.slot().orElse("");
         String role = pipeline.role().orElse("");
-        Optional<Publication> publication = queries.first(
+        Optional<Publication> publication = Sql.first(
+                connection,
                 with + CatalogSql.PUBLICATION,
                 CatalogReader::publication,
                 pipeline.publication().orElse(""),
                 slot);
         if (publication.filter(Publication::youngerThanSlot).isPresent()) {
-            publication = Optional.of(PublicationAge.review(publication.get(), queries, slot, tables));
+            publication = Optional.of(PublicationAge.review(publication.get(), connection, slot, tables));
         }
         return new Catalog(
-                queries.connection().getCatalog(),
-                queries.list("SHOW server_encoding", row -> row.getString(1)).get(0),
+                connection.getCatalog(),
+                Sql.text(connection, "SHOW server_encoding"),
                 server(),
                 tables,
                 selection.missing(tables),
                 publication,
                 slot(slot),
-                queries.first(CatalogSql.ROLE, row -> new Role(row.getBoolean(1), row.getBoolean(2)), role),
-                new ShardReader(queries.connection())
-                        .publications(pipeline.publication().orElse("")));
+                Sql.first(connection, CatalogSql.ROLE, row -> new Role(row.getBoolean(1), row.getBoolean(2)), role),
+                new ShardReader(connection).publications(pipeline.publication().orElse("")));
     }
 
     public ServerSettings server() throws SQLException {
-        return queries.first(ServerSettings.SQL, ServerSettings::of).orElseThrow();
+        return Sql.first(connection, ServerSettings.SQL, ServerSettings::of).orElseThrow();
     }
 
     /** The slot with this name, in any database of the server. */
     public Optional<ReplicationSlot> slot(String name) throws SQLException {
-        return queries.first(ReplicationSlot.QUERY + "WHERE s.slot_name = ?", ReplicationSlot::of, name);
+        return Sql.first(connection, ReplicationSlot.QUERY + "WHERE s.slot_name = ?", ReplicationSlot::of, name);
     }
 
     /** The tables whose rows are meant to become events, whether or not they are published. */
@@ -79,18 +81,18 @@ public final class CatalogReader {
 
     /** The columns of any relation, including a view or a single partition. */
     public List<Column> columns(long oid) throws SQLException {
-        return queries.list(with + CatalogSql.COLUMNS, CatalogReader::column, "", new long[] {oid});
+        return Sql.list(connection, with + CatalogSql.COLUMNS, CatalogReader::column, "", new long[] {oid});
     }
 
     /** Whether the table exists and this role may select all its columns. */
     public boolean isReadable(TableId id) throws SQLException {
-        return queries.first(CatalogSql.READABLE, row -> true, id.schema(), id.name())
-                .isPresent();
+        return Sql.hasRows(connection, CatalogSql.READABLE, id.schema(), id.name());
     }
 
     /** The tables that were added to a publication by name. */
     public List<TableId> publishedTables(String publication) throws SQLException {
-        return queries.list(CatalogSql.PUBLISHED, row -> new TableId(row.getString(1), row.getString(2)), publication);
+        return Sql.list(
+                connection, CatalogSql.PUBLISHED, row -> new TableId(row.getString(1), row.getString(2)), publication);
     }
 
     /** Whether the table exists and the polling relay publishes it. */
@@ -109,19 +111,18 @@ public final class CatalogReader {
                 .mapToLong(Map.Entry::getKey)
                 .toArray();
         Map<Long, List<Column>> columns = byTable(CatalogSql.COLUMNS, CatalogReader::column, publication, oids);
-        Queries.RowMapper<CatalogTable> table = row -> new CatalogTable(
+        RowMapper<CatalogTable> table = row -> new CatalogTable(
                 trees.getOrDefault(row.getLong("oid"), List.of()),
                 columns.getOrDefault(row.getLong("oid"), List.of()),
-                Queries.text(row, "row_filter"),
+                Optional.ofNullable(row.getString("row_filter")),
                 row.getBoolean("of_relay"),
                 row.getBoolean("has_identity"),
-                Queries.texts(row, "grantees"));
-        return selection.outboxes(queries.list(with + CatalogSql.TABLES, table, publication, oids));
+                Sql.array(row, "grantees"));
+        return selection.outboxes(Sql.list(connection, with + CatalogSql.TABLES, table, publication, oids));
     }
 
-    private <T> Map<Long, List<T>> byTable(String sql, Queries.RowMapper<T> mapper, Object... parameters)
-            throws SQLException {
-        return queries.list(with + sql, row -> Map.entry(row.getLong(1), mapper.map(row)), parameters).stream()
+    private <T> Map<Long, List<T>> byTable(String sql, RowMapper<T> mapper, Object... parameters) throws SQLException {
+        return Sql.list(connection, with + sql, row -> Map.entry(row.getLong(1), mapper.map(row)), parameters).stream()
                 .collect(groupingBy(Map.Entry::getKey, mapping(Map.Entry::getValue, toList())));
     }
 
@@ -145,9 +146,9 @@ public final class CatalogReader {
     private static Publication publication(ResultSet row) throws SQLException {
         return new Publication(
                 row.getLong("oid"),
-                Queries.texts(row, "operations"),
+                Sql.array(row, "operations"),
                 row.getBoolean("pubviaroot"),
-                row.getBoolean("wildcard") ? Optional.empty() : Optional.of(Set.copyOf(Queries.texts(row, "tables"))),
+                row.getBoolean("wildcard") ? Optional.empty() : Optional.of(Set.copyOf(Sql.array(row, "tables"))),
                 row.getBoolean("younger"));
     }
 }

@@ -1,5 +1,8 @@
 package io.outboxcdc.admin.catalog;
 
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
+
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -47,7 +50,7 @@ public record ClusterNode(
             """;
 
     public static ClusterNode read(Connection connection, String slot) throws SQLException {
-        Queries.RowMapper<ClusterNode> node = row -> new ClusterNode(
+        RowMapper<ClusterNode> node = row -> new ClusterNode(
                 connection.getMetaData().getDatabaseMajorVersion(),
                 row.getString("started"),
                 row.getBoolean("in_recovery"),
@@ -55,9 +58,9 @@ public record ClusterNode(
                 row.getBoolean("holds_back"),
                 row.getBoolean("synchronizes"),
                 row.getBoolean("patroni"),
-                Queries.texts(row, "standbys"),
-                Queries.texts(row, "unprotected"),
+                Sql.array(row, "standbys"),
+                Sql.array(row, "unprotected"),
                 row.getBoolean("temporary") ? Optional.empty() : new CatalogReader(connection).slot(slot));
-        return new Queries(connection).list(SQL, node, slot).get(0);
+        return Sql.list(connection, SQL, node, slot).get(0);
     }
 }

@@ -1,8 +1,10 @@
 package io.outboxcdc.admin.catalog;
 
 import io.outboxcdc.admin.catalog.Catalog.Publication;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.TableId;
 
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -25,26 +27,29 @@ final class PublicationAge {
     private static final String REGISTERED_LATER = """
             SELECT age(r.xmin) BETWEEN 0 AND age(p.xmin) AND NOT r.owes_events FROM %s r, pg_publication p WHERE r.slot_name = ? AND p.oid = ?""";
 
+    private static final String OTHER_SLOTS =
+            "SELECT FROM pg_replication_slots WHERE slot_name <> ? AND catalog_xmin IS NOT NULL";
+
     private PublicationAge() {}
 
-    static Publication review(Publication found, Queries queries, String slot, List<CatalogTable> tables)
+    static Publication review(Publication found, Connection connection, String slot, List<CatalogTable> tables)
             throws SQLException {
         for (CatalogTable table : tables) {
-            TableId registry = new TableId(table.id().schema(), table.id().name() + "_slot");
-            if (new CatalogReader(queries.connection()).isReadable(registry)
-                    && queries.first(REGISTRY, row -> true, registry.sql()).isPresent()) {
-                Optional<Boolean> later = queries.first(
-                        REGISTERED_LATER.formatted(registry.sql()), row -> row.getBoolean(1), slot, found.oid());
+            TableId registry = Sql.related(table.id(), "slot");
+            if (new CatalogReader(connection).isReadable(registry)
+                    && Sql.hasRows(connection, REGISTRY, registry.sql())) {
+                Optional<Boolean> later = Sql.first(
+                        connection,
+                        REGISTERED_LATER.formatted(registry.sql()),
+                        row -> row.getBoolean(1),
+                        slot,
+                        found.oid());
                 if (later.isPresent()) {
                     return with(found, !later.get(), false);
                 }
             }
         }
-        boolean alone = queries.first(
-                        "SELECT FROM pg_replication_slots WHERE slot_name <> ? AND catalog_xmin IS NOT NULL",
-                        row -> true,
-                        slot)
-                .isEmpty();
+        boolean alone = !Sql.hasRows(connection, OTHER_SLOTS, slot);
         return with(found, alone, !alone);
     }
 

@@ -8,7 +8,12 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 
-/** Runs queries on one connection and maps their rows. */
+/**
+ * Runs queries on one connection and maps their rows.
+ *
+ * @deprecated use JDBC directly
+ */
+@Deprecated
 public record Queries(Connection connection) {
 
     /** Maps the current row. */
@@ -23,13 +28,5 @@ public record Queries(Connection connection) {
 
     public <T> Optional<T> first(String sql, RowMapper<T> mapper, Object... parameters) throws SQLException {
         return list(sql, mapper, parameters).stream().findFirst();
-    }
-
-    static Optional<String> text(ResultSet row, String column) throws SQLException {
-        return Optional.ofNullable(row.getString(column));
-    }
-
-    static List<String> texts(ResultSet row, String column) throws SQLException {
-        return List.of((String[]) row.getArray(column).getArray());
     }
 }

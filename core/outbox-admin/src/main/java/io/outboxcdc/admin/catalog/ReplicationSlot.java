@@ -50,7 +50,7 @@ public record ReplicationSlot(
         return new ReplicationSlot(
                 row.getString("plugin"),
                 row.getString("database"),
-                Queries.text(row, "active_pid").map(Integer::valueOf),
+                Optional.ofNullable(row.getString("active_pid")).map(Integer::valueOf),
                 row.getString("client"),
                 isLost(
                         row.getString("wal_status"),
@@ -58,7 +58,7 @@ public record ReplicationSlot(
                         row.getBoolean("conflicting")),
                 row.getBoolean("failover"),
                 row.getBoolean("synced"),
-                Queries.text(row, "restart_lsn").map(LogSequenceNumber::valueOf),
-                Queries.text(row, "confirmed_flush_lsn").map(LogSequenceNumber::valueOf));
+                Optional.ofNullable(row.getString("restart_lsn")).map(LogSequenceNumber::valueOf),
+                Optional.ofNullable(row.getString("confirmed_flush_lsn")).map(LogSequenceNumber::valueOf));
     }
 }

@@ -1,6 +1,7 @@
 package io.outboxcdc.admin.catalog;
 
 import io.outboxcdc.admin.catalog.ShardPublication.Phase;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.sql.internal.task.ShardNames;
@@ -57,16 +58,15 @@ public record ShardReader(Connection connection) {
 
     /** The publications of the pipeline that a slot or publication belongs to; empty if it has no shards. */
     public List<ShardPublication> publications(String name) throws SQLException {
-        Queries queries = new Queries(connection);
-        List<Shard> shards =
-                queries.list("SELECT pubname FROM pg_publication", row -> Shard.of(row.getString(1))).stream()
-                        .filter(shard -> shard.base().equals(Shard.of(name).base()))
-                        .toList();
+        List<Shard> shards = Sql.texts(connection, "SELECT pubname FROM pg_publication").stream()
+                .map(Shard::of)
+                .filter(shard -> shard.base().equals(Shard.of(name).base()))
+                .toList();
         if (shards.stream().noneMatch(Shard::isPartial)
                 || connection.getMetaData().getDatabaseMajorVersion() < 15) {
             return List.of();
         }
-        return queries.list(PUBLICATIONS, this::publication, (Object)
+        return Sql.list(connection, PUBLICATIONS, this::publication, (Object)
                 shards.stream().map(Shard::slot).toArray(String[]::new));
     }
 
@@ -108,9 +108,9 @@ public record ShardReader(Connection connection) {
     }
 
     private ShardPublication publication(ResultSet row) throws SQLException {
-        List<String> schemas = Queries.texts(row, "schemas");
-        List<String> tables = Queries.texts(row, "tables");
-        List<String> conditions = Queries.texts(row, "filters");
+        List<String> schemas = Sql.array(row, "schemas");
+        List<String> tables = Sql.array(row, "tables");
+        List<String> conditions = Sql.array(row, "filters");
         Map<TableId, Optional<String>> filters = new HashMap<>();
         for (int i = 0; i < tables.size(); i++) {
             // A table is listed twice if its schema is published too, which overrides its filter.
@@ -147,11 +147,11 @@ public record ShardReader(Connection connection) {
                 .filter(position -> position.compareTo(LogSequenceNumber.valueOf(closedAt)) >= 0)
                 .isPresent();
         for (TableId table : tables) {
-            TableId registry = new TableId(table.schema(), table.name() + "_slot");
+            TableId registry = Sql.related(table, "slot");
             if (new CatalogReader(connection).isReadable(registry)) {
                 // The operator unregisters a lost slot after replaying its events.
-                return new Queries(connection)
-                        .first(
+                return Sql.first(
+                                connection,
                                 DELIVERED.formatted(ShardNames.baseSql("pubname"), registry.sql()),
                                 row -> row.getBoolean(1),
                                 closedAt,

@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
@@ -66,24 +67,14 @@ public record DeadLetterJournal(Connection connection, TableId table, boolean ex
 
     /** The offset after the last letter that the journal lists. */
     long end(Range range) throws SQLException {
-        return inRange(
-                        "SELECT record_offset + 1" + IN_RANGE + " ORDER BY record_offset DESC LIMIT 1",
-                        range,
-                        row -> row.getLong(1))
-                .stream()
-                .findFirst()
+        return offset("SELECT record_offset + 1" + IN_RANGE + " ORDER BY record_offset DESC", range)
                 .orElse(range.start());
     }
 
     long firstUnresolved(Range range) throws SQLException {
         long end = end(range);
-        return inRange(
-                        "SELECT record_offset" + IN_RANGE + " AND state = 'unresolved' ORDER BY 1 LIMIT 1",
-                        range,
-                        row -> Math.min(end, row.getLong(1)))
-                .stream()
-                .findFirst()
-                .orElse(end);
+        String unresolved = "SELECT record_offset" + IN_RANGE + " AND state = 'unresolved' ORDER BY 1";
+        return Math.min(end, offset(unresolved, range).orElse(end));
     }
 
     List<Map.Entry<String, Long>> unresolvedBefore(Range range, long end) throws SQLException {
@@ -92,6 +83,10 @@ public record DeadLetterJournal(Connection connection, TableId table, boolean ex
                         + " GROUP BY 1",
                 range,
                 row -> Map.entry(row.getString(1), row.getLong(2)));
+    }
+
+    private Optional<Long> offset(String sql, Range range) throws SQLException {
+        return inRange(sql + " LIMIT 1", range, row -> row.getLong(1)).stream().findFirst();
     }
 
     private <T> List<T> inRange(String sql, Range range, RowMapper<T> mapper) throws SQLException {

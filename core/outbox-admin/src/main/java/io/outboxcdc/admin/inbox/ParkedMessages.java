@@ -1,6 +1,6 @@
 package io.outboxcdc.admin.inbox;
 
-import io.outboxcdc.admin.catalog.Queries;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.TableId;
 
 import java.sql.Connection;
@@ -35,11 +35,11 @@ public record ParkedMessages(List<Count> counts, List<TableId> unreadable) {
         for (Map.Entry<TableId, Boolean> entry : tables(connection)) {
             TableId table = entry.getKey();
             if (entry.getValue()) {
-                counts.addAll(new Queries(connection)
-                        .list(
-                                "SELECT consumer, count(*) FROM " + table.sql()
-                                        + " WHERE state = 'parked' GROUP BY 1 ORDER BY 1",
-                                row -> new Count(inboxOf(table), row.getString(1), row.getLong(2))));
+                counts.addAll(Sql.list(
+                        connection,
+                        "SELECT consumer, count(*) FROM " + table.sql()
+                                + " WHERE state = 'parked' GROUP BY 1 ORDER BY 1",
+                        row -> new Count(inboxOf(table), row.getString(1), row.getLong(2))));
             } else {
                 unreadable.add(table);
             }
@@ -56,8 +56,10 @@ public record ParkedMessages(List<Count> counts, List<TableId> unreadable) {
     }
 
     private static List<Map.Entry<TableId, Boolean>> tables(Connection connection) throws SQLException {
-        return new Queries(connection)
-                .list(TABLES, row -> Map.entry(new TableId(row.getString(1), row.getString(2)), row.getBoolean(3)));
+        return Sql.list(
+                connection,
+                TABLES,
+                row -> Map.entry(new TableId(row.getString(1), row.getString(2)), row.getBoolean(3)));
     }
 
     private static TableId inboxOf(TableId messages) {

@@ -5,10 +5,12 @@ import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.admin.internal.state.WorkerSettings;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotContext.Connector;
 import io.outboxcdc.operations.slot.SlotContext.Server;
+import io.outboxcdc.sql.internal.task.SlotRow;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -93,7 +96,9 @@ class OffsetReviewTest {
                 Optional.ofNullable(timeline),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                WorkerSettings.UNKNOWN,
+                Set.of());
         Connector reader = new Connector(
                 "orders",
                 "STOPPED",
@@ -132,7 +137,15 @@ class OffsetReviewTest {
                 List.of(),
                 Optional.ofNullable(registered)
                         .map(at -> new SlotRegistration(
-                                "outbox", Lsn.parse(at), Instant.EPOCH, false, false, Optional.empty(), false)));
+                                new SlotRow(
+                                        "outbox",
+                                        Lsn.parse(at).position(),
+                                        Instant.EPOCH,
+                                        false,
+                                        0,
+                                        false,
+                                        Optional.empty()),
+                                false)));
         Optional<ReplicationSlot> found = Optional.ofNullable(slot)
                 .map(Lsn::parse)
                 .map(confirmed -> new ReplicationSlot(
@@ -147,7 +160,17 @@ class OffsetReviewTest {
                         Optional.of(LogSequenceNumber.valueOf(confirmed.toString()))));
         Optional<StoredOffset> stored = Optional.ofNullable(offset)
                 .map(Lsn::parse)
-                .map(position -> new StoredOffset(Optional.of(position), Optional.empty(), Optional.empty()));
+                .map(position -> new StoredOffset(
+                        Optional.of(position),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        WorkerSettings.UNKNOWN,
+                        Set.of()));
         return new SlotContext(
                 server,
                 found,

@@ -4,12 +4,14 @@ import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.admin.internal.state.WorkerSettings;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.replay.SideEffects;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.operations.slot.RecoveryFacts.OffsetStatus;
 import io.outboxcdc.operations.slot.RecoveryFacts.SlotStatus;
 import io.outboxcdc.operations.slot.RecoveryPlan.Action;
+import io.outboxcdc.sql.internal.task.SlotRow;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +22,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -97,7 +100,7 @@ class RecoveryPlanTest {
                         true,
                         List.of(),
                         Optional.of(new SlotRegistration(
-                                "outbox", new Lsn(100), Instant.EPOCH, false, false, Optional.empty(), false))),
+                                new SlotRow("outbox", 100, Instant.EPOCH, false, 0, false, Optional.empty()), false))),
                 Optional.of(new ReplicationSlot(
                         "pgoutput",
                         "shop",
@@ -124,7 +127,9 @@ class RecoveryPlanTest {
                                 Optional.empty(),
                                 Optional.empty(),
                                 Optional.empty(),
-                                Optional.ofNullable(system))))));
+                                Optional.ofNullable(system),
+                                WorkerSettings.UNKNOWN,
+                                Set.of())))));
 
         assertThat(RecoveryFacts.of(Pipeline.of(Map.of()), found, ConnectorStatus.FAILED, failure)
                         .offset())

@@ -4,14 +4,17 @@ import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.admin.internal.state.WorkerSettings;
 import io.outboxcdc.operations.slot.SlotContext.Connector;
 import io.outboxcdc.operations.slot.SlotContext.Server;
+import io.outboxcdc.sql.internal.task.SlotRow;
 import org.junit.jupiter.api.Test;
 import org.postgresql.replication.LogSequenceNumber;
 
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -81,7 +84,8 @@ class SlotPreconditionsTest {
                 mayRegister,
                 prepared,
                 Optional.of(new SlotRegistration(
-                        "outbox", CONFIRMED, Instant.EPOCH, false, false, Optional.empty(), false)));
+                        new SlotRow("outbox", CONFIRMED.position(), Instant.EPOCH, false, 0, false, Optional.empty()),
+                        false)));
     }
 
     private static List<String> problems(String database, Lsn offset) {
@@ -98,7 +102,17 @@ class SlotPreconditionsTest {
                 Optional.of(database),
                 Optional.of("outbox"),
                 Optional.empty(),
-                Optional.of(new StoredOffset(stored, stored, stored)));
+                Optional.of(new StoredOffset(
+                        stored,
+                        stored,
+                        stored,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        WorkerSettings.UNKNOWN,
+                        Set.of())));
         ReplicationSlot slot = new ReplicationSlot(
                 "pgoutput",
                 "shop",

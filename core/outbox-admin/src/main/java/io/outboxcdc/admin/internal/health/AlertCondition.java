@@ -86,9 +86,8 @@ public record AlertCondition(String name, Health health, String summary, Map<Str
     }
 
     private static boolean applies(AlertRule rule, Map<String, String> labels, Snapshot snapshot) {
-        Stream<Observation> samples = snapshot.slots().stream()
-                .map(SlotStatus::observation)
-                .filter(sample -> sample.expected().database().equals(labels.get("database")));
+        Stream<Observation> samples =
+                snapshot.slotsOf(labels.get("database")).stream().map(SlotStatus::observation);
         if (rule == AlertRule.RELAY_VERY_LATE) {
             // A relay's alert counts only if the relay publishes this pipeline. Otherwise it belongs to another
             // service.

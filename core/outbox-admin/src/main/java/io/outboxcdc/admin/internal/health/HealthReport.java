@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -30,14 +31,11 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
         for (SlotStatus slot : snapshot.slots()) {
             String key = slot.expected().key();
             Backlog backlog = Objects.requireNonNull(backlogs.get(key));
-            String cluster = slot.expected()
+            List<GroupLag> lags = slot.expected()
                     .connector()
-                    .map(ExpectedSlot.ConnectorRef::cluster)
-                    .orElse("");
-            List<GroupLag> lags = snapshot.clusters().stream()
-                    .filter(each -> each.name().equals(cluster))
-                    .flatMap(each -> each.lags().stream())
-                    .toList();
+                    .flatMap(connector -> snapshot.cluster(connector.cluster()))
+                    .map(Snapshot.ClusterStatus::lags)
+                    .orElse(List.of());
             List<Stage> stages = new ArrayList<>(source(slot));
             stages.add(Stage.topics(slot.observation(), backlog.deadLetters()).withHeld(backlog.held()));
             stages.add(Stage.consumers(backlog.parked(), lags));
@@ -45,22 +43,14 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
             pipelines.put(key, stages);
         }
         for (Snapshot.DatabaseStatus database : snapshot.databases()) {
-            if (snapshot.slots().stream()
-                    .noneMatch(slot -> slot.expected().database().equals(database.name()))) {
+            if (snapshot.slotsOf(database.name()).isEmpty()) {
+                Backlog backlog = Objects.requireNonNull(backlogs.get(database.name()));
+                Optional<Stage> relay =
+                        database.reading().value().flatMap(ServerFacts::relay).map(Stage::relay);
                 List<Stage> stages = new ArrayList<>(List.of(Stage.database(database.reading())));
-                database.reading()
-                        .value()
-                        .flatMap(ServerFacts::relay)
-                        .map(Stage::relay)
-                        .map(relay -> relay.withHeld(Objects.requireNonNull(backlogs.get(database.name()))
-                                .held()))
-                        .ifPresent(stages::add);
-                stages.add(Stage.consumers(
-                        Objects.requireNonNull(backlogs.get(database.name())).parked(), List.of()));
-                database.reading()
-                        .value()
-                        .flatMap(ServerFacts::relay)
-                        .ifPresent(relay -> stages.add(AuditStage.notAudited(AuditFacts.RELAYED)));
+                relay.ifPresent(stage -> stages.add(stage.withHeld(backlog.held())));
+                stages.add(Stage.consumers(backlog.parked(), List.of()));
+                relay.ifPresent(stage -> stages.add(AuditStage.notAudited(AuditFacts.RELAYED)));
                 pipelines.put(database.name(), stages);
             }
         }

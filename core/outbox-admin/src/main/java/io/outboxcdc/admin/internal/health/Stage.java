@@ -72,7 +72,7 @@ public record Stage(String name, Health health, String detail) {
                 .contains(slot);
         Optional<ConnectorFacts> facts = sample.connectorFacts();
         if (facts.isEmpty()) {
-            Optional<String> unreachable = sample.connector().flatMap(Reading::reason);
+            Optional<String> unreachable = sample.connectFailure();
             if (sample.connector().isEmpty()) {
                 return stalled
                         ? new Stage("Connector", FAILING, "not delivering")
@@ -141,8 +141,7 @@ public record Stage(String name, Health health, String detail) {
                     ? new Stage(stage.name, DEGRADED, stage.detail + ". " + DebeziumServerAdvice.REDRIVE)
                     : stage;
         }
-        return sample.kafka()
-                .flatMap(Reading::reason)
+        return sample.kafkaFailure()
                 .map(reason -> new Stage("Topics", sample.isStalledByKafka() ? FAILING : UNKNOWN, reason))
                 .or(() -> topicFailure(sample).map(reason -> new Stage("Topics", FAILING, reason)))
                 .or(() -> deadLetters

@@ -34,7 +34,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Samples one pipeline as the monitor does, until there is a verdict. Not thread-safe. */
 public final class StatusObserver implements AutoCloseable {
@@ -90,10 +89,6 @@ public final class StatusObserver implements AutoCloseable {
                 .map(cluster -> new ConnectReader(cluster, request.timeout().orElse(OUTAGE)).read())
                 .orElse(Reading.known(Map.of()));
         List<ExpectedSlot> slots = request.expectedSlots(deployed.value().orElse(Map.of()));
-        Set<String> connectors = slots.stream()
-                .flatMap(slot -> slot.connector().stream())
-                .map(ExpectedSlot.ConnectorRef::name)
-                .collect(Collectors.toSet());
         DatabaseAddress address = request.database();
         DatabaseTarget database = new DatabaseTarget(
                 StatusRequest.DATABASE,
@@ -107,7 +102,7 @@ public final class StatusObserver implements AutoCloseable {
                 List.of());
         sources = new Sources(
                 List.of(database),
-                request.cluster().map(cluster -> cluster.watching(connectors)).stream()
+                request.cluster().map(cluster -> cluster.watching(slots)).stream()
                         .toList(),
                 request.timeout().orElse(ConnectReader.TIMEOUT));
         deployed.reason()
@@ -134,10 +129,7 @@ public final class StatusObserver implements AutoCloseable {
                 .orElseThrow());
         Observation first = snapshot.slots().get(0).observation();
         first.server().value().ifPresent(server -> counts.refresh(server.publications()));
-        Optional<InsertCount> inserts = first.server()
-                .value()
-                .map(server -> server.outboxes().get(first.expected().slot()))
-                .flatMap(OutboxFacts::inserts);
+        Optional<InsertCount> inserts = first.outbox().flatMap(OutboxFacts::inserts);
         // The first sample may not know all tables yet.
         if (++samples <= 2) {
             baseline = inserts;
@@ -185,10 +177,9 @@ public final class StatusObserver implements AutoCloseable {
     }
 
     private boolean isOutage(Observation sample) {
-        boolean down = sample.server().value().isEmpty()
-                || sample.connector().flatMap(Reading::reason).isPresent()
-                || sample.isKafkaDown();
-        failures = down || sample.kafka().flatMap(Reading::reason).isPresent() ? failures + 1 : 0;
+        boolean down =
+                sample.server().value().isEmpty() || sample.connectFailure().isPresent() || sample.isKafkaDown();
+        failures = down || sample.kafkaFailure().isPresent() ? failures + 1 : 0;
         if (failures == 0) {
             lastAvailable = sample.now();
             // Without Connect, only a failed count of dead letters reveals a Kafka outage.

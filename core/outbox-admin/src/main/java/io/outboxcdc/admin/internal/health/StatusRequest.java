@@ -57,7 +57,7 @@ public record StatusRequest(
     List<ExpectedSlot> expectedSlots(Map<String, ConnectorFacts> deployed) {
         Optional<Pipeline> pipeline = ConnectorFacts.withShards(deployed, connector).stream()
                 .findFirst()
-                .map(found -> Pipeline.of(found.config()));
+                .map(ConnectorFacts::pipeline);
         if (pipeline.filter(Pipeline::readsBinlog).isPresent()) {
             throw new IllegalArgumentException(
                     "This command needs PostgreSQL, but connector " + connector + " reads MySQL or MariaDB.");

@@ -33,6 +33,11 @@ public final class Sql {
 
     private Sql() {}
 
+    /** A column of type {@code text[]} that is never NULL. */
+    public static List<String> array(ResultSet row, String column) throws SQLException {
+        return List.of((String[]) row.getArray(column).getArray());
+    }
+
     /** The bundled copy of a file in {@code sql/}. */
     public static String script(String name) {
         try (InputStream file = TableName.class.getResourceAsStream("scripts/" + name)) {
@@ -98,6 +103,10 @@ public final class Sql {
 
     public static boolean isTrue(Connection connection, String sql, @Nullable Object... values) throws SQLException {
         return texts(connection, "SELECT (" + sql + ")::text", values).contains("true");
+    }
+
+    public static boolean hasRows(Connection connection, String sql, @Nullable Object... values) throws SQLException {
+        return first(connection, sql, row -> true, values).isPresent();
     }
 
     public static boolean tracksCommitTimes(Connection connection) throws SQLException {

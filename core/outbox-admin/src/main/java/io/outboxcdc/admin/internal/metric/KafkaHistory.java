@@ -2,8 +2,8 @@ package io.outboxcdc.admin.internal.metric;
 
 import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.KafkaFacts;
-import io.outboxcdc.admin.model.Pipeline;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -49,7 +49,7 @@ public final class KafkaHistory {
             // Keeps the last interval while Connect is unavailable.
             slot.observation()
                     .connectorFacts()
-                    .map(connector -> Pipeline.of(connector.config()))
+                    .map(ConnectorFacts::pipeline)
                     .map(pipeline -> pipeline.sendsHeartbeats()
                             ? pipeline.settings().keyword("heartbeat.interval.ms", "0")
                             : "0")

@@ -7,7 +7,6 @@ import io.outboxcdc.admin.internal.sample.Snapshot.ClusterStatus;
 import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
 import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
-import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Failover;
 import io.outboxcdc.admin.internal.state.Forecast;
 import io.outboxcdc.admin.internal.state.GroupLag;
@@ -20,17 +19,16 @@ import io.outboxcdc.admin.internal.state.ServerFacts;
 import io.outboxcdc.admin.internal.state.ServerFacts.Holder;
 import io.outboxcdc.admin.internal.state.ServerFacts.OpenWriter;
 import io.outboxcdc.admin.internal.state.SlotFacts;
-import io.outboxcdc.admin.internal.state.SlotFacts.Decoding;
 import io.outboxcdc.admin.internal.state.SlotFacts.Walsender;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.SlotState;
 import io.outboxcdc.admin.model.Shard;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
@@ -77,20 +75,21 @@ public final class Measurements {
         for (SlotState state : SlotState.values()) {
             add(
                     Metric.STATE,
-                    List.of(labels.get(0), labels.get(1), state.name()),
-                    flag(state == status.finding().state()));
+                    List.of(labels.get(0), name, state.name()),
+                    state == status.finding().state() ? 1 : 0);
         }
         Measures measures = status.measures();
         Observation sample = status.observation();
         Optional<SlotFacts> facts = measures.facts();
+        Optional<Walsender> walsender = facts.flatMap(SlotFacts::walsender);
         Optional<ServerFacts> server = snapshot.lastKnown(status.expected());
-        add(Metric.PRESENT, flag(facts.isPresent()));
-        add(Metric.ACTIVE, flag(facts.map(SlotFacts::active).orElse(false)));
+        flag(Metric.PRESENT, facts.isPresent());
+        flag(Metric.ACTIVE, facts.map(SlotFacts::active).orElse(false));
         add(Metric.RETAINED_BYTES, measures.retainedBytes());
         add(Metric.RETAINED_RATIO, ratio(measures.retainedBytes(), server));
         add(Metric.UNCONFIRMED_BYTES, measures.unconfirmedBytes());
         add(Metric.HELD_BEFORE_CONFIRM_BYTES, measures.heldBeforeConfirmBytes());
-        add(Metric.UNSENT_BYTES, walsender(facts).map(Walsender::unsentBytes).orElse(0L));
+        add(Metric.UNSENT_BYTES, walsender.map(Walsender::unsentBytes));
         add(Metric.LAG_SECONDS, measures.lag().seconds());
         add(Metric.GROWTH_BYTES_PER_SECOND, measures.growth().orElse(0));
         add(Metric.SAFE_WAL_BYTES, safe(facts));
@@ -100,55 +99,44 @@ public final class Measurements {
                 measures.forecast().first().map(Forecast.Event::seconds).orElse(INFINITE));
         add(
                 Metric.REPLY_AGE_SECONDS,
-                walsender(facts)
-                        .map(Walsender::replyAgeSeconds)
-                        .orElse(OptionalDouble.empty())
-                        .orElse(0));
+                walsender.map(found -> found.replyAgeSeconds().orElse(0)));
         add(Metric.STANDSTILL_SECONDS, standstill(status));
         add(Metric.OFFSET_GAP_BYTES, measures.offsetGapBytes());
         add(Metric.OFFSET_AHEAD_BYTES, measures.offsetAheadBytes());
-        add(
-                Metric.SKIPPED_BYTES,
-                sample.mismatch().skipped().map(Skipped::bytes).orElse(0L));
-        add(
+        add(Metric.SKIPPED_BYTES, sample.mismatch().skipped().map(Skipped::bytes));
+        flag(
                 Metric.OWES_EVENTS,
-                flag(server.map(known -> known.registered().get(name))
+                server.map(known -> known.registered().get(name))
                         .filter(SlotRegistration::replayPending)
-                        .isPresent()));
-        add(Metric.SERVER_CHANGED, flag(sample.serverChange().isPresent()));
-        add(
+                        .isPresent());
+        flag(Metric.SERVER_CHANGED, sample.serverChange().isPresent());
+        // Independent of the state, which shows only the worst fault.
+        flag(
                 Metric.PUBLICATION_INTACT,
-                // Independent of the state, which shows only the worst fault.
-                flag(sample.memory().publicationMadeAnew().isEmpty()
+                sample.memory().publicationMadeAnew().isEmpty()
                         && server.map(known -> known.publications().get(name))
                                 .map(found -> found.problem().isEmpty())
-                                .orElse(true)));
+                                .orElse(true));
         add(
                 Metric.CATALOG_XMIN_AGE_TRANSACTIONS,
-                facts.filter(found -> !found.isLost())
-                        .map(SlotFacts::catalogXminAge)
-                        .orElse(0L));
+                facts.filter(found -> !found.isLost()).map(SlotFacts::catalogXminAge));
         add(Metric.SPILLED_RECENTLY_BYTES, measures.spilledRecently());
         add(
                 Metric.SPILL_ON_DISK_BYTES,
                 facts.flatMap(SlotFacts::decoding)
-                        .map(Decoding::spilledOnDisk)
-                        .orElse(OptionalLong.empty())
-                        .orElse(0));
-        add(
+                        .map(found -> found.spilledOnDisk().orElse(0)));
+        flag(
                 Metric.FAILOVER_READY,
-                flag(server.map(known -> Failover.problems(status.expected(), facts, known)
+                server.map(known -> Failover.problems(status.expected(), facts, known)
                                 .isEmpty())
-                        .orElse(true)));
-        add(Metric.READER_MISSING, flag(sample.mismatch().readerMissing()));
+                        .orElse(true));
+        flag(Metric.READER_MISSING, sample.mismatch().readerMissing());
         kafka(status);
         audit(status, server.map(known -> known.audits().get(name)));
         Optional<OutboxFacts> outbox = server.map(known -> known.outboxes().get(name));
-        add(Metric.OUTBOX_ROWS, outbox.map(OutboxFacts::estimatedRows).orElse(0L));
-        add(Metric.OUTBOX_BYTES, outbox.map(OutboxFacts::bytes).orElse(0L));
-        add(
-                Metric.OUTBOX_PARTITIONS,
-                outbox.map(found -> found.partitions().size()).orElse(0));
+        add(Metric.OUTBOX_ROWS, outbox.map(OutboxFacts::estimatedRows));
+        add(Metric.OUTBOX_BYTES, outbox.map(OutboxFacts::bytes));
+        add(Metric.OUTBOX_PARTITIONS, outbox.map(found -> found.partitions().size()));
         add(
                 Metric.OUTBOX_PARTITIONS_AHEAD_SECONDS,
                 outbox.map(found -> found.aheadSeconds().orElse(INFINITE)).orElse(INFINITE));
@@ -165,29 +153,16 @@ public final class Measurements {
                         .map(AuditFacts.Progress::ageSeconds)
                         .orElse(INFINITE));
         boolean follows = Shard.of(status.expected().slot())
-                .follows(snapshot.slots().stream()
-                        .map(SlotStatus::expected)
-                        .filter(other ->
-                                other.database().equals(status.expected().database()))
-                        .map(ExpectedSlot::slot));
+                .follows(snapshot.slotsOf(status.expected().database()).stream()
+                        .map(other -> other.expected().slot()));
         Optional<AuditFacts> own = audit.filter(any -> !follows);
-        add(
+        flag(
                 Metric.AUDIT_STALLED,
                 own.filter(AuditFacts::isStalled).isPresent()
-                                && !status.observation().isRelayed()
-                        ? 1
-                        : 0);
-        add(
-                Metric.AUDIT_MISSING_EVENTS,
-                own.map(found -> found.missing().count()).orElse(0L));
-        add(
-                Metric.AUDIT_DUPLICATED_EVENTS,
-                own.map(found -> found.duplicated().count()).orElse(0L));
-        add(
-                Metric.AUDIT_UNVERIFIED_EVENTS,
-                own.flatMap(AuditFacts::progress)
-                        .map(AuditFacts.Progress::unverified)
-                        .orElse(0L));
+                        && !status.observation().isRelayed());
+        add(Metric.AUDIT_MISSING_EVENTS, own.map(found -> found.missing().count()));
+        add(Metric.AUDIT_DUPLICATED_EVENTS, own.map(found -> found.duplicated().count()));
+        add(Metric.AUDIT_UNVERIFIED_EVENTS, own.flatMap(AuditFacts::progress).map(AuditFacts.Progress::unverified));
     }
 
     private void kafka(SlotStatus status) {
@@ -196,13 +171,10 @@ public final class Measurements {
         }
         String key = status.expected().key();
         add(Metric.HEARTBEAT_AGE_SECONDS, extras.watch().heartbeatAge(key, snapshot.time()));
+        Duration interval = status.observation().cadence().heartbeat();
         add(
                 Metric.HEARTBEAT_OVERDUE_SECONDS,
-                extras.watch()
-                        .heartbeatAge(
-                                key,
-                                snapshot.time()
-                                        .minus(status.observation().cadence().heartbeat())));
+                extras.watch().heartbeatAge(key, snapshot.time().minus(interval)));
         add(Metric.DEAD_LETTERS, extras.watch().deadLetters(key));
         add(Metric.DEAD_LETTERS_RECENTLY, extras.watch().deadLettersRecently(key, snapshot.time()));
     }
@@ -210,23 +182,21 @@ public final class Measurements {
     private void database(DatabaseStatus status) {
         labels = List.of(status.name());
         Optional<ServerFacts> known = status.lastKnown();
-        add(Metric.DATABASE_UP, flag(status.reading().value().isPresent()));
-        add(Metric.WAL_BYTES, known.map(facts -> facts.wal().bytes()).orElse(0L));
-        add(Metric.WAL_HELD_BYTES, known.map(ServerFacts::heldBytes).orElse(0L));
+        flag(Metric.DATABASE_UP, status.reading().value().isPresent());
+        add(Metric.WAL_BYTES, known.map(facts -> facts.wal().bytes()));
+        add(Metric.WAL_HELD_BYTES, known.map(ServerFacts::heldBytes));
         long heldByOthers = snapshot.otherHolders(status).stream()
                 .findFirst()
                 .map(Holder::retainedBytes)
                 .orElse(0L);
         add(Metric.WAL_HELD_BY_OTHERS_BYTES, heldByOthers);
         add(Metric.WAL_HELD_BY_OTHERS_RATIO, ratio(heldByOthers, known));
-        add(
-                Metric.ARCHIVE_READY_SEGMENTS,
-                known.map(facts -> facts.wal().readyToArchive()).orElse(0L));
-        add(
+        add(Metric.ARCHIVE_READY_SEGMENTS, known.map(facts -> facts.wal().readyToArchive()));
+        flag(
                 Metric.ARCHIVER_FAILING,
-                flag(known.map(facts -> facts.wal().archiverFailing()).orElse(false)));
+                known.map(facts -> facts.wal().archiverFailing()).orElse(false));
         OptionalLong free = known.map(facts -> facts.wal().diskFree()).orElse(OptionalLong.empty());
-        add(Metric.DISK_KNOWN, flag(free.isPresent()));
+        flag(Metric.DISK_KNOWN, free.isPresent());
         add(Metric.DISK_FREE_BYTES, free.orElse(0));
         add(Metric.DISK_ROOM_RATIO, known.map(ServerFacts::roomRatio).orElse(1.0));
         add(Metric.DISK_FULL_ETA_SECONDS, status.diskFullSeconds().orElse(INFINITE));
@@ -238,19 +208,16 @@ public final class Measurements {
 
     private void relay(Reading<RelayFacts> relay) {
         Optional<RelayFacts> facts = relay.value();
-        add(Metric.RELAY_BACKLOG_KNOWN, flag(facts.isPresent()));
-        add(Metric.RELAY_WAITING_EVENTS, facts.map(RelayFacts::waiting).orElse(0L));
-        add(
-                Metric.RELAY_OLDEST_EVENT_SECONDS,
-                facts.map(RelayFacts::oldestSeconds).orElse(0.0));
-        add(Metric.RELAY_INSTANCES, facts.map(RelayFacts::instances).orElse(0));
+        flag(Metric.RELAY_BACKLOG_KNOWN, facts.isPresent());
+        add(Metric.RELAY_WAITING_EVENTS, facts.map(RelayFacts::waiting));
+        add(Metric.RELAY_OLDEST_EVENT_SECONDS, facts.map(RelayFacts::oldestSeconds));
+        add(Metric.RELAY_INSTANCES, facts.map(RelayFacts::instances));
     }
 
     private void cluster(ClusterStatus status) {
         labels = List.of(status.name());
-        add(Metric.CONNECT_UP, flag(status.reading().value().isPresent()));
-        status.kafka()
-                .ifPresent(kafka -> add(Metric.KAFKA_UP, flag(kafka.value().isPresent())));
+        flag(Metric.CONNECT_UP, status.reading().value().isPresent());
+        status.kafka().ifPresent(kafka -> flag(Metric.KAFKA_UP, kafka.value().isPresent()));
         for (GroupLag lag : status.lags()) {
             add(Metric.CONSUMER_LAG_RECORDS, List.of(status.name(), lag.group(), lag.topic()), lag.records());
         }
@@ -258,19 +225,19 @@ public final class Measurements {
             labels = List.of(status.name(), name);
             Optional<ConnectorFacts> connector =
                     Optional.ofNullable(status.lastKnown().get(name));
-            add(
+            flag(
                     Metric.CONNECTOR_RUNNING,
-                    flag(connector.map(found -> found.state().equals("RUNNING")).orElse(false)));
+                    connector.map(found -> found.state().equals("RUNNING")).orElse(false));
             add(
                     Metric.CONNECTOR_FAILED_TASKS,
-                    connector.map(found -> found.failedTasks().size()).orElse(0));
+                    connector.map(found -> found.failedTasks().size()));
+            List<ConnectorFacts.Task> tasks =
+                    connector.map(ConnectorFacts::tasks).orElse(List.of());
             add(
                     Metric.CONNECTOR_RUNNING_TASKS,
-                    connector
-                            .map(found -> found.tasks().stream()
-                                    .filter(task -> task.state().equals("RUNNING"))
-                                    .count())
-                            .orElse(0L));
+                    tasks.stream()
+                            .filter(task -> task.state().equals("RUNNING"))
+                            .count());
             String key = status.name() + "/" + name;
             add(Metric.CONNECTOR_RESTARTS, extras.actions().restarts().getOrDefault(key, 0L));
             add(
@@ -283,7 +250,7 @@ public final class Measurements {
         extras.upkeep().forEach((database, counts) -> {
             add(Metric.UPKEEP_ROUNDS, List.of(database, "done"), counts.done());
             add(Metric.UPKEEP_ROUNDS, List.of(database, "failed"), counts.failed());
-            add(Metric.UPKEEP_FAILING, List.of(database), flag(counts.failure().isPresent()));
+            add(Metric.UPKEEP_FAILING, List.of(database), counts.failure().isPresent() ? 1 : 0);
         });
         extras.actions()
                 .actions()
@@ -318,12 +285,14 @@ public final class Measurements {
         return safe.isPresent() ? (double) safe.getAsLong() : INFINITE;
     }
 
-    private static Optional<Walsender> walsender(Optional<SlotFacts> facts) {
-        return facts.flatMap(SlotFacts::walsender);
+    /** Adds 1 or 0. */
+    private void flag(Metric metric, boolean on) {
+        add(metric, on ? 1 : 0);
     }
 
-    private static double flag(boolean on) {
-        return on ? 1 : 0;
+    /** Adds 0 if the value is unknown. */
+    private void add(Metric metric, Optional<? extends Number> value) {
+        add(metric, value.isPresent() ? value.get() : 0);
     }
 
     private void add(Metric metric, Number value) {

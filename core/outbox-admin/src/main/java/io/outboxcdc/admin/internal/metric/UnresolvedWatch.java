@@ -25,12 +25,7 @@ public final class UnresolvedWatch implements AutoCloseable {
     }
 
     private static Map<String, String> kafka(ExpectedSlot slot, List<ConnectTarget> clusters) {
-        String name = slot.connector().map(ExpectedSlot.ConnectorRef::cluster).orElse("");
-        return clusters.stream()
-                .filter(cluster -> cluster.name().equals(name))
-                .findFirst()
-                .map(ConnectTarget::kafka)
-                .orElse(Map.of());
+        return ConnectTarget.of(slot, clusters).map(ConnectTarget::kafka).orElse(Map.of());
     }
 
     public Map<String, Backlog> backlogs() {

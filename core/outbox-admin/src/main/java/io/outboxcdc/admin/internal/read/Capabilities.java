@@ -1,6 +1,7 @@
 package io.outboxcdc.admin.internal.read;
 
-import io.outboxcdc.admin.catalog.Queries;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -9,7 +10,6 @@ import java.sql.SQLException;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -50,7 +50,7 @@ final class Capabilities {
     private final String database;
     private final Map<Source, Boolean> probed = new EnumMap<>(Source.class);
     private final Set<Source> logged = EnumSet.noneOf(Source.class);
-    private Optional<Connection> connection = Optional.empty();
+    private @Nullable Connection probedOn;
 
     Capabilities(String database) {
         this.database = database;
@@ -58,14 +58,14 @@ final class Capabilities {
 
     /** Probes once per connection. A source that fails later fails one sample, which closes the connection. */
     void probe(Connection open) throws SQLException {
-        if (connection.equals(Optional.of(open))) {
+        if (open.equals(probedOn)) {
             return;
         }
         boolean hasSpillFiles = open.getMetaData().getDatabaseMajorVersion() >= 15;
         for (Source source : Source.values()) {
-            probed.put(source, (source != Source.SPILL_FILES || hasSpillFiles) && responds(new Queries(open), source));
+            probed.put(source, (source != Source.SPILL_FILES || hasSpillFiles) && responds(open, source));
         }
-        connection = Optional.of(open);
+        probedOn = open;
     }
 
     boolean has(Source source) {
@@ -77,17 +77,16 @@ final class Capabilities {
         return has(source) ? reading : substitute;
     }
 
-    private boolean responds(Queries queries, Source source) throws SQLException {
+    private boolean responds(Connection connection, Source source) throws SQLException {
         try {
-            queries.list("SELECT * FROM " + source.from + " LIMIT 1", row -> true);
+            Sql.list(connection, "SELECT * FROM " + source.from + " LIMIT 1", row -> true);
             return true;
         } catch (SQLException e) {
             // Rethrow transient errors, and any error of a role without pg_monitor, from which the server also hides
             // facts silently.
             if (e.getSQLState() == null
                     || TRANSIENT.matcher(e.getSQLState()).matches()
-                    || queries.list("SELECT WHERE pg_has_role('pg_monitor', 'USAGE')", row -> true)
-                            .isEmpty()) {
+                    || !Sql.isTrue(connection, "pg_has_role('pg_monitor', 'USAGE')")) {
                 throw e;
             }
             if (logged.add(source)) {

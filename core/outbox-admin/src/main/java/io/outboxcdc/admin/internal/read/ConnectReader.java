@@ -14,7 +14,6 @@ import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.sql.internal.task.GapRule;
 import io.outboxcdc.sql.internal.task.Safeguard;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -28,7 +27,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 /** Reads a Connect cluster: all connectors in one request, and the offsets of those that are watched. Not thread-safe. */
 public final class ConnectReader {
@@ -57,8 +55,8 @@ public final class ConnectReader {
 
     public ConnectReader(ConnectTarget target, Duration timeout) {
         this.target = target;
-        this.client = new ConnectClient(target.url(), target.user(), target.password(), timeout);
-        this.slowClient = new ConnectClient(target.url(), target.user(), target.password(), timeout.plus(FOR_OFFSETS));
+        this.client = target.client(timeout);
+        this.slowClient = target.client(timeout.plus(FOR_OFFSETS));
         this.requests = new OffsetRequests(target.url(), timeout, this::requestOffset);
     }
 
@@ -103,8 +101,9 @@ public final class ConnectReader {
         Map<String, String> probe = Map.of(
                 "connector.class", pipeline.settings().text("connector.class").orElse(""), key, "required");
         try {
-            return StreamSupport.stream(
-                            slowClient.validate("delivery-mode-check", probe).spliterator(), false)
+            return slowClient
+                    .validate("delivery-mode-check", probe)
+                    .valueStream()
                     .filter(setting -> setting.at("/value/name").asText().equals(key))
                     .findFirst()
                     .map(setting ->
@@ -112,26 +111,6 @@ public final class ConnectReader {
         } catch (ConnectRestException e) {
             return Optional.empty();
         }
-    }
-
-    public void restartFailed(String connector) throws IOException {
-        change(() -> client.restart(connector, true));
-    }
-
-    public void restart(String connector) throws IOException {
-        change(() -> client.restart(connector, false));
-    }
-
-    private static void change(Runnable request) throws IOException {
-        try {
-            request.run();
-        } catch (ConnectRestException e) {
-            throw new IOException(e.getMessage(), e);
-        }
-    }
-
-    public void stop(String connector) throws IOException {
-        change(() -> client.send("PUT", ConnectClient.path(connector) + "/stop"));
     }
 
     private ConnectorFacts facts(String name, JsonNode json, Reading<Optional<StoredOffset>> offset) {
@@ -175,7 +154,8 @@ public final class ConnectReader {
 
     /** The {@code topic.prefix} with the highest stored offset, which is taken to be the current one. */
     private static Optional<String> farthest(JsonNode response) {
-        return StreamSupport.stream(response.path("offsets").spliterator(), false)
+        return response.path("offsets")
+                .valueStream()
                 .max(Comparator.comparingLong(partition -> offset(partition.path("offset"))
                         .farthest()
                         .map(Lsn::position)

@@ -1,10 +1,16 @@
 package io.outboxcdc.admin.internal.read;
 
+import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.model.Pipeline;
+
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A Connect cluster to read.
@@ -21,6 +27,32 @@ public record ConnectTarget(
         Set<String> connectors,
         Map<String, String> kafka,
         List<String> groups) {
+
+    /** The cluster of a slot's connector. */
+    public static Optional<ConnectTarget> of(ExpectedSlot slot, List<ConnectTarget> clusters) {
+        String name = slot.connector().map(ExpectedSlot.ConnectorRef::cluster).orElse("");
+        return clusters.stream().filter(cluster -> cluster.name.equals(name)).findFirst();
+    }
+
+    /** Asks Connect for the pipeline of a slot's connector; empty if that is not deployed. */
+    public Optional<Pipeline> deployed(ExpectedSlot slot) {
+        return slot.connector()
+                .flatMap(connector -> client(Duration.ofSeconds(10)).config(connector.name()))
+                .map(Pipeline::of);
+    }
+
+    public ConnectClient client(Duration timeout) {
+        return new ConnectClient(url, user, password, timeout);
+    }
+
+    /** A copy that reads the offsets of those connectors of these slots that run in this cluster. */
+    public ConnectTarget watching(List<ExpectedSlot> slots) {
+        return watching(slots.stream()
+                .flatMap(slot -> slot.connector().stream())
+                .filter(connector -> connector.cluster().equals(name))
+                .map(ExpectedSlot.ConnectorRef::name)
+                .collect(Collectors.toSet()));
+    }
 
     public ConnectTarget watching(Set<String> names) {
         return new ConnectTarget(name, url, user, password, names, kafka, groups);

@@ -61,8 +61,14 @@ public final class GroupReader implements AutoCloseable {
 
     /** The current lag of each group. If Kafka is unavailable, returns an empty list instead of stale values. */
     public List<GroupLag> read() {
+        if (groups.isEmpty()) {
+            return List.of();
+        }
         try {
-            List<GroupLag> lags = readLags(open());
+            if (admin == null) {
+                admin = Admin.create(settings);
+            }
+            List<GroupLag> lags = readLags(admin);
             lastWarning = "";
             return lags;
         } catch (KafkaException | ExecutionException e) {
@@ -86,15 +92,6 @@ public final class GroupReader implements AutoCloseable {
             LOG.warn("The lag of the consumer groups {} cannot be read: {}", groups, reason);
         }
         lastWarning = reason;
-    }
-
-    private Admin open() {
-        Admin existing = admin;
-        if (existing == null) {
-            existing = Admin.create(settings);
-            admin = existing;
-        }
-        return existing;
     }
 
     private List<GroupLag> readLags(Admin open) throws ExecutionException, InterruptedException {

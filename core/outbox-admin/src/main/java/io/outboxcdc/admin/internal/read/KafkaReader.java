@@ -7,7 +7,6 @@ import io.outboxcdc.admin.internal.state.KafkaFacts;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.admin.model.Destination;
-import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -86,9 +85,11 @@ public final class KafkaReader implements AutoCloseable {
     /** Cumulative facts by connector name. */
     public Reading<Map<String, KafkaFacts>> read(List<ConnectorFacts> connectors) {
         try {
-            Consumer<byte[], byte[]> open = open();
-            assign(open, connectors);
-            poll(open);
+            if (consumer == null) {
+                consumer = KafkaClients.consumer(settings);
+            }
+            assign(consumer, connectors);
+            poll(consumer);
         } catch (KafkaException e) {
             String failure = (e instanceof RetriableException
                             ? "Kafka does not answer within " + Words.duration(timeout) + ": "
@@ -128,28 +129,11 @@ public final class KafkaReader implements AutoCloseable {
         }
     }
 
-    static String heartbeatTopic(Map<String, String> config) {
-        return Pipeline.of(config).heartbeatTopic().orElse("");
-    }
-
-    static List<String> deadLetterTopics(Map<String, String> config) {
-        return Pipeline.of(config).deadLetterTopics();
-    }
-
     /** The settings that name the topics to read. None is a secret. */
     public static Map<String, String> topicSettings(Map<String, String> config) {
         return config.entrySet().stream()
                 .filter(entry -> TOPIC_SETTING.matcher(entry.getKey()).matches())
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
-    }
-
-    private Consumer<byte[], byte[]> open() {
-        Consumer<byte[], byte[]> existing = consumer;
-        if (existing == null) {
-            existing = KafkaClients.consumer(settings);
-            consumer = existing;
-        }
-        return existing;
     }
 
     /** Assigns the partitions to read. Topics may be created at their first write, so each sample lists them. */
@@ -158,10 +142,11 @@ public final class KafkaReader implements AutoCloseable {
         Set<TopicPartition> ofHeartbeats = new HashSet<>();
         Map<String, List<PartitionInfo>> topics = open.listTopics(timeout);
         for (ConnectorFacts connector : connectors) {
-            String heartbeat = heartbeatTopic(connector.config());
+            String heartbeat = connector.pipeline().heartbeatTopic().orElse("");
             boolean counted =
                     Shard.of(connector.name()).follows(connectors.stream().map(ConnectorFacts::name));
-            List<String> names = new ArrayList<>(counted ? List.of() : deadLetterTopics(connector.config()));
+            List<String> names =
+                    new ArrayList<>(counted ? List.of() : connector.pipeline().deadLetterTopics());
             names.add(heartbeat);
             for (String name : topics.keySet().stream()
                     .filter(topic -> Destination.matches(names, topic))
@@ -231,9 +216,7 @@ public final class KafkaReader implements AutoCloseable {
             if (records.isEmpty()) {
                 return;
             }
-            for (ConsumerRecord<byte[], byte[]> record : records) {
-                take(record);
-            }
+            records.forEach(this::take);
         }
     }
 

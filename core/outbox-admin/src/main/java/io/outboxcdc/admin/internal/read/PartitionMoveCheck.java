@@ -74,8 +74,7 @@ final class PartitionMoveCheck {
                                 + ", or partition by a column that never changes, such as the creation time."));
             }
         }
-        List<String> defaults =
-                Sql.list(connection, DEFAULT_PARTITIONS, row -> row.getString(1), outbox.schema(), outbox.name());
+        List<String> defaults = Sql.texts(connection, DEFAULT_PARTITIONS, outbox.schema(), outbox.name());
         if (!defaults.isEmpty()) {
             findings.add(
                     Finding.warning(

@@ -9,7 +9,7 @@ import io.outboxcdc.admin.internal.state.PublicationFacts;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.ServerFacts;
 import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.sql.TableName;
+import io.outboxcdc.admin.model.TableId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +35,7 @@ public final class PostgresReader implements AutoCloseable {
     private final Map<String, OutboxFacts> outboxes = new HashMap<>();
     private final Publications publications;
     private final Capabilities capabilities;
-    private List<TableName> measured = List.of();
+    private List<TableId> measured = List.of();
     private int samples;
 
     public PostgresReader(DatabaseTarget target) {
@@ -51,7 +51,7 @@ public final class PostgresReader implements AutoCloseable {
     /** The state of the server, its slots and its publications. */
     public Reading<ServerFacts> read() {
         Reading<ServerFacts> facts = connection.attempt(open -> {
-            List<TableName> tables = target.slots().stream()
+            List<TableId> tables = target.slots().stream()
                     .filter(slot -> !publications.isTableFree(slot))
                     .flatMap(slot -> publications.tables(slot).stream())
                     .toList();
@@ -103,7 +103,7 @@ public final class PostgresReader implements AutoCloseable {
             boolean marked = Sql.isTrue(
                     open,
                     ServerSql.KEEP_EVENTS.formatted(
-                            publications.table(slot).related("keep_events").sql()),
+                            Sql.related(publications.table(slot), "keep_events").sql()),
                     slot.slot(),
                     replay.registered().toString(),
                     replay.movedTo().map(Lsn::toString).orElse(null));

@@ -7,7 +7,6 @@ import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.PublicationFacts;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,9 +18,7 @@ import java.util.Map;
 final class Publications {
 
     private final Map<ExpectedSlot, Pipeline> pipelines = new HashMap<>();
-    private final Map<ExpectedSlot, List<TableId>> tables = new HashMap<>();
-
-    private final Map<ExpectedSlot, Boolean> tableFree = new HashMap<>();
+    private final Map<ExpectedSlot, PublicationFacts> latest = new HashMap<>();
 
     Publications(List<ExpectedSlot> slots) {
         slots.forEach(slot -> pipelines.put(slot, slot.assumedPipeline()));
@@ -43,14 +40,16 @@ final class Publications {
             catalog = reader.read(pipeline);
         }
         PublicationFacts found = new PublicationFacts(pipeline, catalog, slot.accepted());
-        tables.put(slot, found.tables(slot));
-        tableFree.put(slot, pipeline.routesMessages() && catalog.tables().isEmpty());
+        latest.put(slot, found);
         return found;
     }
 
     /** Whether all of a slot's events are logical messages, as last read. */
     boolean isTableFree(ExpectedSlot slot) {
-        return tableFree.getOrDefault(slot, false);
+        PublicationFacts known = latest.get(slot);
+        return known != null
+                && known.pipeline().routesMessages()
+                && known.catalog().tables().isEmpty();
     }
 
     private static boolean isTableFree(Pipeline pipeline, Catalog catalog) {
@@ -80,14 +79,13 @@ final class Publications {
     }
 
     /** A slot's outboxes as last read; never empty. */
-    List<TableName> tables(ExpectedSlot slot) {
-        return tables.getOrDefault(slot, List.of(slot.tableId())).stream()
-                .map(id -> new TableName(id.schema(), id.name()))
-                .toList();
+    List<TableId> tables(ExpectedSlot slot) {
+        PublicationFacts known = latest.get(slot);
+        return known == null ? List.of(slot.tableId()) : known.tables(slot);
     }
 
     /** The outbox whose registry tracks the slot. */
-    TableName table(ExpectedSlot slot) {
+    TableId table(ExpectedSlot slot) {
         return tables(slot).get(0);
     }
 }

@@ -1,10 +1,10 @@
 package io.outboxcdc.admin.internal.read;
 
-import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.RelayFacts;
-import io.outboxcdc.sql.TableName;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -15,29 +15,23 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Reads the polling relay's backlog, where {@code sql/65_polling.sql} was applied. */
-final class RelayReading {
-
-    private final Connection connection;
-
-    RelayReading(Connection connection) {
-        this.connection = connection;
-    }
+record RelayReading(Connection connection) {
 
     /**
      * The relay that is furthest behind; empty without relay tables. A failure affects only this reading.
      *
      * @param own the outboxes of the monitored slots; another service's relay need not be readable
      */
-    Optional<Reading<RelayFacts>> read(List<TableName> own) {
+    Optional<Reading<RelayFacts>> read(List<TableId> own) {
         try {
-            Queries queries = new Queries(connection);
-            List<Map.Entry<TableName, Boolean>> tables = queries.list(
+            List<Map.Entry<TableId, Boolean>> tables = Sql.list(
+                    connection,
                     ServerSql.RELAY_TABLES,
-                    row -> Map.entry(new TableName(row.getString(1), row.getString(2)), row.getBoolean(3)));
+                    row -> Map.entry(new TableId(row.getString(1), row.getString(2)), row.getBoolean(3)));
             List<RelayFacts> relays = new ArrayList<>();
-            for (Map.Entry<TableName, Boolean> table : tables) {
+            for (Map.Entry<TableId, Boolean> table : tables) {
                 if (table.getValue()) {
-                    relays.add(read(queries, table.getKey()));
+                    relays.add(read(table.getKey()));
                 } else if (relays.isEmpty() && (own.isEmpty() || own.contains(table.getKey()))) {
                     return Optional.of(Reading.unknown(
                             "the monitor's user may not read the relay's tables; apply sql/65_polling.sql"));
@@ -51,15 +45,15 @@ final class RelayReading {
         }
     }
 
-    private static RelayFacts read(Queries queries, TableName table) throws SQLException {
+    private RelayFacts read(TableId table) throws SQLException {
         int shards = (int) Sql.number(
-                queries.connection(),
-                "SELECT count(*) FROM " + table.related("shard").sql());
-        Queries.RowMapper<RelayFacts> mapper = row -> new RelayFacts(
+                connection,
+                "SELECT count(*) FROM " + Sql.related(table, "shard").sql());
+        RowMapper<RelayFacts> mapper = row -> new RelayFacts(
                 row.getLong("waiting"),
                 Math.max(0, row.getDouble("oldest")),
                 row.getInt("attempts"),
                 row.getInt("instances"));
-        return queries.list(ServerSql.relay(table, shards), mapper).get(0);
+        return Sql.list(connection, ServerSql.relay(table, shards), mapper).get(0);
     }
 }

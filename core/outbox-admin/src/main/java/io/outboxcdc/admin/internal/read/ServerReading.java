@@ -1,8 +1,8 @@
 package io.outboxcdc.admin.internal.read;
 
 import io.outboxcdc.admin.catalog.CatalogReader;
-import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.admin.catalog.ServerSettings;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.Capabilities.Source;
 import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
@@ -19,46 +19,28 @@ import io.outboxcdc.admin.internal.state.ServerFacts.StandbySlot;
 import io.outboxcdc.admin.internal.state.ServerFacts.Wal;
 import io.outboxcdc.admin.internal.state.SlotFacts;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
-import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.OffsetDateTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One sample of one server. */
-final class ServerReading {
-
-    private final Connection connection;
-    private final Queries queries;
-    private final DatabaseTarget target;
-    private final Replies replies;
-    private final Capabilities capabilities;
-    private final int version;
-
-    ServerReading(Connection connection, DatabaseTarget target, Replies replies, Capabilities capabilities)
-            throws SQLException {
-        this.connection = connection;
-        this.queries = new Queries(connection);
-        this.target = target;
-        this.replies = replies;
-        this.version = connection.getMetaData().getDatabaseMajorVersion();
-        if (version < ServerSql.MIN_VERSION) {
-            throw new SQLException("the server is PostgreSQL " + version + ", and 14 or newer is needed");
-        }
-        this.capabilities = capabilities;
-        capabilities.probe(connection);
-    }
+record ServerReading(Connection connection, DatabaseTarget target, Replies replies, Capabilities capabilities) {
 
     ServerFacts read(Publications source, Map<String, OutboxFacts> outboxes, Optional<Reading<RelayFacts>> relay)
             throws SQLException {
+        int version = connection.getMetaData().getDatabaseMajorVersion();
+        if (version < ServerSql.MIN_VERSION) {
+            throw new SQLException("the server is PostgreSQL " + version + ", and 14 or newer is needed");
+        }
+        capabilities.probe(connection);
         // Read the registrations first, so that a fault is never attributed to the registration that repaired it.
         Map<String, SlotRegistration> registered = registered(source);
         // Read the slots before the end of the WAL, so that none appears to be past it.
@@ -68,9 +50,7 @@ final class ServerReading {
         Map<String, PublicationFacts> publications = source.read(connection);
         Map<String, AuditFacts> audits = audits(source);
         ServerSettings settings = new CatalogReader(connection).server();
-        try (PreparedStatement query = connection.prepareStatement(ServerSql.server(capabilities));
-                ResultSet row = query.executeQuery()) {
-            row.next();
+        RowMapper<ServerFacts> facts = row -> {
             Lsn head = Lsn.parse(row.getString("head"));
 
             return new ServerFacts(
@@ -95,14 +75,14 @@ final class ServerReading {
                     registered,
                     audits,
                     relay);
-        }
+        };
+        return Sql.list(connection, ServerSql.server(capabilities), facts).get(0);
     }
 
     private Map<String, SlotRegistration> registered(Publications source) throws SQLException {
         Map<String, SlotRegistration> slots = new HashMap<>();
         for (ExpectedSlot expected : target.slots()) {
-            TableName table = source.table(expected);
-            SlotRegistrations.read(connection, new TableId(table.schema(), table.table()), expected.slot())
+            SlotRegistrations.read(connection, source.table(expected), expected.slot())
                     .ifPresent(found -> slots.put(expected.slot(), found));
         }
         return slots;
@@ -111,40 +91,33 @@ final class ServerReading {
     private Map<String, AuditFacts> audits(Publications source) throws SQLException {
         Map<String, AuditFacts> audits = new HashMap<>();
         for (ExpectedSlot slot : target.slots()) {
-            List<TableId> tables = source.tables(slot).stream()
-                    .map(table -> new TableId(table.schema(), table.table()))
-                    .toList();
             audits.put(
                     slot.slot(),
                     source.isTableFree(slot)
                             ? AuditFacts.notAudited(AuditFacts.TABLE_FREE)
-                            : AuditReading.read(connection, tables, slot.slot()));
+                            : AuditReading.read(connection, source.tables(slot), slot.slot()));
         }
         return audits;
     }
 
     private Optional<Promotion> promotion(int timeline) throws SQLException {
-        Queries.RowMapper<Promotion> mapper = row -> new Promotion(Lsn.parse(row.getString(1)), row.getDouble(2));
+        RowMapper<Promotion> mapper = row -> new Promotion(Lsn.parse(row.getString(1)), row.getDouble(2));
         return timeline == 1 || !capabilities.has(Source.WAL_FILES) || !capabilities.has(Source.CONTROL_FILE)
                 ? Optional.empty()
-                : queries.first(ServerSql.PROMOTION, mapper, timeline);
+                : Sql.first(connection, ServerSql.PROMOTION, mapper, timeline);
     }
 
     private List<SlotFacts> slots() throws SQLException {
         Object expected = target.slots().stream().map(ExpectedSlot::slot).toArray(String[]::new);
-        return queries.list(ServerSql.slots(capabilities), row -> SlotRows.read(row, replies), expected);
+        return Sql.list(connection, ServerSql.slots(capabilities), row -> SlotRows.read(row, replies), expected);
     }
 
     /** The logical slots of this database. */
     private Map<String, SlotFacts> logicalSlots(List<SlotFacts> rows) throws SQLException {
         String database = connection.getCatalog();
-        Map<String, SlotFacts> slots = new HashMap<>();
-        for (SlotFacts row : rows) {
-            if (row.slot().logical() && row.slot().database().equals(database)) {
-                slots.put(row.name(), row);
-            }
-        }
-        return slots;
+        return rows.stream()
+                .filter(row -> row.slot().logical() && row.slot().database().equals(database))
+                .collect(Collectors.toMap(SlotFacts::name, row -> row, (first, last) -> last));
     }
 
     private static List<Holder> holders(List<SlotFacts> rows, Lsn head, Wal wal, long segmentBytes) {
@@ -166,28 +139,26 @@ final class ServerReading {
         return Stream.of(setting.split(","))
                 .map(name -> name.strip().replace("\"", ""))
                 .filter(name -> !name.isEmpty())
-                .map(name -> {
-                    Optional<SlotFacts> slot = rows.stream()
-                            .filter(facts -> facts.name().equals(name))
-                            .findFirst();
-                    return new StandbySlot(
-                            name, slot.isPresent(), slot.map(SlotFacts::active).orElse(false));
-                })
+                .map(name -> new StandbySlot(
+                        name,
+                        rows.stream().anyMatch(row -> row.name().equals(name)),
+                        rows.stream().anyMatch(row -> row.name().equals(name) && row.active())))
                 .toList();
     }
 
     private Wal wal() throws SQLException {
-        Queries.RowMapper<Wal> mapper = row -> {
+        RowMapper<Wal> mapper = row -> {
             long bytes = row.getLong("bytes");
             WalVolume volume = WalVolume.of(target, bytes);
             return new Wal(
                     bytes, row.getLong("ready"), row.getBoolean("archiver_failing"), volume.free(), volume.total());
         };
-        return queries.list(ServerSql.wal(capabilities), mapper).get(0);
+        return Sql.list(connection, ServerSql.wal(capabilities), mapper).get(0);
     }
 
     private List<OpenWriter> writers() throws SQLException {
-        return queries.list(
+        return Sql.list(
+                connection,
                 ServerSql.WRITERS,
                 row -> new OpenWriter(
                         row.getBoolean("prepared"),

@@ -1,8 +1,9 @@
 package io.outboxcdc.admin.internal.read;
 
 import io.outboxcdc.admin.catalog.ReplicationSlot;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.Capabilities.Source;
-import io.outboxcdc.sql.TableName;
+import io.outboxcdc.admin.model.TableId;
 
 /**
  * The monitor's SQL, for PostgreSQL 14 to 18. A role with {@code pg_monitor} may run all of them; none takes a lock that a
@@ -193,7 +194,7 @@ final class ServerSql {
     }
 
     /** Reads the oldest rows of each shard by the relay's index, which needs the shard count as a literal, and estimates the rest. */
-    static String relay(TableName outbox, int shards) {
+    static String relay(TableId outbox, int shards) {
         return """
                 SELECT greatest(sum(w.rows), CASE WHEN max(w.rows) = 1000 THEN
                         (SELECT reltuples FROM pg_class WHERE oid = to_regclass(%2$s)) END)::bigint
@@ -208,9 +209,9 @@ final class ServerSql {
                         ORDER BY seq LIMIT 1000) AS first) AS w
                 """.formatted(
                         shards,
-                        outbox.related("unpublished").literal(),
-                        outbox.related("relay").sql(),
+                        Sql.literal(Sql.related(outbox, "unpublished").sql()),
+                        Sql.related(outbox, "relay").sql(),
                         outbox.sql(),
-                        outbox.related("shard_of").sql());
+                        Sql.related(outbox, "shard_of").sql());
     }
 }

@@ -1,7 +1,6 @@
 package io.outboxcdc.admin.internal.read;
 
 import io.outboxcdc.admin.catalog.CatalogReader;
-import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
@@ -31,14 +30,13 @@ public final class SlotRegistrations {
         }
         // Check the recovery lock before reading the slot's row, because a recovery updates the row before it releases
         // the lock.
-        boolean recovering = new Queries(connection)
-                .first(RECOVERING, row -> true, AdvisoryLock.slotRecovery(slot).name())
-                .isPresent();
+        boolean recovering = Sql.hasRows(
+                connection, RECOVERING, AdvisoryLock.slotRecovery(slot).name());
         return SlotRow.read(
                         connection,
                         registry.sql(),
                         catalog.isReadable(log) ? Optional.of(log.sql()) : Optional.empty(),
                         slot)
-                .map(row -> SlotRegistration.of(row, recovering));
+                .map(row -> new SlotRegistration(row, recovering));
     }
 }

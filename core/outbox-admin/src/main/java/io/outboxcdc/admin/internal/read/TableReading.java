@@ -1,16 +1,13 @@
 package io.outboxcdc.admin.internal.read;
 
 import io.outboxcdc.admin.catalog.CatalogReader;
-import io.outboxcdc.admin.catalog.Queries;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.InsertCount;
 import io.outboxcdc.admin.internal.state.OutboxFacts;
 import io.outboxcdc.admin.internal.state.OutboxFacts.Partition;
 import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -21,23 +18,18 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 
 /** Reads the size, partitions and findings of a slot's outboxes. */
-final class TableReading {
+record TableReading(Connection connection, String slot) {
 
     /** The default in {@code sql/25_upkeep.sql}. */
     private static final double MAKE_AHEAD_SECONDS = 7 * 86_400;
 
-    private final Connection connection;
-    private final String slot;
-
-    TableReading(Connection connection, String slot) {
-        this.slot = slot;
-        this.connection = connection;
-    }
+    /** The outbox or one of its partitions. */
+    private record Relation(Optional<Partition> partition, long rows, long inserted, long bytes) {}
 
     /** The sum of a slot's outboxes, with the partition horizon of the one that runs out first. */
-    OutboxFacts read(List<TableName> tables) throws SQLException {
+    OutboxFacts read(List<TableId> tables) throws SQLException {
         List<OutboxFacts> all = new ArrayList<>();
-        for (TableName table : tables) {
+        for (TableId table : tables) {
             all.add(read(table));
         }
         OutboxFacts first = Collections.min(
@@ -59,54 +51,36 @@ final class TableReading {
         return Sql.exists(connection, Sql.related(outbox, "server_offset"), "offset_val");
     }
 
-    private OutboxFacts read(TableName name) throws SQLException {
-        String table = name.sql();
-        long rows = 0;
-        long bytes = 0;
-        long inserted = 0;
-        List<Partition> partitions = new ArrayList<>();
-        try (PreparedStatement query = connection.prepareStatement(ServerSql.OUTBOX)) {
-            query.setString(1, table);
-            query.setString(2, table);
-            try (ResultSet row = query.executeQuery()) {
-                while (row.next()) {
-                    rows += row.getLong("rows");
-                    inserted += row.getLong("inserted");
-                    bytes += row.getLong("bytes");
-                    String bounds = row.getString("bounds");
-                    if (bounds != null) {
-                        partitions.add(new Partition(row.getString("name"), bounds));
-                    }
-                }
-            }
-        }
-        OptionalDouble ahead = partitions.isEmpty() ? OptionalDouble.empty() : ahead(table);
+    private OutboxFacts read(TableId table) throws SQLException {
+        List<Relation> relations =
+                Sql.list(connection, ServerSql.OUTBOX, TableReading::relation, table.sql(), table.sql());
+        List<Partition> partitions =
+                relations.stream().flatMap(each -> each.partition.stream()).toList();
+        Optional<Double> ahead = partitions.isEmpty()
+                ? Optional.empty()
+                : Sql.first(connection, ServerSql.PARTITIONS_AHEAD, row -> row.getDouble(1), table.sql());
+        long inserted = relations.stream().mapToLong(Relation::inserted).sum();
         return new OutboxFacts(
-                rows,
-                bytes,
+                relations.stream().mapToLong(Relation::rows).sum(),
+                relations.stream().mapToLong(Relation::bytes).sum(),
                 partitions,
-                ahead,
-                ahead.isEmpty() ? MAKE_AHEAD_SECONDS : makeAhead(name),
+                ahead.map(OptionalDouble::of).orElse(OptionalDouble.empty()),
+                ahead.isEmpty() ? MAKE_AHEAD_SECONDS : makeAhead(Sql.related(table, "upkeep")),
                 Optional.of(new InsertCount(inserted, System.currentTimeMillis())),
-                TableFindings.read(connection, new TableId(name.schema(), name.table()), slot),
-                hasServerOffsets(connection, new TableId(name.schema(), name.table())));
+                TableFindings.read(connection, table, slot),
+                hasServerOffsets(connection, table));
     }
 
-    private OptionalDouble ahead(String table) throws SQLException {
-        return new Queries(connection)
-                .first(ServerSql.PARTITIONS_AHEAD, row -> OptionalDouble.of(row.getDouble(1)), table)
-                .orElse(OptionalDouble.empty());
+    private static Relation relation(ResultSet row) throws SQLException {
+        String name = row.getString("name");
+        Optional<Partition> partition =
+                Optional.ofNullable(row.getString("bounds")).map(bounds -> new Partition(name, bounds));
+        return new Relation(partition, row.getLong("rows"), row.getLong("inserted"), row.getLong("bytes"));
     }
 
-    private double makeAhead(TableName table) throws SQLException {
-        return new CatalogReader(connection)
-                        .isReadable(new TableId(
-                                table.schema(), table.related("upkeep").table()))
-                ? new Queries(connection)
-                        .first(
-                                ServerSql.MAKE_AHEAD.formatted(
-                                        table.related("upkeep").sql()),
-                                row -> row.getDouble(1))
+    private double makeAhead(TableId upkeep) throws SQLException {
+        return new CatalogReader(connection).isReadable(upkeep)
+                ? Sql.first(connection, ServerSql.MAKE_AHEAD.formatted(upkeep.sql()), row -> row.getDouble(1))
                         .orElse(MAKE_AHEAD_SECONDS)
                 : MAKE_AHEAD_SECONDS;
     }

@@ -188,15 +188,12 @@ public final class UnresolvedCounts implements AutoCloseable {
      */
     private boolean countKeptRows(ExpectedSlot slot) {
         TableId outbox = slot.tableId();
-        if (!connection
-                .attempt(open -> TableReading.hasServerOffsets(open, outbox))
-                .value()
-                .orElse(false)) {
+        Reading<Boolean> usesServer = connection.attempt(open -> TableReading.hasServerOffsets(open, outbox));
+        if (!usesServer.value().orElse(false)) {
             return false;
         }
         String query = "SELECT count(*) FROM " + Sql.related(outbox, "kept_row").sql();
-        Reading<Long> count =
-                connection.attempt(open -> Long.valueOf(Sql.texts(open, query).get(0)));
+        Reading<Long> count = connection.attempt(open -> Sql.number(open, query));
         count.value().ifPresent(rows -> letters.put(slot.slot(), Map.of("UNKNOWN", rows)));
         lettersByPipeline.put(slot.key(), logged("dead letters of slot " + slot.slot(), count));
         return true;

@@ -3,12 +3,10 @@ package io.outboxcdc.admin.internal.sample;
 import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.admin.internal.read.DatabaseTarget;
 import io.outboxcdc.admin.internal.read.SlotPosition;
 import io.outboxcdc.admin.internal.sample.Snapshot.ClusterStatus;
 import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
-import io.outboxcdc.admin.internal.sample.Sources.ClusterReading;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.DeliveryLag;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
@@ -49,7 +47,6 @@ public final class Sampler {
     private final Sources sources;
     private final Map<String, ServerTrack> servers = new LinkedHashMap<>();
     private final Map<String, SlotTrack> slots = new LinkedHashMap<>();
-    private final Map<String, Map<String, ConnectorFacts>> connectors = new HashMap<>();
 
     public Sampler(
             Clock clock, Sources sources, List<DatabaseTarget> databases, Thresholds thresholds, Duration interval) {
@@ -75,31 +72,27 @@ public final class Sampler {
         servers.forEach((name, track) -> ofServers.put(name, track.save()));
         Map<String, SlotTrack.Saved> ofSlots = new LinkedHashMap<>();
         slots.forEach((name, track) -> ofSlots.put(name, track.save()));
-        return new Saved(ofServers, ofSlots, Optional.of(sources.topicSettings()));
+        Map<String, Map<String, String>> topics = new HashMap<>();
+        sources.clusters().forEach(cluster -> cluster.saveTopics(topics));
+        return new Saved(ofServers, ofSlots, Optional.of(topics));
     }
 
     /** Ignores databases and slots that are no longer configured. */
     public void restore(Saved saved) {
-        saved.servers().forEach((name, track) -> {
-            if (servers.containsKey(name)) {
-                servers.get(name).restore(track);
-            }
-        });
-        saved.slots().forEach((name, track) -> {
-            if (slots.containsKey(name)) {
-                slots.get(name).restore(track);
-            }
-        });
-        saved.topics().ifPresent(sources::restoreTopics);
+        servers.forEach(
+                (name, track) -> Optional.ofNullable(saved.servers().get(name)).ifPresent(track::restore));
+        slots.forEach(
+                (key, track) -> Optional.ofNullable(saved.slots().get(key)).ifPresent(track::restore));
+        sources.clusters().forEach(cluster -> saved.topics().ifPresent(cluster::restoreTopics));
     }
 
-    /** Retained and unconfirmed WAL over time. */
-    public record History(TimeSeries retained, TimeSeries unconfirmed) {}
-
-    /** The history of each slot, by {@link ExpectedSlot#key()}. */
-    public Map<String, History> histories() {
-        Map<String, History> all = new LinkedHashMap<>();
-        slots.forEach((key, track) -> all.put(key, new History(track.retained(), track.unconfirmed())));
+    /** Each slot's WAL over time, as {@code database/slot/retained} and {@code database/slot/unconfirmed}. */
+    public Map<String, List<TimeSeries.Point>> histories() {
+        Map<String, List<TimeSeries.Point>> all = new HashMap<>();
+        slots.forEach((key, track) -> {
+            all.put(key + "/retained", track.retained().points());
+            all.put(key + "/unconfirmed", track.unconfirmed().points());
+        });
         return all;
     }
 
@@ -107,10 +100,8 @@ public final class Sampler {
     public Snapshot sample() {
         Instant begin = clock.instant();
         Map<String, Reading<ServerFacts>> facts = sources.readDatabases();
-        Map<String, ClusterReading> clusters = sources.readClusters(positions(facts));
+        Map<String, ClusterStatus> clusters = sources.readClusters(positions(facts));
         Map<String, Optional<Lsn>> heads = sources.readHeads();
-        clusters.forEach(
-                (name, cluster) -> cluster.connectors().value().ifPresent(reported -> connectors.put(name, reported)));
         facts.replaceAll((name, reading) -> reading.map(server -> server.with(publications(name, server))));
         Instant now = clock.instant();
 
@@ -126,9 +117,7 @@ public final class Sampler {
                 Duration.between(begin, now),
                 databases(facts, statuses),
                 statuses,
-                clusters.values().stream()
-                        .map(cluster -> clusterStatus(cluster))
-                        .toList());
+                List.copyOf(clusters.values()));
     }
 
     /** The publications that the connectors read, which may differ from the configured ones. */
@@ -150,7 +139,9 @@ public final class Sampler {
             Pipeline pipeline = connector.get().pipelineOf(slot);
             Optional.ofNullable(publications.remove(slot.slot()))
                     .filter(found -> found.pipeline().equals(pipeline))
-                    .or(() -> sources.readPublication(slot, pipeline))
+                    .or(() -> sources.database(database)
+                            .publication(slot, pipeline)
+                            .value())
                     .ifPresent(found -> publications.put(slot.slot(), found));
         }
         return publications;
@@ -164,7 +155,8 @@ public final class Sampler {
         PublicationFacts found = server.publications().get(slot.slot());
         SlotRegistration registered = server.registered().get(slot.slot());
         return slot.connector()
-                        .filter(reference -> !connectors.containsKey(reference.cluster()))
+                        .filter(reference ->
+                                !sources.cluster(reference.cluster()).hasAnswered())
                         .isPresent()
                 && slot.declared().isEmpty()
                 && server.slots().containsKey(slot.slot())
@@ -175,7 +167,7 @@ public final class Sampler {
 
     private Optional<ConnectorFacts> lastKnown(ConnectorRef reference) {
         return Optional.ofNullable(
-                connectors.getOrDefault(reference.cluster(), Map.of()).get(reference.name()));
+                sources.cluster(reference.cluster()).lastKnown().get(reference.name()));
     }
 
     /** The slots' positions, by cluster and connector name. */
@@ -204,18 +196,20 @@ public final class Sampler {
             Instant now,
             SlotTrack slot,
             Map<String, Reading<ServerFacts>> facts,
-            Map<String, ClusterReading> clusters,
+            Map<String, ClusterStatus> clusters,
             Map<String, Optional<Lsn>> heads) {
         ExpectedSlot expected = slot.expected();
         ServerTrack server = track(expected.database());
         Reading<ServerFacts> reading = facts.getOrDefault(expected.database(), Reading.unknown("not read"));
+        Optional<ClusterStatus> cluster = expected.connector().map(reference -> clusters.get(reference.cluster()));
+        String name = expected.connector().map(ConnectorRef::name).orElse("");
         Optional<Reading<Optional<ConnectorFacts>>> connector =
-                expected.connector().map(reference -> connector(reference, clusters));
-        Optional<StoredOffset> offset = connector
-                .flatMap(Reading::value)
-                .flatMap(found -> found)
-                .flatMap(found -> found.offset().value())
-                .flatMap(found -> found);
+                cluster.map(status -> status.reading().map(all -> Optional.ofNullable(all.get(name))));
+        Optional<Reading<KafkaFacts>> kafka = cluster.filter(
+                        status -> sources.cluster(status.name()).readsHeartbeats(name))
+                .flatMap(status -> status.kafkaOf(name));
+        Optional<StoredOffset> offset =
+                connector.flatMap(Reading::value).flatMap(found -> found).flatMap(ConnectorFacts::storedOffset);
         Optional<SlotFacts> found = reading.value().map(known -> known.slots().get(expected.slot()));
         server.promotion().ifPresent(promotion -> slot.promoted(now, promotion));
         SlotMemory memory = slot.remember(now, reading.value(), found, offset);
@@ -228,7 +222,7 @@ public final class Sampler {
                 reading,
                 connector,
                 heads.getOrDefault(expected.database(), Optional.empty()),
-                expected.connector().filter(sources::readsHeartbeats).flatMap(reference -> kafka(reference, clusters)),
+                kafka,
                 server.change(),
                 reading.value().isPresent() && slot.isBeingDecoded(now, found),
                 lag,
@@ -239,21 +233,6 @@ public final class Sampler {
                 .map(position -> TimeLag.of(server.heads(), position, now.toEpochMilli()))
                 .orElse(lag);
         return sample.withLag(DeliveryLag.of(sample, lag, sent));
-    }
-
-    private static Reading<Optional<ConnectorFacts>> connector(
-            ConnectorRef reference, Map<String, ClusterReading> clusters) {
-        ClusterReading cluster = clusters.get(reference.cluster());
-        return cluster == null
-                ? Reading.unknown("no such Connect cluster is configured")
-                : cluster.connectors().map(all -> Optional.ofNullable(all.get(reference.name())));
-    }
-
-    /** A connector's Kafka facts. They are present even if the connector is missing, so that its metrics are exported. */
-    static Optional<Reading<KafkaFacts>> kafka(ConnectorRef reference, Map<String, ClusterReading> clusters) {
-        return Optional.ofNullable(clusters.get(reference.cluster()))
-                .flatMap(ClusterReading::kafka)
-                .map(kafka -> kafka.map(all -> all.getOrDefault(reference.name(), KafkaFacts.NONE)));
     }
 
     private List<DatabaseStatus> databases(Map<String, Reading<ServerFacts>> facts, List<SlotStatus> statuses) {
@@ -289,10 +268,7 @@ public final class Sampler {
     }
 
     private Facts clusterFacts(ConnectorRef connector) {
-        List<Facts.Connector> all = connectors.getOrDefault(connector.cluster(), Map.of()).values().stream()
-                .map(ConnectorFacts::forChecks)
-                .toList();
-        return new Facts(connector.name(), all, Optional.empty(), sources.kafkaSettings(connector.cluster()));
+        return sources.cluster(connector.cluster()).facts(connector.name());
     }
 
     private List<String> preflight(ServerFacts server, List<Observation> samples) {
@@ -305,16 +281,5 @@ public final class Sampler {
         samples.forEach(sample -> Preflight.ofWatch(sample).ifPresent(findings::add));
         samples.forEach(sample -> sample.divergence().ifPresent(found -> findings.add(found.object() + ": " + found)));
         return findings;
-    }
-
-    private ClusterStatus clusterStatus(ClusterReading cluster) {
-        ConnectTarget target = cluster.target();
-        return new ClusterStatus(
-                target.name(),
-                cluster.connectors(),
-                connectors.getOrDefault(target.name(), Map.of()),
-                target.connectors().stream().sorted().toList(),
-                cluster.kafka(),
-                cluster.lags());
     }
 }

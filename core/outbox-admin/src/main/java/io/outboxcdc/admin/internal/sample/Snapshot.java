@@ -7,6 +7,7 @@ import io.outboxcdc.admin.internal.state.KafkaFacts;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.ServerFacts;
 import io.outboxcdc.admin.internal.state.ServerFacts.Holder;
+import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -49,6 +50,15 @@ public record Snapshot(
             Optional<Reading<Map<String, KafkaFacts>>> kafka,
             List<GroupLag> lags) {
 
+        public Optional<String> kafkaFailure() {
+            return kafka.flatMap(Reading::reason);
+        }
+
+        /** A connector's Kafka facts. They are present even if the connector is missing, so that its metrics are exported. */
+        Optional<Reading<KafkaFacts>> kafkaOf(String connector) {
+            return kafka.map(reading -> reading.map(all -> all.getOrDefault(connector, KafkaFacts.NONE)));
+        }
+
         /** Whether Connect can reach Kafka. It reads offsets from there, so any offset is proof. */
         public boolean connectReadsKafka() {
             return reading.value().stream()
@@ -57,11 +67,28 @@ public record Snapshot(
         }
     }
 
+    public Optional<DatabaseStatus> database(@Nullable String name) {
+        return databases.stream().filter(each -> each.name().equals(name)).findFirst();
+    }
+
+    public Optional<ClusterStatus> cluster(@Nullable String name) {
+        return clusters.stream().filter(each -> each.name().equals(name)).findFirst();
+    }
+
+    public List<SlotStatus> slotsOf(@Nullable String database) {
+        return slots.stream()
+                .filter(each -> each.expected().database().equals(database))
+                .toList();
+    }
+
+    public Optional<SlotStatus> slot(@Nullable String database, @Nullable String name) {
+        return slotsOf(database).stream()
+                .filter(each -> each.expected().slot().equals(name))
+                .findFirst();
+    }
+
     public Optional<ServerFacts> lastKnown(ExpectedSlot slot) {
-        return databases.stream()
-                .filter(database -> database.name().equals(slot.database()))
-                .findFirst()
-                .flatMap(DatabaseStatus::lastKnown);
+        return database(slot.database()).flatMap(DatabaseStatus::lastKnown);
     }
 
     /** What retains WAL besides the monitored slots, largest first. */

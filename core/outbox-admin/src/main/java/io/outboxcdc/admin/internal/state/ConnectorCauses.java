@@ -1,7 +1,6 @@
 package io.outboxcdc.admin.internal.state;
 
 import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
-import io.outboxcdc.admin.model.Pipeline;
 
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -21,14 +20,14 @@ final class ConnectorCauses {
             return "the slot is inactive: " + readsAnother(sample);
         }
         String name = name(sample);
-        Reading<Optional<ConnectorFacts>> reading = sample.connector().get();
-        if (sample.isKafkaDown() && !isStoppedOrPaused(sample)) {
+
+        if (sample.isKafkaDown() && !sample.isConnector("STOPPED", "PAUSED")) {
             return "the slot is inactive, since no connector runs without Kafka: "
-                    + sample.kafka().flatMap(Reading::reason).orElse("");
+                    + sample.kafkaFailure().orElse("");
         }
-        if (reading.reason().isPresent()) {
+        if (sample.connectFailure().isPresent()) {
             return "the slot is inactive, and Kafka Connect cannot be queried: "
-                    + reading.reason().get();
+                    + sample.connectFailure().get();
         }
         Optional<ConnectorFacts> found = sample.connectorFacts();
         if (found.isEmpty()) {
@@ -39,13 +38,6 @@ final class ConnectorCauses {
                         .filter(reason -> found.get().saysRunning())
                         .map(reason -> "connector " + name + " is RUNNING, but " + reason)
                         .orElseGet(() -> why(name, found.get()));
-    }
-
-    static boolean isStoppedOrPaused(Observation sample) {
-        return sample.connectorFacts()
-                .map(ConnectorFacts::state)
-                .filter(state -> state.equals("STOPPED") || state.equals("PAUSED"))
-                .isPresent();
     }
 
     private static String why(String name, ConnectorFacts connector) {
@@ -87,7 +79,7 @@ final class ConnectorCauses {
             return readsAnother(sample) + ", and this slot's client is not monitored";
         }
         if (sample.isKafkaDown()) {
-            return sample.kafka().flatMap(Reading::reason).orElse("");
+            return sample.kafkaFailure().orElse("");
         }
         if (sample.waitsForDecoding()) {
             return DECODING + ", and nothing can be confirmed until it finishes";
@@ -97,7 +89,9 @@ final class ConnectorCauses {
                     + connector.get().offset().reason().get() + "), so check Kafka first";
         }
         if (connector.filter(ConnectorFacts::lacksHeartbeats).isPresent()) {
-            return Pipeline.of(connector.get().config())
+            return connector
+                    .get()
+                    .pipeline()
                     .chain()
                     .heartbeatFilter()
                     .map(alias -> "transform " + alias
@@ -105,9 +99,8 @@ final class ConnectorCauses {
                     .orElse(
                             "the connector has no heartbeat.action.query or heartbeat.interval.ms, and without both an idle outbox confirms nothing");
         }
-        if (sample.connector().map(reading -> reading.reason().isPresent()).orElse(false)) {
-            return "Kafka Connect cannot be queried: "
-                    + sample.connector().get().reason().orElse("");
+        if (sample.connectFailure().isPresent()) {
+            return "Kafka Connect cannot be queried: " + sample.connectFailure().get();
         }
         return sample.heartbeatsArrive()
                 ? "its heartbeats reach Kafka, but its position does not advance: either heartbeat.action.query fails,"

@@ -37,20 +37,29 @@ public record ConnectorFacts(
                         .toList();
     }
 
+    public Pipeline pipeline() {
+        return Pipeline.of(config);
+    }
+
+    /** Empty if there is none, or it could not be read. */
+    public Optional<StoredOffset> storedOffset() {
+        return offset.value().flatMap(stored -> stored);
+    }
+
     /** Its slot, if that is known to differ from {@code expected}. */
     public Optional<String> slotOtherThan(String expected) {
-        return Pipeline.of(config).slot().filter(name -> !name.equals(expected));
+        return pipeline().slot().filter(name -> !name.equals(expected));
     }
 
     public String database() {
-        return Pipeline.of(config).database();
+        return pipeline().database();
     }
 
     /** The pipeline of a slot: this connector's, unless it reads another slot. */
     public Pipeline pipelineOf(ExpectedSlot slot) {
         return slotOtherThan(slot.slot()).isPresent()
                 ? slot.assumedPipeline()
-                : Pipeline.of(config).assuming(slot.slot(), slot.publication());
+                : pipeline().assuming(slot.slot(), slot.publication());
     }
 
     public Facts.Connector forChecks() {
@@ -58,9 +67,9 @@ public record ConnectorFacts(
                 name,
                 state,
                 version,
-                Pipeline.of(config),
-                offset.value().flatMap(stored -> stored).flatMap(StoredOffset::deliveryGuard),
-                offset.value().flatMap(stored -> stored).stream()
+                pipeline(),
+                storedOffset().flatMap(StoredOffset::deliveryGuard),
+                storedOffset().stream()
                         .flatMap(stored -> stored.safeguardsOff().stream())
                         .map(Safeguard::name)
                         .collect(Collectors.toSet()));
@@ -74,13 +83,13 @@ public record ConnectorFacts(
 
     /** Whether it confirms WAL only when an event is written. */
     public boolean lacksHeartbeats() {
-        Pipeline pipeline = Pipeline.of(config);
+        Pipeline pipeline = pipeline();
         return !pipeline.sendsHeartbeats()
                 || pipeline.settings().text("heartbeat.action.query").isEmpty();
     }
 
     public Optional<Divergence> divergence() {
-        return offset.value().flatMap(stored -> stored).flatMap(StoredOffset::divergence);
+        return storedOffset().flatMap(StoredOffset::divergence);
     }
 
     public List<Task> failedTasks() {

@@ -30,7 +30,7 @@ public final class DeliveryLag {
     }
 
     private static boolean isStreaming(Observation sample) {
-        return sample.slot().filter(SlotFacts::active).isPresent()
+        return sample.isSlotActive()
                 && !sample.isKafkaDown()
                 && sample.connectorFacts().map(ConnectorFacts::saysRunning).orElse(true);
     }

@@ -25,16 +25,6 @@ public record ExpectedSlot(
         Optional<Pipeline> declared,
         Set<String> accepted) {
 
-    public ExpectedSlot(
-            String database,
-            String slot,
-            String publication,
-            String table,
-            Optional<ConnectorRef> connector,
-            boolean failoverRequired) {
-        this(database, slot, publication, table, connector, failoverRequired, Optional.empty(), Set.of());
-    }
-
     /** A connector in one of the watched Connect clusters. */
     public record ConnectorRef(String cluster, String name) {
 

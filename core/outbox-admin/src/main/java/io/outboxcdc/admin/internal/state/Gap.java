@@ -26,8 +26,8 @@ public record Gap(Lsn slot, Lsn offset, boolean madeAnew) {
 
     /** The gap to alert on. One that a running recovery is about to close is held back, and reappears if the recovery dies. */
     public static Optional<Gap> unattended(Observation sample) {
-        boolean recovering = Mismatch.isStopped(sample)
-                && PendingReplay.registration(sample)
+        boolean recovering = sample.isConnector("STOPPED")
+                && sample.registration()
                         .filter(known -> known.replayPending() && known.recovering())
                         .isPresent();
         return recovering ? Optional.empty() : sample.mismatch().gap();

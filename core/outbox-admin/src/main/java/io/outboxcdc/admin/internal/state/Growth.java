@@ -34,16 +34,9 @@ public final class Growth {
     private Growth() {}
 
     /**
-     * The growth rate of retained WAL that is sampled every {@code intervalMillis}. Never negative; empty while there are too few
-     * samples.
-     */
-    public static OptionalDouble bytesPerSecond(TimeSeries retained, long intervalMillis) {
-        return bytesPerSecond(retained, intervalMillis, Duration.ZERO);
-    }
-
-    /**
-     * The growth rate of WAL that is released only every {@code releaseInterval}. Windows that span too few releases are skipped,
-     * because they would mistake the rise between two releases for a trend.
+     * The growth rate of WAL that is sampled every {@code intervalMillis}, and released every {@code releaseInterval}. Windows
+     * that span too few releases are skipped, because they would mistake the rise between two releases for a trend. Never
+     * negative; empty while there are too few samples.
      */
     public static OptionalDouble bytesPerSecond(TimeSeries retained, long intervalMillis, Duration releaseInterval) {
         return LongStream.of(WINDOWS)

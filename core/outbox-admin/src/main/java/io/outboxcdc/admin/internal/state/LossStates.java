@@ -9,37 +9,34 @@ final class LossStates {
     private LossStates() {}
 
     static StateFinding missing(Observation sample, ServerFacts server) {
+        String missing = "there is no logical slot " + sample.expected().slot() + " in this database";
         if (sample.otherSlot().isPresent()) {
             return new StateFinding(
                     SlotState.MISSING,
-                    "there is no logical slot " + sample.expected().slot() + " in this database, and "
-                            + ConnectorCauses.readsAnother(sample),
+                    missing + ", and " + ConnectorCauses.readsAnother(sample),
                     ConnectorCauses.slotNameAdvice(sample));
         }
         if (sample.serverChange().isPresent()) {
             return new StateFinding(
                     SlotState.MISSING,
-                    "there is no logical slot " + sample.expected().slot() + " in this database, and "
-                            + sample.serverChange().get(),
+                    missing + ", and " + sample.serverChange().get(),
                     "First check which servers the monitor and the connector connect to.");
         }
         return new StateFinding(
                 SlotState.MISSING,
-                "there is no logical slot " + sample.expected().slot() + " in this database"
-                        + (server.inRecovery() ? ", which is a standby" : ""),
+                missing + (server.inRecovery() ? ", which is a standby" : ""),
                 "Recreate the slot and replay the events: " + replayAdvice(sample));
     }
 
-    static Optional<StateFinding> isLost(Observation sample, ExistingSlot found) {
-        if (!found.slot().isLost()) {
+    static Optional<StateFinding> isLost(Observation sample, ServerFacts server, SlotFacts slot) {
+        if (!slot.isLost()) {
             return Optional.empty();
         }
-        String why = found.slot()
-                .invalidationReason()
+        String why = slot.invalidationReason()
                 .map(reason -> "the server has invalidated it: " + reason)
                 .orElse(
                         // PostgreSQL 16 marks every lost slot as conflicting, even on a primary.
-                        found.slot().conflicting() && found.server().inRecovery()
+                        slot.conflicting() && server.inRecovery()
                                 ? "it conflicts with recovery"
                                 : "the server has removed WAL that it needs (max_slot_wal_keep_size)");
         return StateFinding.of(
@@ -76,7 +73,7 @@ final class LossStates {
     private static Optional<StateFinding> willSkip(Observation sample) {
         return sample.mismatch()
                 .skipped()
-                .filter(found -> Mismatch.isStopped(sample))
+                .filter(found -> sample.isConnector("STOPPED"))
                 .flatMap(found -> StateFinding.of(
                         SlotState.OFFSET_AHEAD,
                         found.describe(),
@@ -132,8 +129,7 @@ final class LossStates {
                 + " Kafka minus your longest transaction"
                 + sample.memory()
                         .lastActive()
-                        .filter(last ->
-                                sample.slot().map(slot -> !slot.active()).orElse(true))
+                        .filter(last -> !sample.isSlotActive())
                         .map(last -> "; the slot was last read at " + last.truncatedTo(ChronoUnit.SECONDS))
                         .orElse("")
                 + ".";

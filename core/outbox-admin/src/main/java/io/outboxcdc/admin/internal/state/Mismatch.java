@@ -86,11 +86,10 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
      */
     private static Optional<Skipped> skipped(Observation sample, Mismatch before, Optional<Ahead> ahead) {
         return before.skipped
-                .filter(found -> found.isRecent(sample.now()) || isStopped(sample))
+                .filter(found -> found.isRecent(sample.now()) || sample.isConnector("STOPPED"))
                 .filter(found -> !isRegisteredSince(sample, found.from()))
                 .filter(found -> !sample.isOffsetKnown()
-                        || sample.storedOffset()
-                                .flatMap(StoredOffset::farthest)
+                        || sample.offsetPosition()
                                 .filter(offset -> offset.isAfter(found.from()))
                                 .isPresent())
                 .or(() -> ahead.filter(found -> sample.isExpectedPrimary())
@@ -103,17 +102,10 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
     private static Optional<Skipped> offsetMovedForward(Observation sample) {
         Optional<Lsn> written = sample.memory().written();
         Optional<Lsn> slot = sample.slot().flatMap(SlotFacts::confirmed);
-        return sample.storedOffset()
-                .flatMap(StoredOffset::farthest)
+        return sample.offsetPosition()
                 .filter(offset -> written.isPresent() && offset.isAfter(written.get()) && slot.isPresent())
-                .filter(offset -> isStopped(sample))
+                .filter(offset -> sample.isConnector("STOPPED"))
                 .map(offset -> new Skipped(slot.get(), offset, sample.now(), Optional.of(true)));
-    }
-
-    static boolean isStopped(Observation sample) {
-        return sample.connectorFacts()
-                .filter(connector -> connector.state().equals("STOPPED"))
-                .isPresent();
     }
 
     private static Optional<Gap> gap(Observation sample, Mismatch before) {
@@ -132,7 +124,7 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
 
     /** Whether a recovery has closed the gap. A recovery registers the slot at the position where its replay begins. */
     private static boolean isReplayed(Observation sample, Gap gap) {
-        return PendingReplay.registration(sample)
+        return sample.registration()
                 .filter(registration ->
                         !registration.replayPending() && !gap.slot().isAfter(registration.established()))
                 .isPresent();

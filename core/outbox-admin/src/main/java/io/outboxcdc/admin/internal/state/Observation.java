@@ -4,10 +4,10 @@ import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.model.Pipeline;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -55,6 +55,25 @@ public record Observation(
         return server.value().map(facts -> facts.slots().get(expected.slot()));
     }
 
+    public boolean isSlotActive() {
+        return slot().filter(SlotFacts::active).isPresent();
+    }
+
+    public Optional<SlotFacts.Walsender> walsender() {
+        return slot().flatMap(SlotFacts::walsender);
+    }
+
+    public Optional<OutboxFacts> outbox() {
+        return server.value().map(facts -> facts.outboxes().get(expected.slot()));
+    }
+
+    /** Empty on a standby, whose copy may be outdated. */
+    Optional<SlotRegistration> registration() {
+        return server.value()
+                .filter(facts -> !facts.inRecovery())
+                .map(facts -> facts.registered().get(expected.slot()));
+    }
+
     public Optional<PublicationFacts> publication() {
         return server.value().map(facts -> facts.publications().get(expected.slot()));
     }
@@ -63,13 +82,33 @@ public record Observation(
         return connector.flatMap(Reading::value).flatMap(found -> found);
     }
 
+    /** Whether the connector is known to be in one of these states. */
+    public boolean isConnector(String... states) {
+        return connectorFacts()
+                .map(ConnectorFacts::state)
+                .filter(List.of(states)::contains)
+                .isPresent();
+    }
+
     public Optional<StoredOffset> storedOffset() {
-        return connectorFacts().flatMap(facts -> facts.offset().value()).flatMap(stored -> stored);
+        return connectorFacts().flatMap(ConnectorFacts::storedOffset);
+    }
+
+    public Optional<Lsn> offsetPosition() {
+        return storedOffset().flatMap(StoredOffset::farthest);
+    }
+
+    public Optional<String> connectFailure() {
+        return connector.flatMap(Reading::reason);
+    }
+
+    public Optional<String> kafkaFailure() {
+        return kafka.flatMap(Reading::reason);
     }
 
     /** Whether neither the monitor nor Connect can read Kafka. One of them alone may have a wrong login or be slow. */
     public boolean isKafkaDown() {
-        return kafka.map(reading -> reading.reason().isPresent()).orElse(false) && !connectReadsKafka();
+        return kafkaFailure().isPresent() && !connectReadsKafka();
     }
 
     /** Whether the slot confirms that an unreadable Kafka stops delivery. */
@@ -118,10 +157,7 @@ public record Observation(
 
     /** Whether decoding is what delays events. An open transaction can have spill files while the walsender is idle or blocked by its client. */
     public boolean waitsForDecoding() {
-        return beingDecoded
-                && slot().flatMap(SlotFacts::walsender)
-                        .filter(SlotFacts.Walsender::isBusy)
-                        .isPresent();
+        return beingDecoded && walsender().filter(SlotFacts.Walsender::isBusy).isPresent();
     }
 
     /** Whether the offset request succeeded, even if it returned no offset. */
@@ -135,8 +171,7 @@ public record Observation(
     public boolean taskChecksContinuity() {
         return otherSlot().isEmpty()
                 && connectorFacts()
-                        .flatMap(facts ->
-                                storedOffset().filter(offset -> offset.isCheckedBy(Pipeline.of(facts.config()))))
+                        .flatMap(facts -> storedOffset().filter(offset -> offset.isCheckedBy(facts.pipeline())))
                         .isPresent();
     }
 
@@ -148,11 +183,11 @@ public record Observation(
         return otherSlot().isEmpty()
                 && !beingDecoded
                 && isOffsetKnown()
-                && kafka.flatMap(Reading::reason).isEmpty()
+                && kafkaFailure().isEmpty()
                 && connectorFacts()
                         .filter(facts -> facts.saysRunning() && facts.lacksHeartbeats())
                         .isPresent()
-                && slot().flatMap(SlotFacts::walsender)
+                && walsender()
                         .filter(sender -> sender.unsentBytes() < Thresholds.USUAL.unsentBytes())
                         .isPresent()
                 && memory.writeWaits() == 0;
@@ -169,10 +204,7 @@ public record Observation(
     /** Whether the outbox is set up for Debezium Server, and no Connect cluster is named for the slot. */
     public boolean usesDebeziumServer() {
         return connector().isEmpty()
-                && server().value()
-                        .map(facts -> facts.outboxes().get(expected().slot()))
-                        .filter(OutboxFacts::serverOffsets)
-                        .isPresent();
+                && outbox().filter(OutboxFacts::serverOffsets).isPresent();
     }
 
     /** Why a RUNNING task does not read yet, if the database shows it. */
@@ -202,7 +234,7 @@ public record Observation(
                 .flatMap(facts -> connectorFacts()
                         .map(found -> new OffsetCheck(
                                 found.name(),
-                                Pipeline.of(found.config()),
+                                found.pipeline(),
                                 slot().map(SlotFacts::slot),
                                 Optional.ofNullable(facts.registered().get(expected.slot())),
                                 storedOffset(),

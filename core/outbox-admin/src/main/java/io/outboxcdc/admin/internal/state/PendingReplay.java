@@ -16,7 +16,7 @@ public record PendingReplay(Lsn registered, Optional<Lsn> movedTo) {
      * a standby, or the slot is not registered.
      */
     public static Optional<PendingReplay> of(Observation sample) {
-        return registration(sample)
+        return sample.registration()
                 .filter(registration ->
                         !registration.replayPending() && sample.otherSlot().isEmpty())
                 .map(SlotRegistration::position)
@@ -24,19 +24,12 @@ public record PendingReplay(Lsn registered, Optional<Lsn> movedTo) {
     }
 
     public static boolean isRecorded(Observation sample) {
-        return registration(sample).filter(SlotRegistration::replayPending).isPresent();
-    }
-
-    static Optional<SlotRegistration> registration(Observation sample) {
-        return sample.server()
-                .value()
-                .filter(server -> !server.inRecovery())
-                .map(server -> server.registered().get(sample.expected().slot()));
+        return sample.registration().filter(SlotRegistration::replayPending).isPresent();
     }
 
     private static Optional<PendingReplay> since(Lsn registered, Observation sample) {
         Mismatch mismatch = sample.mismatch();
-        boolean skips = mismatch.skipped().isPresent() && !Mismatch.isStopped(sample);
+        boolean skips = mismatch.skipped().isPresent() && !sample.isConnector("STOPPED");
         boolean gone = sample.slot().map(SlotFacts::isLost).orElse(true);
         boolean publicationRecreated = sample.memory()
                 .publicationMadeAnew()

@@ -54,7 +54,7 @@ public final class Preflight {
                 .flatMap(Reading::value)
                 .filter(Optional::isEmpty)
                 .isPresent();
-        boolean read = sample.slot().map(SlotFacts::active).orElse(false);
+        boolean read = sample.isSlotActive();
         ExpectedSlot slot = sample.expected();
         return unknown && read
                 ? Optional.of(

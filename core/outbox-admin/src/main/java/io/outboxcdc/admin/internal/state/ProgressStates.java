@@ -7,7 +7,7 @@ import io.outboxcdc.admin.internal.state.SlotFacts.Walsender;
 import java.util.Optional;
 
 /** Detects the states in which a usable slot advances slowly, stalls or retains WAL. */
-final class ProgressStates {
+record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Thresholds thresholds) {
 
     /** PostgreSQL's default, for servers that have the timeout switched off. */
     private static final double DEFAULT_SENDER_TIMEOUT_SECONDS = 60;
@@ -15,21 +15,14 @@ final class ProgressStates {
     private static final double MILLIS = 1000;
     private static final String AWAIT_DECODING = "Wait, and do not restart the connector: decoding would start over.";
 
-    private final Thresholds thresholds;
-
-    ProgressStates(Thresholds thresholds) {
-        this.thresholds = thresholds;
-    }
-
-    Optional<StateFinding> isBlockedByStandby(Observation sample, ExistingSlot found) {
-        if (!found.slot().slot().failover()) {
+    Optional<StateFinding> isBlockedByStandby() {
+        if (!slot.slot().failover()) {
             return Optional.empty();
         }
-        Optional<StandbySlot> down = found.server().standbySlots().stream()
+        Optional<StandbySlot> down = server.standbySlots().stream()
                 .filter(standby -> !standby.active())
                 .findFirst();
-        if (sample.memory().standbyWaits() < 2
-                && (down.isEmpty() || !found.slot().active())) {
+        if (sample.memory().standbyWaits() < 2 && (down.isEmpty() || !slot.active())) {
             return Optional.empty();
         }
         String who = down.map(standby ->
@@ -41,10 +34,10 @@ final class ProgressStates {
                 "Start the standby, or remove it from synchronized_standby_slots.");
     }
 
-    static Optional<StateFinding> isHung(Observation sample, ExistingSlot found) {
-        double timeout = found.server().settings().walSenderTimeoutMillis() / MILLIS;
+    Optional<StateFinding> isHung() {
+        double timeout = server.settings().walSenderTimeoutMillis() / MILLIS;
         double bound = (timeout > 0 ? timeout : DEFAULT_SENDER_TIMEOUT_SECONDS) / 2;
-        Optional<Walsender> sender = found.slot().walsender();
+        Optional<Walsender> sender = slot.walsender();
         // Within a large transaction, the walsender itself reads replies only after half of the timeout.
         if (sender.isEmpty()
                 || sample.waitsForDecoding()
@@ -61,12 +54,11 @@ final class ProgressStates {
                         : "wal_sender_timeout is off, so the server waits indefinitely. Check the worker process.");
     }
 
-    Optional<StateFinding> isStalled(Observation sample, ExistingSlot found) {
-        long unconfirmed = found.slot().unconfirmedBytes(found.server().flushed());
-        Optional<String> paused = sample.connectorFacts()
-                .map(ConnectorFacts::state)
-                .filter(state -> state.equals("PAUSED") && sample.otherSlot().isEmpty());
-        if (unconfirmed > 0 && paused.isPresent()) {
+    Optional<StateFinding> isStalled() {
+        long unconfirmed = slot.unconfirmedBytes(server.flushed());
+        if (unconfirmed > 0
+                && sample.isConnector("PAUSED")
+                && sample.otherSlot().isEmpty()) {
             String why = "connector " + ConnectorCauses.name(sample)
                     + " is PAUSED: it delivers nothing, and its slot retains WAL";
             return Optional.of(new StateFinding(SlotState.STALLED_DOWNSTREAM, why, "Resume the connector.", why));
@@ -95,8 +87,8 @@ final class ProgressStates {
                 why));
     }
 
-    Optional<StateFinding> isUnderBackpressure(Observation sample, ExistingSlot found) {
-        long unsent = found.slot().walsender().map(Walsender::unsentBytes).orElse(0L);
+    Optional<StateFinding> isUnderBackpressure() {
+        long unsent = slot.walsender().map(Walsender::unsentBytes).orElse(0L);
         if (sample.memory().writeWaits() < 2 || unsent < thresholds.unsentBytes()) {
             return Optional.empty();
         }
@@ -106,9 +98,9 @@ final class ProgressStates {
                 "If this persists, check the worker's CPU and Kafka's produce latency.");
     }
 
-    Optional<StateFinding> isHeldByTransaction(Observation sample, ExistingSlot found) {
-        Optional<OpenWriter> oldest = found.server().writers().stream().findFirst();
-        if (found.slot().heldBeforeConfirmBytes() < thresholds.heldByTransactionBytes()
+    Optional<StateFinding> isHeldByTransaction() {
+        Optional<OpenWriter> oldest = server.writers().stream().findFirst();
+        if (slot.heldBeforeConfirmBytes() < thresholds.heldByTransactionBytes()
                 || oldest.isEmpty()
                 || oldest.get().seconds() < thresholds.writerAge().toSeconds()
                 || sample.lag().seconds() > thresholds.catchingUpLag().toSeconds()) {
@@ -116,12 +108,12 @@ final class ProgressStates {
         }
         return StateFinding.of(
                 SlotState.HELD_BY_TRANSACTION,
-                "the connector is up to date; " + Words.bytes(found.slot().heldBeforeConfirmBytes())
-                        + " of WAL are held by " + oldest.get().describe(),
+                "the connector is up to date; " + Words.bytes(slot.heldBeforeConfirmBytes()) + " of WAL are held by "
+                        + oldest.get().describe(),
                 oldest.get().remedy() + " The connector is not the cause.");
     }
 
-    Optional<StateFinding> isCatchingUp(Observation sample) {
+    Optional<StateFinding> isCatchingUp() {
         if (sample.lag().seconds() <= thresholds.catchingUpLag().toSeconds()) {
             return Optional.empty();
         }

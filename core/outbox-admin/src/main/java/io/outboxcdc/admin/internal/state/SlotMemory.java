@@ -154,22 +154,7 @@ public record SlotMemory(
     }
 
     public SlotMemory with(Mismatch now) {
-        return new SlotMemory(
-                seen,
-                lastActive,
-                confirmed,
-                offset,
-                progressed,
-                publication,
-                publicationMadeAnew,
-                standbyWaits,
-                writeWaits,
-                unread,
-                written,
-                Optional.of(now),
-                reader,
-                gone,
-                identity);
+        return with(unread, written, Optional.of(now));
     }
 
     /** Applies a promotion or restore, before its first sample. {@code stored} is the offset at that time. */
@@ -185,6 +170,10 @@ public record SlotMemory(
 
     /** Applies a pause in sampling, during which a connector may have advanced the slot. */
     public SlotMemory unseen() {
+        return with(Optional.empty(), Optional.empty(), mismatch);
+    }
+
+    private SlotMemory with(Optional<Lsn> unread, Optional<Lsn> written, Optional<Mismatch> mismatch) {
         return new SlotMemory(
                 seen,
                 lastActive,
@@ -195,8 +184,8 @@ public record SlotMemory(
                 publicationMadeAnew,
                 standbyWaits,
                 writeWaits,
-                Optional.empty(),
-                Optional.empty(),
+                unread,
+                written,
                 mismatch,
                 reader,
                 gone,

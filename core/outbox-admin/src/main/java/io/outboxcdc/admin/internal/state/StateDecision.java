@@ -1,32 +1,11 @@
 package io.outboxcdc.admin.internal.state;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
 
 /** Determines a slot's state, by checks in the order of {@link SlotState}. */
-public final class StateDecision {
+public record StateDecision(Thresholds thresholds) {
 
     private static final String RAISE_THE_LIMIT = "Raise max_slot_wal_keep_size now if the disk has space";
-
-    private final List<BiFunction<Observation, ExistingSlot, Optional<StateFinding>>> checks = new ArrayList<>();
-
-    public StateDecision(Thresholds thresholds) {
-        ProgressStates progress = new ProgressStates(thresholds);
-        checks.add(LossStates::isLost);
-        checks.add((sample, found) -> LossStates.isOffsetAhead(sample));
-        checks.add((sample, found) -> LossStates.hasOffsetGap(sample));
-        checks.add(StateDecision::isPublicationBroken);
-        checks.add(StateDecision::isUnreserved);
-        checks.add(progress::isBlockedByStandby);
-        checks.add((sample, found) -> isInactive(sample, found));
-        checks.add(ProgressStates::isHung);
-        checks.add(progress::isStalled);
-        checks.add(progress::isUnderBackpressure);
-        checks.add(progress::isHeldByTransaction);
-        checks.add((sample, found) -> progress.isCatchingUp(sample));
-    }
 
     public StateFinding of(Observation sample) {
         StateFinding finding = decide(sample);
@@ -41,32 +20,40 @@ public final class StateDecision {
                     "Check that the server is running and accepts the monitor's connection.");
         }
         ServerFacts server = sample.server().value().orElseThrow();
-        Optional<SlotFacts> slot = sample.slot();
-        if (slot.isEmpty()) {
+        if (sample.slot().isEmpty()) {
             return LossStates.missing(sample, server);
         }
-        ExistingSlot found = new ExistingSlot(server, slot.get());
-        return checks.stream()
-                .map(check -> check.apply(sample, found))
-                .flatMap(Optional::stream)
-                .findFirst()
+        SlotFacts slot = sample.slot().get();
+        ProgressStates progress = new ProgressStates(sample, server, slot, thresholds);
+        return LossStates.isLost(sample, server, slot)
+                .or(() -> LossStates.isOffsetAhead(sample))
+                .or(() -> LossStates.hasOffsetGap(sample))
+                .or(() -> isPublicationBroken(sample, server, slot))
+                .or(() -> isUnreserved(sample, server, slot))
+                .or(progress::isBlockedByStandby)
+                .or(() -> isInactive(sample))
+                .or(progress::isHung)
+                .or(progress::isStalled)
+                .or(progress::isUnderBackpressure)
+                .or(progress::isHeldByTransaction)
+                .or(progress::isCatchingUp)
                 .orElseGet(() -> new StateFinding(SlotState.OK, "the connector is up to date", ""));
     }
 
     /** The finding also describes an UNRESERVED or INACTIVE slot, because this state would hide those. */
-    private static Optional<StateFinding> isPublicationBroken(Observation sample, ExistingSlot found) {
+    private static Optional<StateFinding> isPublicationBroken(Observation sample, ServerFacts server, SlotFacts slot) {
         Optional<StateFinding> broken = whyNothingIsPublished(sample);
         if (broken.isEmpty()) {
             return broken;
         }
         String cause = broken.get().cause() + "; and ";
         String next = broken.get().next();
-        return isUnreserved(sample, found)
+        return isUnreserved(sample, server, slot)
                 .map(hidden -> new StateFinding(
                         SlotState.PUBLICATION_BROKEN,
                         cause + hidden.cause(),
                         RAISE_THE_LIMIT + ". " + next + " Then get the connector running."))
-                .or(() -> isInactive(sample, found)
+                .or(() -> isInactive(sample)
                         .map(hidden -> new StateFinding(
                                 SlotState.PUBLICATION_BROKEN,
                                 cause + hidden.cause(),
@@ -98,21 +85,21 @@ public final class StateDecision {
                         "Run outboxctl verify and replay the missing events."));
     }
 
-    private static Optional<StateFinding> isUnreserved(Observation sample, ExistingSlot found) {
-        if (!found.slot().walStatus().equals("unreserved")) {
+    private static Optional<StateFinding> isUnreserved(Observation sample, ServerFacts server, SlotFacts slot) {
+        if (!slot.walStatus().equals("unreserved")) {
             return Optional.empty();
         }
         return StateFinding.of(
                 SlotState.UNRESERVED,
                 "the slot needs "
-                        + Words.bytes(found.slot().retainedBytes(found.server().head()))
+                        + Words.bytes(slot.retainedBytes(server.head()))
                         + " of WAL, more than max_slot_wal_keep_size: the next checkpoint may drop it"
-                        + (found.slot().active() ? "" : "; " + ConnectorCauses.whyInactive(sample)),
+                        + (slot.active() ? "" : "; " + ConnectorCauses.whyInactive(sample)),
                 RAISE_THE_LIMIT + ", and get the connector running.");
     }
 
-    private static Optional<StateFinding> isInactive(Observation sample, ExistingSlot found) {
-        if (found.slot().active()) {
+    private static Optional<StateFinding> isInactive(Observation sample) {
+        if (sample.isSlotActive()) {
             return Optional.empty();
         }
         String why = ConnectorCauses.whyInactive(sample);
@@ -122,7 +109,7 @@ public final class StateDecision {
         return Optional.of(new StateFinding(
                 SlotState.INACTIVE,
                 why,
-                (sample.pointsToKafka() && !ConnectorCauses.isStoppedOrPaused(sample)
+                (sample.pointsToKafka() && !sample.isConnector("STOPPED", "PAUSED")
                                 ? "Check the Kafka brokers first, then get the connector running"
                                 : "Get the connector running")
                         + "; until then the server keeps all WAL for it.",

@@ -31,49 +31,6 @@ public record StoredOffset(
         WorkerSettings worker,
         Set<Safeguard> safeguardsOff) {
 
-    /** An offset that does not record the worker's settings. */
-    public StoredOffset(
-            Optional<Lsn> committed,
-            Optional<Lsn> processed,
-            Optional<Lsn> latest,
-            Optional<Instant> time,
-            Optional<Integer> timeline,
-            Optional<Divergence> divergence,
-            Optional<Boolean> deliveryGuard,
-            Optional<String> systemIdentifier) {
-        this(
-                committed,
-                processed,
-                latest,
-                time,
-                timeline,
-                divergence,
-                deliveryGuard,
-                systemIdentifier,
-                WorkerSettings.UNKNOWN,
-                Set.of());
-    }
-
-    /** An offset with only Debezium's fields. */
-    public StoredOffset(
-            Optional<Lsn> committed, Optional<Lsn> processed, Optional<Lsn> latest, Optional<Instant> time) {
-        this(
-                committed,
-                processed,
-                latest,
-                time,
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                WorkerSettings.UNKNOWN,
-                Set.of());
-    }
-
-    public StoredOffset(Optional<Lsn> committed, Optional<Lsn> processed, Optional<Lsn> latest) {
-        this(committed, processed, latest, Optional.empty());
-    }
-
     public Optional<Lsn> farthest() {
         return Stream.of(committed, processed, latest).flatMap(Optional::stream).max(Lsn::compareTo);
     }

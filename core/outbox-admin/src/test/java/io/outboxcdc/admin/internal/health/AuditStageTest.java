@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,7 +24,9 @@ class AuditStageTest {
             "outbox",
             "billing.outbox",
             Optional.of(new ExpectedSlot.ConnectorRef("main", "billing events")),
-            false);
+            false,
+            Optional.empty(),
+            Set.of());
 
     @ParameterizedTest
     @CsvSource({

@@ -1,6 +1,7 @@
 package io.outboxcdc.admin.internal.read;
 
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.model.Pipeline;
 import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.PartitionInfo;
@@ -64,8 +65,8 @@ class KafkaReaderTest {
         all.putAll(Map.of("database.password", "secret", "transforms.outbox.table.fields.additional.placement", "x"));
 
         assertThat(KafkaReader.topicSettings(all)).isEqualTo(naming);
-        assertThat(KafkaReader.heartbeatTopic(naming)).isEqualTo("beat.shop");
-        assertThat(KafkaReader.deadLetterTopics(naming)).containsExactly("dead");
+        assertThat(Pipeline.of(naming).heartbeatTopic()).contains("beat.shop");
+        assertThat(Pipeline.of(naming).deadLetterTopics()).containsExactly("dead");
     }
 
     private void add(TopicPartition partition) {

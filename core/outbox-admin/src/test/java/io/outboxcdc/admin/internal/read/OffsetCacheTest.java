@@ -5,6 +5,7 @@ import io.outboxcdc.admin.internal.state.Gap;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.admin.internal.state.WorkerSettings;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -151,6 +153,16 @@ class OffsetCacheTest {
 
     private static Optional<StoredOffset> offset(long position) {
         Optional<Lsn> lsn = Optional.of(new Lsn(position));
-        return Optional.of(new StoredOffset(lsn, lsn, lsn));
+        return Optional.of(new StoredOffset(
+                lsn,
+                lsn,
+                lsn,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                WorkerSettings.UNKNOWN,
+                Set.of()));
     }
 }

@@ -1,6 +1,8 @@
 package io.outboxcdc.admin.internal.read;
 
 import com.sun.net.httpserver.HttpServer;
+import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.connect.ConnectRestException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,13 +14,11 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Which tasks are started one by one when a worker refuses to restart their connector. That it helps is tested on a real worker. */
 class RefusedRestartTest {
@@ -40,46 +40,45 @@ class RefusedRestartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {FENCED, "Cannot produce to config topic without claiming write privileges first"})
-    void aLeaderThatIsFencedIsAskedForEachTask(String reason) throws IOException {
-        refusing(reason, "FAILED").restart("outbox");
+    void aLeaderThatIsFencedIsAskedForEachTask(String reason) {
+        refusing(reason, "FAILED").restart("outbox", false);
 
         assertThat(requests).endsWith(TASKS + "0/restart", TASKS + "1/restart");
     }
 
     @Test
-    void aTaskThatRunsIsLeftAloneWhenOnlyFailedOnesAreMeant() throws IOException {
-        refusing(FENCED, "FAILED").restartFailed("outbox");
+    void aTaskThatRunsIsLeftAloneWhenOnlyFailedOnesAreMeant() {
+        refusing(FENCED, "FAILED").restart("outbox", true);
 
         assertThat(requests).contains(TASKS + "1/restart").doesNotContain(TASKS + "0/restart");
     }
 
     @Test
     void whereNoTaskIsMeantTheRefusalIsReported() {
-        ConnectReader connect = refusing(FENCED, "RUNNING");
+        ConnectClient connect = refusing(FENCED, "RUNNING");
 
-        assertThatIOException()
-                .isThrownBy(() -> connect.restartFailed("outbox"))
+        assertThatExceptionOfType(ConnectRestException.class)
+                .isThrownBy(() -> connect.restart("outbox", true))
                 .withMessageContaining(FENCED);
     }
 
     /** The worker may still come to the first request. */
     @Test
     void anotherRefusalStartsNoTask() {
-        ConnectReader connect = refusing("Request timed out", "FAILED");
+        ConnectClient connect = refusing("Request timed out", "FAILED");
 
-        assertThatIOException().isThrownBy(() -> connect.restart("outbox"));
+        assertThatExceptionOfType(ConnectRestException.class).isThrownBy(() -> connect.restart("outbox", false));
         assertThat(requests).hasSize(1);
     }
 
-    private ConnectReader refusing(String reason, String stateOfSecondTask) {
+    private ConnectClient refusing(String reason, String stateOfSecondTask) {
         answer("/connectors/outbox/restart", 500, "{\"message\": \"" + reason + "\"}");
         answer("/connectors/outbox/status", 200, """
                 {"tasks": [{"id": 0, "state": "RUNNING"}, {"id": 1, "state": "%s"}]}""".formatted(stateOfSecondTask));
         answer(TASKS, 200, "{}");
         worker.start();
         URI url = URI.create("http://127.0.0.1:" + worker.getAddress().getPort());
-        return new ConnectReader(new ConnectTarget(
-                "main", url, Optional.empty(), Optional.empty(), Set.of("outbox"), Map.of(), List.of()));
+        return new ConnectClient(url, Optional.empty(), Optional.empty(), ConnectReader.TIMEOUT);
     }
 
     private void answer(String path, int status, String json) {

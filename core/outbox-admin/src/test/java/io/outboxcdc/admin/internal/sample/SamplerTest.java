@@ -2,9 +2,7 @@ package io.outboxcdc.admin.internal.sample;
 
 import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.admin.internal.read.DatabaseTarget;
-import io.outboxcdc.admin.internal.sample.Sources.ClusterReading;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.admin.internal.state.KafkaFacts;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.SlotState;
@@ -76,7 +74,7 @@ class SamplerTest {
                             read -> assertThat(read.reason().orElseThrow()).contains("unknown host database.invalid"));
             assertThat(sources.readClusters(Map.of()).values())
                     .singleElement()
-                    .satisfies(read -> assertThat(read.connectors().reason())
+                    .satisfies(read -> assertThat(read.reading().reason())
                             .contains("Kafka Connect at http://connect.invalid:8083 does not answer: unknown host"));
         }
     }
@@ -84,19 +82,15 @@ class SamplerTest {
     /** What would break: rules for Prometheus about what is not measured are silent. */
     @Test
     void ofAConnectorThatIsNotThereItIsKnownThatKafkaHasNothing() {
-        ConnectTarget target = new ConnectTarget(
+        Snapshot.ClusterStatus cluster = new Snapshot.ClusterStatus(
                 "main",
-                URI.create("http://connect:8083"),
-                Optional.empty(),
-                Optional.empty(),
-                Set.of("outbox"),
+                Reading.known(Map.of()),
                 Map.of(),
+                List.of("outbox"),
+                Optional.of(Reading.known(Map.of())),
                 List.of());
-        ClusterReading cluster =
-                new ClusterReading(target, Reading.known(Map.of()), Optional.of(Reading.known(Map.of())), List.of());
 
-        assertThat(Sampler.kafka(new ConnectorRef("main", "outbox"), Map.of("main", cluster)))
-                .contains(Reading.known(KafkaFacts.NONE));
+        assertThat(cluster.kafkaOf("outbox")).contains(Reading.known(KafkaFacts.NONE));
     }
 
     private static DatabaseTarget database(String name, String url) {
@@ -105,7 +99,15 @@ class SamplerTest {
                 url,
                 "monitor",
                 "",
-                List.of(new ExpectedSlot(name, "outbox", "outbox", "public.outbox", Optional.empty(), false)),
+                List.of(new ExpectedSlot(
+                        name,
+                        "outbox",
+                        "outbox",
+                        "public.outbox",
+                        Optional.empty(),
+                        false,
+                        Optional.empty(),
+                        Set.of())),
                 Optional.empty(),
                 OptionalLong.empty(),
                 Optional.empty(),

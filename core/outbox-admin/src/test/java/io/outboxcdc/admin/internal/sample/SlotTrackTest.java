@@ -12,6 +12,7 @@ import io.outboxcdc.admin.internal.state.SlotState;
 import io.outboxcdc.admin.internal.state.StateDecision;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.Thresholds;
+import io.outboxcdc.admin.internal.state.WorkerSettings;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 import static io.outboxcdc.admin.internal.state.SampleBuilder.NOW;
 import static io.outboxcdc.admin.internal.state.SampleBuilder.healthy;
@@ -244,7 +246,21 @@ class SlotTrackTest {
     /** While the database does not answer, as during a failover. */
     private void storedAt(Instant time, long position) {
         Optional<Lsn> stored = Optional.of(new Lsn(position));
-        slot.remember(time, Optional.empty(), Optional.empty(), Optional.of(new StoredOffset(stored, stored, stored)));
+        slot.remember(
+                time,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(new StoredOffset(
+                        stored,
+                        stored,
+                        stored,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        WorkerSettings.UNKNOWN,
+                        Set.of())));
     }
 
     private Optional<Long> skipped(SampleBuilder sample) {

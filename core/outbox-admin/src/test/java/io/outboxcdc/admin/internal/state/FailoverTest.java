@@ -11,8 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class FailoverTest {
 
-    private static final ExpectedSlot REQUIRED =
-            new ExpectedSlot("shop", "outbox", "outbox", "public.outbox", Optional.empty(), true);
+    private static final ExpectedSlot REQUIRED = new ExpectedSlot(
+            "shop", "outbox", "outbox", "public.outbox", Optional.empty(), true, Optional.empty(), Set.of());
 
     @Test
     void aSlotThatIsNotMarkedSurvivesNoFailover() {
@@ -40,7 +40,8 @@ class FailoverTest {
     @Test
     void whatNeedNotSurviveHasNoProblems() {
         SampleBuilder sample = SampleBuilder.healthy();
-        ExpectedSlot usual = new ExpectedSlot("shop", "outbox", "outbox", "public.outbox", Optional.empty(), false);
+        ExpectedSlot usual = new ExpectedSlot(
+                "shop", "outbox", "outbox", "public.outbox", Optional.empty(), false, Optional.empty(), Set.of());
 
         assertThat(Failover.problems(usual, Optional.of(sample.slot()), sample.server()))
                 .isEmpty();

@@ -7,6 +7,7 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
 import net.jqwik.api.constraints.Size;
 
+import java.time.Duration;
 import java.util.List;
 
 import static io.outboxcdc.admin.internal.state.SampleBuilder.MB;
@@ -24,7 +25,8 @@ class GrowthPropertyTest {
             held.add(second * 1000L, second * rate);
         }
 
-        assertThat(Growth.bytesPerSecond(held, INTERVAL)).hasValueCloseTo((double) rate, within(rate * 0.001));
+        assertThat(Growth.bytesPerSecond(held, INTERVAL, Duration.ZERO))
+                .hasValueCloseTo((double) rate, within(rate * 0.001));
     }
 
     /** A slot's held WAL under load: it grows for a while, and falls when the reader's confirmation frees it. */
@@ -39,7 +41,7 @@ class GrowthPropertyTest {
             held.add(sample * interval, (sample % samplesPerTooth) * megabytesPerSample * MB);
         }
 
-        assertThat(Growth.bytesPerSecond(held, interval)).hasValue(0);
+        assertThat(Growth.bytesPerSecond(held, interval, Duration.ZERO)).hasValue(0);
     }
 
     /** What would break: a monitor that looks once a minute does not see that the disk gets full, a little every few hours. */
@@ -52,7 +54,7 @@ class GrowthPropertyTest {
         }
 
         double rate = (double) MB / intervalSeconds;
-        assertThat(Growth.bytesPerSecond(held, interval)).hasValueCloseTo(rate, within(rate * 0.5));
+        assertThat(Growth.bytesPerSecond(held, interval, Duration.ZERO)).hasValueCloseTo(rate, within(rate * 0.5));
     }
 
     @Property
@@ -62,7 +64,8 @@ class GrowthPropertyTest {
             held.add(second * 1000L, Math.max(0, second - 3540) * rate);
         }
 
-        assertThat(Growth.bytesPerSecond(held, INTERVAL)).hasValueCloseTo((double) rate, within(rate * 0.001));
+        assertThat(Growth.bytesPerSecond(held, INTERVAL, Duration.ZERO))
+                .hasValueCloseTo((double) rate, within(rate * 0.001));
     }
 
     /** What would break: somebody is called at night for a disk that is not getting full. */
@@ -75,7 +78,8 @@ class GrowthPropertyTest {
             held.add(second * 1000L, Math.max(0, Math.min(second, end) - (end - seconds)) * 50L * MB);
         }
 
-        assertThat(Growth.bytesPerSecond(held, INTERVAL).orElseThrow()).isLessThan(2.0 * MB);
+        assertThat(Growth.bytesPerSecond(held, INTERVAL, Duration.ZERO).orElseThrow())
+                .isLessThan(2.0 * MB);
     }
 
     /** What would break: the forecast is gone for a moment, again and again. */
@@ -87,7 +91,8 @@ class GrowthPropertyTest {
             held.add(millis, millis * 1000);
 
             if (sample >= 12) {
-                assertThat(Growth.bytesPerSecond(held, INTERVAL)).hasValueCloseTo(1_000_000.0, within(1.0));
+                assertThat(Growth.bytesPerSecond(held, INTERVAL, Duration.ZERO))
+                        .hasValueCloseTo(1_000_000.0, within(1.0));
             }
         }
     }
@@ -104,7 +109,8 @@ class GrowthPropertyTest {
             held.add(second * 1000L, (second - 3600) * MB);
         }
 
-        assertThat(Growth.bytesPerSecond(held, INTERVAL)).hasValueCloseTo((double) MB, within(MB * 0.001));
+        assertThat(Growth.bytesPerSecond(held, INTERVAL, Duration.ZERO))
+                .hasValueCloseTo((double) MB, within(MB * 0.001));
         assertThat(held.latest())
                 .hasValueSatisfying(point -> assertThat(point.millis()).isEqualTo(3_900_000));
     }
@@ -115,7 +121,7 @@ class GrowthPropertyTest {
         held.add(0, 0);
         held.add(5000, 1);
 
-        assertThat(Growth.bytesPerSecond(held, INTERVAL)).isEmpty();
+        assertThat(Growth.bytesPerSecond(held, INTERVAL, Duration.ZERO)).isEmpty();
     }
 
     /** Seven days of samples are kept in fewer than three thousand points. */

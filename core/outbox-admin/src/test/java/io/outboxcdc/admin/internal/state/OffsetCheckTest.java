@@ -3,6 +3,7 @@ package io.outboxcdc.admin.internal.state;
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.sql.internal.task.Receipt;
+import io.outboxcdc.sql.internal.task.SlotRow;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.replication.LogSequenceNumber;
@@ -10,6 +11,7 @@ import org.postgresql.replication.LogSequenceNumber;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -55,14 +57,16 @@ class OffsetCheckTest {
                 confirmed.map(at -> new ReplicationSlot(
                         "pgoutput", "shop", Optional.empty(), "", slot == 0, false, false, confirmed, confirmed)),
                 Optional.of(new SlotRegistration(
-                        "outbox",
-                        new Lsn(10),
-                        Instant.EPOCH,
-                        false,
-                        false,
-                        Optional.ofNullable(delivered).map(Lsn::new),
-                        moved,
-                        Optional.ofNullable(delivered).map(at -> new Receipt("outbox", "A", at, false, "", "{}")))),
+                        new SlotRow(
+                                "outbox",
+                                10,
+                                Instant.EPOCH,
+                                false,
+                                delivered == null ? 0 : delivered,
+                                moved,
+                                Optional.ofNullable(delivered)
+                                        .map(at -> new Receipt("outbox", "A", at, false, "", "{}"))),
+                        false)),
                 stored.map(at -> new StoredOffset(
                         stored,
                         stored,
@@ -71,7 +75,9 @@ class OffsetCheckTest {
                         Optional.ofNullable(timeline),
                         Optional.empty(),
                         Optional.empty(),
-                        Optional.ofNullable(system))),
+                        Optional.ofNullable(system),
+                        WorkerSettings.UNKNOWN,
+                        Set.of())),
                 new OffsetCheck.History("A", 2, new Lsn(100)));
 
         assertThat(check.result()).isEqualTo(expected);

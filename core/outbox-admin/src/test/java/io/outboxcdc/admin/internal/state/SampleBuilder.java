@@ -15,6 +15,7 @@ import io.outboxcdc.admin.internal.state.SlotFacts.Walsender;
 import io.outboxcdc.admin.internal.state.SlotMemory.PublicationId;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.sql.internal.task.SlotRow;
 import org.postgresql.replication.LogSequenceNumber;
 
 import java.time.Duration;
@@ -36,7 +37,14 @@ public final class SampleBuilder {
     public static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
     static final long MB = 1024 * 1024;
     static final ExpectedSlot EXPECTED = new ExpectedSlot(
-            "shop", "outbox", "outbox", "public.outbox", Optional.of(new ConnectorRef("main", "outbox")), false);
+            "shop",
+            "outbox",
+            "outbox",
+            "public.outbox",
+            Optional.of(new ConnectorRef("main", "outbox")),
+            false,
+            Optional.empty(),
+            Set.of());
 
     private long head = 1000 * MB;
     private boolean slotThere = true;
@@ -412,22 +420,24 @@ public final class SampleBuilder {
 
     /** The same, and when. */
     public SampleBuilder registered(long bytesAgo, Instant at) {
-        registered = Optional.of(
-                new SlotRegistration("outbox", new Lsn(head - bytesAgo), at, false, false, Optional.empty(), false));
+        registered = Optional.of(new SlotRegistration(
+                new SlotRow("outbox", head - bytesAgo, at, false, 0, false, Optional.empty()), false));
         return this;
     }
 
     /** The registration says that events have to be sent again. */
     public SampleBuilder replayPending() {
-        registered = registered.map(known ->
-                new SlotRegistration("outbox", known.position(), known.at(), true, false, Optional.empty(), false));
+        registered = registered.map(known -> new SlotRegistration(
+                new SlotRow("outbox", known.position().position(), known.at(), true, 0, false, Optional.empty()),
+                false));
         return this;
     }
 
     /** A recovery is running. */
     public SampleBuilder recovering() {
-        registered = registered.map(known ->
-                new SlotRegistration("outbox", known.position(), known.at(), true, true, Optional.empty(), false));
+        registered = registered.map(known -> new SlotRegistration(
+                new SlotRow("outbox", known.position().position(), known.at(), true, 0, false, Optional.empty()),
+                true));
         return this;
     }
 
@@ -595,7 +605,9 @@ public final class SampleBuilder {
                         offsetTimeline,
                         Optional.empty(),
                         Optional.empty(),
-                        Optional.empty()));
+                        Optional.empty(),
+                        WorkerSettings.UNKNOWN,
+                        Set.of()));
         Map<String, String> settings = new HashMap<>(config);
         settings.putIfAbsent("slot.name", "outbox");
         return Reading.known(Optional.of(new ConnectorFacts(

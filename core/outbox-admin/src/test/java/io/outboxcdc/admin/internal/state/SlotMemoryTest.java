@@ -4,6 +4,7 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 
 import static io.outboxcdc.admin.internal.state.SampleBuilder.MB;
 import static io.outboxcdc.admin.internal.state.SampleBuilder.NOW;
@@ -250,6 +251,16 @@ class SlotMemoryTest {
     }
 
     private static Optional<StoredOffset> offset(long position) {
-        return Optional.of(new StoredOffset(Optional.empty(), Optional.empty(), Optional.of(new Lsn(position))));
+        return Optional.of(new StoredOffset(
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(new Lsn(position)),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                WorkerSettings.UNKNOWN,
+                Set.of()));
     }
 }
