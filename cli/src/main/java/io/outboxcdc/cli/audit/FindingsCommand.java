@@ -2,10 +2,9 @@ package io.outboxcdc.cli.audit;
 
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.arguments.DatabaseCommand;
 import io.outboxcdc.cli.arguments.PipelineArguments;
 import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.audit.OpenFindings;
 import io.outboxcdc.operations.table.OutboxTables;
@@ -18,15 +17,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 /** The selection and the summary that both audit commands share. */
 @Command(exitCodeListHeading = "Exit codes:%n")
-abstract class FindingsCommand implements Callable<Integer> {
-
-    @Mixin
-    CommandOutput output = new CommandOutput();
+abstract class FindingsCommand extends DatabaseCommand {
 
     @Parameters(paramLabel = "ID", description = "Select only these events.")
     private List<String> ids = new ArrayList<>();
@@ -40,9 +35,6 @@ abstract class FindingsCommand implements Callable<Integer> {
             names = "--unverified",
             description = "Select the events whose absence a purge or a changed route may explain.")
     private boolean unverified;
-
-    @Mixin
-    private DatabaseArgument database = new DatabaseArgument();
 
     @Mixin
     private PipelineArguments pipeline = new PipelineArguments();

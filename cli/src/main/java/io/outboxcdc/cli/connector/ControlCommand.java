@@ -2,9 +2,8 @@ package io.outboxcdc.cli.connector;
 
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.arguments.ConnectorArgument;
-import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.arguments.DatabaseCommand;
 import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.Confirmation;
 import io.outboxcdc.operations.deploy.ConnectorControl;
 import picocli.CommandLine.Command;
@@ -13,18 +12,11 @@ import picocli.CommandLine.Option;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 
 /** The options and the report of the commands that change a connector's state. */
-public abstract class ControlCommand implements Callable<Integer> {
+public abstract class ControlCommand extends DatabaseCommand {
     @Mixin
     private ConnectorArgument connect = new ConnectorArgument();
-
-    @Mixin
-    CommandOutput output = new CommandOutput();
-
-    @Mixin
-    private DatabaseArgument database = new DatabaseArgument();
 
     abstract ConnectorControl.Summary change(ConnectorControl control, String name);
 

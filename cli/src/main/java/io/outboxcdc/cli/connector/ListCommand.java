@@ -2,30 +2,22 @@ package io.outboxcdc.cli.connector;
 
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.arguments.ConnectArgument;
-import io.outboxcdc.cli.arguments.DatabaseArgument;
-import io.outboxcdc.cli.console.CommandOutput;
+import io.outboxcdc.cli.arguments.DatabaseCommand;
 import io.outboxcdc.operations.deploy.ConnectorControl;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 import java.util.List;
-import java.util.concurrent.Callable;
 
 /** Lists the outbox connectors of a Connect cluster. */
 @Command(
         name = "list",
         description = "Lists the outbox connectors with their state, slot and, given the database, retained WAL.")
-public final class ListCommand implements Callable<Integer> {
+public final class ListCommand extends DatabaseCommand {
     private static final String COLUMNS = "%-24s %-10s %-28s %s";
 
     @Mixin
     private ConnectArgument connect = new ConnectArgument();
-
-    @Mixin
-    private DatabaseArgument database = new DatabaseArgument();
-
-    @Mixin
-    private CommandOutput output = new CommandOutput();
 
     @Override
     public Integer call() {

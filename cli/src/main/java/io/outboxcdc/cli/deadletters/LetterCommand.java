@@ -2,13 +2,12 @@ package io.outboxcdc.cli.deadletters;
 
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.admin.kafka.TopicScanner;
-import io.outboxcdc.cli.arguments.DatabaseArgument;
-import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.arguments.PipelineArguments;
+import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.ProgressLog;
@@ -33,23 +32,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
-import java.util.concurrent.Callable;
 
 /** The options and connections that all dead-letter commands share. */
 @Command(exitCodeListHeading = "Exit codes:%n")
-abstract class LetterCommand implements Callable<Integer> {
-
-    @Mixin
-    CommandOutput output = new CommandOutput();
+abstract class LetterCommand extends PipelineCommand {
 
     @Spec
     CommandSpec command = CommandSpec.create();
-
-    @Mixin
-    private DatabaseArgument database = new DatabaseArgument();
-
-    @Mixin
-    private KafkaArguments kafka = new KafkaArguments();
 
     @Mixin
     private PipelineArguments pipeline = new PipelineArguments();
@@ -126,8 +115,11 @@ abstract class LetterCommand implements Callable<Integer> {
     long report(LetterSource source, StagedLetters.Selected selected) {
         output.put("selected", selected.count());
         output.put("reasons", selected.reasons());
-        output.say("Selected %s of %s unresolved dead letters %s."
-                .formatted(selected.count(), selected.unresolved(), source.scope()));
+        output.say("Selected %s of %s %s."
+                .formatted(
+                        selected.count(),
+                        Words.count(selected.unresolved(), "unresolved dead letter"),
+                        source.scope()));
         selected.reasons().forEach((reason, count) -> output.say("  " + reason + ": " + count));
         return selected.count();
     }

@@ -1,7 +1,6 @@
 package io.outboxcdc.cli.deadletters;
 
 import io.outboxcdc.admin.deadletter.DeadLetterReader;
-import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.console.ListLimit;
 import io.outboxcdc.operations.redrive.LetterSource;
 import io.outboxcdc.operations.table.MappedTable;
@@ -57,21 +56,17 @@ final class ListLettersCommand extends LetterCommand {
         List<LetterView> letters = new ArrayList<>();
         Map<String, Long> reasons = new TreeMap<>();
         AtomicLong matched = new AtomicLong();
-        DeadLetterReader reader = new DeadLetterReader(source.kafka());
-        // The dead letter of a logical message is assigned to the first outbox, so use the default table if the
-        // pipeline has none.
-        List<TableId> outboxes = source.tables().isEmpty() ? List.of(OutboxTables.DEFAULT_TABLE) : source.tableIds();
-        AtomicLong read = new AtomicLong();
-        reader.scan(source.connection(), outboxes, source.topics().deadLetters(), includeResolved, batch -> {
-            source.progress().say(read.addAndGet(batch.size()) + " dead letters read");
-            batch.stream().filter(entry -> selection.matches(entry.letter())).forEach(entry -> {
-                if (entry.unresolved()) {
-                    reasons.merge(entry.letter().reason(), 1L, Long::sum);
+        List<String> otherTables = source.scan(includeResolved, batch -> {
+            for (DeadLetterReader.Entry entry : batch) {
+                if (selection.matches(entry.letter())) {
+                    if (entry.unresolved()) {
+                        reasons.merge(entry.letter().reason(), 1L, Long::sum);
+                    }
+                    if (matched.incrementAndGet() <= limit.value()) {
+                        letters.add(LetterView.of(entry));
+                    }
                 }
-                if (matched.incrementAndGet() <= limit.value()) {
-                    letters.add(LetterView.of(entry));
-                }
-            });
+            }
         });
         long unresolved = reasons.values().stream().mapToLong(Long::longValue).sum();
         output.put("unresolved", unresolved);
@@ -82,15 +77,11 @@ final class ListLettersCommand extends LetterCommand {
         }
         limit.print(output, letters.stream().map(LetterView::line).toList(), matched.get());
 
-        output.say("Unresolved dead letters "
-                + (source.tables().isEmpty()
-                        ? "in " + String.join(", ", source.topics().deadLetters())
-                        : source.scope())
-                + ": " + unresolved);
+        output.say("Unresolved dead letters " + source.scope() + ": " + unresolved);
         reasons.forEach((reason, count) -> output.say("  " + reason + ": " + count));
-        output.put("other_tables", reader.otherTables());
-        if (!reader.otherTables().isEmpty()) {
-            output.say("Skipped the letters of other tables: " + String.join(", ", reader.otherTables()) + ".");
+        output.put("other_tables", otherTables);
+        if (!otherTables.isEmpty()) {
+            output.say("Skipped the letters of other tables: " + String.join(", ", otherTables) + ".");
         }
         Optional<String> doubt = doubt(source.outbox(), source.kafka().topics());
         doubt.ifPresent(reason -> output.say("There may be other dead letters: " + reason + "."));

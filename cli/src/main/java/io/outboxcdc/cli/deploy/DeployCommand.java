@@ -6,11 +6,9 @@ import io.outboxcdc.admin.internal.health.PipelineChoice;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.arguments.ConnectArgument;
-import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.FailoverArguments;
-import io.outboxcdc.cli.arguments.KafkaArguments;
+import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.deploy.Deployment;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
@@ -29,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 /** Deploys connectors to a Connect cluster. */
@@ -39,7 +36,7 @@ import java.util.stream.Stream;
             "Checks a connector configuration, shows the changes, deploys it to Kafka Connect, and waits for progress.",
             "All findings are reported together, and any error prevents the deployment. An existing connector is updated."
         })
-public final class DeployCommand implements Callable<Integer> {
+public final class DeployCommand extends PipelineCommand {
 
     @Parameters(
             index = "0",
@@ -64,16 +61,7 @@ public final class DeployCommand implements Callable<Integer> {
     private @Nullable String connector;
 
     @Mixin
-    private DatabaseArgument database = new DatabaseArgument();
-
-    @Mixin
-    private KafkaArguments kafka = new KafkaArguments();
-
-    @Mixin
     private FailoverArguments failover = new FailoverArguments();
-
-    @Mixin
-    private CommandOutput output = new CommandOutput();
 
     @Option(names = "--dry-run", description = "Check and show the changes only.")
     private boolean dryRun;

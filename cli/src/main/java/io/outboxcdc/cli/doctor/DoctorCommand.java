@@ -3,12 +3,10 @@ package io.outboxcdc.cli.doctor;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.health.StatusObserver;
 import io.outboxcdc.cli.arguments.ConnectorArgument;
-import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.FailoverArguments;
-import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.arguments.PipelineArguments;
+import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.arguments.TimeoutArgument;
-import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.deploy.Probe;
 import io.outboxcdc.operations.doctor.Diagnosis;
@@ -24,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
 /** Reports what is wrong with a pipeline. */
@@ -43,7 +40,7 @@ import java.util.stream.Stream;
             "3:errors found",
             "4:no errors, but the database or Kafka was not given, or the probe was not sent"
         })
-public final class DoctorCommand implements Callable<Integer> {
+public final class DoctorCommand extends PipelineCommand {
 
     @Mixin
     private ConnectorArgument connect = new ConnectorArgument();
@@ -54,12 +51,6 @@ public final class DoctorCommand implements Callable<Integer> {
             description =
                     "Read the configuration from a JSON, Strimzi YAML or properties file, and do not contact Kafka Connect.")
     private @Nullable Path file;
-
-    @Mixin
-    private DatabaseArgument database = new DatabaseArgument();
-
-    @Mixin
-    private KafkaArguments kafka = new KafkaArguments();
 
     @Mixin
     private TimeoutArgument timeout = new TimeoutArgument();
@@ -79,9 +70,6 @@ public final class DoctorCommand implements Callable<Integer> {
 
     @Option(names = "--accept", paramLabel = "CODE", description = "Do not count this finding. Repeatable.")
     private Set<String> accepted = Set.of();
-
-    @Mixin
-    private CommandOutput output = new CommandOutput();
 
     @Override
     public Integer call() throws InterruptedException {

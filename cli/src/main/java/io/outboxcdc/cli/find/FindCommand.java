@@ -4,10 +4,9 @@ import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.FullOption;
-import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.arguments.OutboxArguments;
+import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.arguments.TopicArguments;
-import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.topic.RecordView;
@@ -26,7 +25,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 
 /** Tells what happened to one event. */
 @Command(
@@ -44,24 +42,15 @@ import java.util.concurrent.Callable;
             "3:lost, dead-lettered, discarded or filtered",
             "4:held, pending or unknown"
         })
-public final class FindCommand implements Callable<Integer> {
+public final class FindCommand extends PipelineCommand {
     @Parameters(paramLabel = "ID", description = "The event id, as in the id header.")
     private String id = "";
-
-    @Mixin
-    private DatabaseArgument database = new DatabaseArgument();
-
-    @Mixin
-    private KafkaArguments kafka = new KafkaArguments();
 
     @Mixin
     private OutboxArguments pipeline = new OutboxArguments();
 
     @Mixin
     private TopicArguments topics = new TopicArguments();
-
-    @Mixin
-    private CommandOutput output = new CommandOutput();
 
     @Mixin
     private FullOption full = new FullOption();

@@ -7,10 +7,9 @@ import io.outboxcdc.admin.internal.read.HoldTables;
 import io.outboxcdc.admin.internal.state.HeldCount;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.arguments.DatabaseCommand;
 import io.outboxcdc.cli.arguments.OutboxArguments;
 import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.ListLimit;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
@@ -23,7 +22,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 
 /** Lists held aggregates. */
 @Command(
@@ -32,7 +30,7 @@ import java.util.concurrent.Callable;
                 "Lists held aggregates, oldest first, with the dead letter that holds each and its waiting events. Shows no payload.",
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {"0:none is held", "1:could not check", "2:invalid arguments", "3:some are held"})
-final class ListHoldsCommand implements Callable<Integer> {
+final class ListHoldsCommand extends DatabaseCommand {
     private static final int EVENTS_EACH = 3;
 
     @Parameters(
@@ -42,24 +40,17 @@ final class ListHoldsCommand implements Callable<Integer> {
     private @Nullable String id;
 
     @Mixin
-    private DatabaseArgument database = new DatabaseArgument();
-
-    @Mixin
     private OutboxArguments pipeline = new OutboxArguments();
 
     @Mixin
     private ListLimit limit = new ListLimit();
-
-    @Mixin
-    private CommandOutput output = new CommandOutput();
 
     @Override
     public Integer call() {
         DatabaseAddress address = database.address();
         OutboxTables outbox = pipeline.read();
         try (Connection connection = address.connect()) {
-            List<TableId> tables =
-                    outbox.selected(connection).stream().map(MappedTable::id).toList();
+            List<TableId> tables = MappedTable.ids(outbox.selected(connection));
             HoldTables holds = HoldTables.of(connection, tables::contains, true);
             List<String> slots = pipeline.slots(outbox);
             List<HoldTables.Held> held = id == null

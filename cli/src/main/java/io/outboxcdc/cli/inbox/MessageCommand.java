@@ -3,16 +3,14 @@ package io.outboxcdc.cli.inbox;
 import io.outboxcdc.admin.inbox.ParkedMessages;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.arguments.DatabaseCommand;
 import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.inbox.FailedMessages;
 import io.outboxcdc.sql.TableName;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -22,21 +20,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
 /** Selects failed messages in the consumer's database. */
 @Command(exitCodeListHeading = "Exit codes:%n")
-abstract class MessageCommand implements Callable<Integer> {
-
-    @Mixin
-    CommandOutput output = new CommandOutput();
+abstract class MessageCommand extends DatabaseCommand {
 
     @Parameters(paramLabel = "ID", description = "Message ids.")
     List<String> ids = new ArrayList<>();
-
-    @Mixin
-    private DatabaseArgument database = new DatabaseArgument();
 
     @Option(
             names = "--consumer",

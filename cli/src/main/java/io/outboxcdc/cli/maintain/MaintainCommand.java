@@ -8,11 +8,9 @@ import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.cli.arguments.DatabaseArgument;
-import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.arguments.PipelineArguments;
+import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.client.upkeep.OutboxUpkeep;
 import io.outboxcdc.client.upkeep.UpkeepStep;
@@ -34,7 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
-import java.util.concurrent.Callable;
 
 /** Runs maintenance once. */
 @Command(
@@ -43,7 +40,7 @@ import java.util.concurrent.Callable;
             "Creates upcoming partitions and deletes expired events that every slot has confirmed. Run it every minute.",
             "Prints each change, and the reason for anything that was kept. With access to Kafka, it first reads the dead letters, whose rows it keeps."
         })
-public final class MaintainCommand implements Callable<Integer> {
+public final class MaintainCommand extends PipelineCommand {
 
     private static final String UNDEFINED_FUNCTION = "42883";
     private static final String UNDEFINED_TABLE = "42P01";
@@ -55,16 +52,7 @@ public final class MaintainCommand implements Callable<Integer> {
     private static final Set<String> NOT_THERE = Set.of(UNDEFINED_FUNCTION, UNDEFINED_TABLE);
 
     @Mixin
-    private DatabaseArgument database = new DatabaseArgument();
-
-    @Mixin
-    private KafkaArguments kafka = new KafkaArguments();
-
-    @Mixin
     private PipelineArguments pipeline = new PipelineArguments();
-
-    @Mixin
-    private CommandOutput output = new CommandOutput();
 
     @Option(
             names = "--table",

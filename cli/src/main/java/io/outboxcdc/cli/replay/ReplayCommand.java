@@ -2,11 +2,10 @@ package io.outboxcdc.cli.replay;
 
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
-import io.outboxcdc.cli.arguments.DatabaseArgument;
-import io.outboxcdc.cli.arguments.KafkaArguments;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.arguments.OutboxArguments;
+import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.Confirmation;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.report.DeliveryReport;
@@ -30,7 +29,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.concurrent.Callable;
 
 /** Publishes selected events a second time. */
 @Command(
@@ -49,25 +47,16 @@ import java.util.concurrent.Callable;
             "2:invalid arguments",
             "3:some events were rejected, or changed during the replay"
         })
-public final class ReplayCommand implements Callable<Integer> {
+public final class ReplayCommand extends PipelineCommand {
 
     @Mixin
     private SelectionArguments selection = new SelectionArguments();
 
     @Mixin
-    private DatabaseArgument database = new DatabaseArgument();
-
-    @Mixin
     private OutboxArguments pipeline = new OutboxArguments();
 
     @Mixin
-    private KafkaArguments kafka = new KafkaArguments();
-
-    @Mixin
     private Confirmation confirmation = new Confirmation();
-
-    @Mixin
-    private CommandOutput output = new CommandOutput();
 
     @Option(
             names = "--rate",
@@ -123,8 +112,12 @@ public final class ReplayCommand implements Callable<Integer> {
             output.say(plan.skipped().isEmpty() ? "Nothing to replay: no row matches." : "Nothing to replay.");
             return finish("nothing-to-do", plan);
         }
-        output.say("%s events to replay with header %s: %s, at up to %s per second."
-                .formatted(planned, HeaderText.REPLAY, replay.marker().name(), rate));
+        output.say("%s to replay with header %s: %s, at up to %s per second."
+                .formatted(
+                        Words.count(planned, "event"),
+                        HeaderText.REPLAY,
+                        replay.marker().name(),
+                        rate));
         DeliveryReport report = new DeliveryReport(output);
         report.compaction(arrivals.watch(Replay.TYPES));
         report.otherSlots(OtherSlots.read(replay.connection(), replay.tables(), slots), true);

@@ -1,8 +1,7 @@
 package io.outboxcdc.cli.schema;
 
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.cli.arguments.DatabaseArgument;
-import io.outboxcdc.cli.console.CommandOutput;
+import io.outboxcdc.cli.arguments.DatabaseCommand;
 import io.outboxcdc.cli.console.Invocation;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.OperationException;
@@ -25,23 +24,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 
 /** Installs or upgrades the schema. */
 @Command(
         name = "apply",
         description =
                 "Installs or upgrades the schema, keeping its settings. Safe to interrupt, rerun and run under load.")
-final class SchemaApplyCommand implements Callable<Integer> {
+final class SchemaApplyCommand extends DatabaseCommand {
 
     @Mixin
     private SchemaArguments pipeline = new SchemaArguments();
-
-    @Mixin
-    private DatabaseArgument database = new DatabaseArgument();
-
-    @Mixin
-    private CommandOutput output = new CommandOutput();
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting from sql/README.md; repeatable.")
     private Map<String, String> settings = new TreeMap<>();

@@ -1,8 +1,7 @@
 package io.outboxcdc.cli.schema;
 
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.cli.arguments.DatabaseArgument;
-import io.outboxcdc.cli.console.CommandOutput;
+import io.outboxcdc.cli.arguments.DatabaseCommand;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.schema.Installation;
 import io.outboxcdc.operations.schema.SchemaPlan;
@@ -14,24 +13,17 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 
 /** Reports whether the schema needs an upgrade. */
 @Command(
         name = "status",
         description = "Shows the installed version and settings. Exits with 3 unless the schema is up to date.")
-final class SchemaStatusCommand implements Callable<Integer> {
+final class SchemaStatusCommand extends DatabaseCommand {
 
     private static final int NOT_CURRENT = 3;
 
     @Mixin
     private SchemaArguments pipeline = new SchemaArguments();
-
-    @Mixin
-    private DatabaseArgument database = new DatabaseArgument();
-
-    @Mixin
-    private CommandOutput output = new CommandOutput();
 
     @Override
     public Integer call() {

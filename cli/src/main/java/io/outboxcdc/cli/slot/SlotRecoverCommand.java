@@ -5,12 +5,10 @@ import io.outboxcdc.admin.internal.jdbc.MissingGrant;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.arguments.ConnectorArgument;
-import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.FullOption;
-import io.outboxcdc.cli.arguments.KafkaArguments;
+import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.Confirmation;
 import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.cli.console.UsageError;
@@ -46,7 +44,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 
 /** Recovers a pipeline from a lost slot in one command. */
@@ -66,27 +63,18 @@ import java.util.function.Function;
             "3:recovered, but verify is not clean",
             "4:verify is undecided"
         })
-final class SlotRecoverCommand implements Callable<Integer> {
+final class SlotRecoverCommand extends PipelineCommand {
     @Parameters(arity = "0..1", paramLabel = "SLOT", description = "If given, it must be the connector's slot.")
     private @Nullable String slot;
 
     @Mixin
-    private DatabaseArgument database = new DatabaseArgument();
-
-    @Mixin
     private ConnectorArgument connector = new ConnectorArgument();
-
-    @Mixin
-    private KafkaArguments kafka = new KafkaArguments();
 
     @Mixin
     private TopicArguments topics = new TopicArguments();
 
     @Mixin
     private Confirmation confirmation = new Confirmation();
-
-    @Mixin
-    private CommandOutput output = new CommandOutput();
 
     @Mixin
     private FullOption full = new FullOption();

@@ -82,7 +82,7 @@ record SlotReport(PrintWriter out, String name, boolean debeziumServer) {
     /** Prints the planned replay. If no topics were read, it includes delivered events. */
     void replay(SlotReplay.Rehearsal rehearsal, Optional<List<String>> topics, Duration maxWritePause) {
         List<ReplayQueue.Refusal> refused = rehearsal.refused();
-        out.println("  Replays " + rehearsal.events() + " events"
+        out.println("  Replays " + Words.count(rehearsal.events(), "event")
                 + topics.map(SlotReport::which)
                         .orElse(
                                 debeziumServer
@@ -94,13 +94,12 @@ record SlotReport(PrintWriter out, String name, boolean debeziumServer) {
                     + " rows share, and are duplicated so that the newest event comes last.");
         }
         if (rehearsal.removed().delivered() > 0) {
-            out.println("  Skips " + rehearsal.removed().delivered()
-                    + " delivered events that Kafka no longer shows. --removed-records=replay includes them.");
+            out.println("  Skips " + Words.count(rehearsal.removed().delivered(), "delivered event")
+                    + " that Kafka no longer shows. --removed-records=replay includes them.");
         }
         if (rehearsal.removed().uncertain() > 0) {
-            out.println(
-                    "  " + rehearsal.removed().uncertain()
-                            + " rows may have been delivered and then removed from Kafka; --removed-records decides about them.");
+            out.println("  " + Words.count(rehearsal.removed().uncertain(), "row")
+                    + " may have been delivered and then removed from Kafka; --removed-records decides about them.");
         }
         rehearsal.skipped().forEach(group -> out.println("  " + TerminalText.line(group.message())));
         if (!rehearsal.otherSlots().isEmpty()) {
@@ -122,7 +121,9 @@ record SlotReport(PrintWriter out, String name, boolean debeziumServer) {
                             + " That is the commit order if writers lock the aggregate first.");
         }
         if (!refused.isEmpty()) {
-            out.println("  Cannot replay " + refused.size() + ", which violate the outbox's current constraints:");
+            out.println(
+                    "  Cannot replay " + Words.count(refused.size(), "event, which violates", "events, which violate")
+                            + " the outbox's current constraints:");
             refused.stream()
                     .limit(MAX_REFUSALS)
                     .forEach(event -> out.println("    " + TerminalText.line(event.id() + ": " + event.reason())));

@@ -8,11 +8,9 @@ import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.admin.internal.read.KafkaReader;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.arguments.ConnectorArgument;
-import io.outboxcdc.cli.arguments.DatabaseArgument;
-import io.outboxcdc.cli.arguments.KafkaArguments;
+import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.arguments.TimeoutArgument;
 import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.Interruption;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,7 +24,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
-import java.util.concurrent.Callable;
 
 /** Samples a pipeline as the monitor does, and prints a verdict. */
 @Command(
@@ -38,26 +35,17 @@ import java.util.concurrent.Callable;
         footer = {"Example:", "  outboxctl status --watch"},
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {"0:healthy", "1:could not check", "2:invalid arguments", "3:degraded or failing", "4:unknown"})
-public final class StatusCommand implements Callable<Integer> {
+public final class StatusCommand extends PipelineCommand {
 
     private static final int SAMPLES_BEFORE_NOTICE = 10;
 
     private final Interruption interruption;
 
     @Mixin
-    private DatabaseArgument database = new DatabaseArgument();
-
-    @Mixin
     private ConnectorArgument connect = new ConnectorArgument();
 
     @Mixin
-    private KafkaArguments kafka = new KafkaArguments();
-
-    @Mixin
     private TimeoutArgument timeout = new TimeoutArgument();
-
-    @Mixin
-    private CommandOutput output = new CommandOutput();
 
     @Option(
             names = "--slot",

@@ -30,9 +30,6 @@ final class VerifyArguments {
     private static final Duration LONGEST_GRACE = Duration.ofDays(1);
 
     @Mixin
-    private DatabaseArgument database = new DatabaseArgument();
-
-    @Mixin
     private OutboxArguments pipeline = new OutboxArguments();
 
     @Mixin
@@ -97,7 +94,7 @@ final class VerifyArguments {
      * @param client properties of Kafka clients
      * @throws UsageError if an argument is invalid
      */
-    VerifyOptions options(Properties client) {
+    VerifyOptions options(DatabaseArgument database, Properties client) {
         Instant now = Instant.now();
         Optional<Instant> from = Optional.ofNullable(since).map(text -> time("--since", text, now));
         Optional<Instant> to = Optional.ofNullable(until).map(text -> time("--until", text, now));

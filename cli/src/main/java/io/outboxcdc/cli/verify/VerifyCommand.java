@@ -1,9 +1,8 @@
 package io.outboxcdc.cli.verify;
 
 import io.outboxcdc.cli.arguments.FullOption;
-import io.outboxcdc.cli.arguments.KafkaArguments;
+import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.report.VerifyReport;
 import io.outboxcdc.operations.ProgressLog;
@@ -23,7 +22,6 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 
 /** Compares the rows of a running pipeline's outbox with the records in Kafka. */
 @Command(
@@ -42,21 +40,15 @@ import java.util.concurrent.Callable;
             "4:undecided: no fault found, but rows are pending, older than topic retention or in a detached partition; a Kafka"
                     + " transaction is open; no row matches; or --order-by orders no events"
         })
-public final class VerifyCommand implements Callable<Integer> {
+public final class VerifyCommand extends PipelineCommand {
 
     private static final String STANDARD_OUTPUT = "-";
-
-    @Mixin
-    private KafkaArguments kafka = new KafkaArguments();
 
     @Mixin
     private VerifyArguments arguments = new VerifyArguments();
 
     @Mixin
     private FullOption full = new FullOption();
-
-    @Mixin
-    private CommandOutput output = new CommandOutput();
 
     @Option(
             names = "--json",
@@ -78,7 +70,7 @@ public final class VerifyCommand implements Callable<Integer> {
             json = STANDARD_OUTPUT;
         }
         truncateJsonFile();
-        VerifyOptions options = arguments.options(kafka.client());
+        VerifyOptions options = arguments.options(database, kafka.client());
         PrintWriter out = output.out();
         ProgressLog progress = new ProgressLog(output.err());
         VerifyReport report = new VerifyReport();
@@ -103,9 +95,9 @@ public final class VerifyCommand implements Callable<Integer> {
 
     private VerifyResult verify(VerifyOptions options, ProgressLog progress, FindingSink sink)
             throws InterruptedException {
-        return new Verification(options, progress, sink, full.isSet())
-                .run(options.tables().connector().isPresent() ? arguments.divergences() : List.of())
-                .mapNotes(output::complete);
+        VerifyResult result = new Verification(options, progress, sink, full.isSet())
+                .run(options.tables().connector().isPresent() ? arguments.divergences() : List.of());
+        return result.withNotes(result.notes().stream().map(output::complete).toList());
     }
 
     /**

@@ -1,13 +1,19 @@
 package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.replay.SideEffects;
+import io.outboxcdc.operations.replay.Skipped;
 import io.outboxcdc.operations.slot.Loss;
+import io.outboxcdc.operations.slot.RemovedRecords;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotOperation;
+import io.outboxcdc.operations.slot.SlotReplay;
 import org.junit.jupiter.api.Test;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +52,28 @@ class SlotReportTest {
         assertThat(cost(Optional.of(SINCE), uncounted.withReplaySince(SINCE)))
                 .contains("and loses only those that were written before " + SINCE
                         + " or are not in the outbox (count unknown: there is no slot)");
+    }
+
+    @Test
+    void oneEventIsCountedInTheSingular() {
+        StringWriter text = new StringWriter();
+        SlotReplay.Rehearsal one = new SlotReplay.Rehearsal(
+                1,
+                0,
+                List.of(new ReplayQueue.Refusal("7", "a check")),
+                true,
+                new RemovedRecords.Counts(1, 1),
+                new SideEffects(List.of(), List.of()),
+                List.of(new Skipped(Skipped.Reason.HELD, 1, List.of("8"))),
+                List.of(),
+                Optional.empty());
+
+        new SlotReport(new PrintWriter(text), "outbox")
+                .replay(one, Optional.of(List.of("orders")), Duration.ofSeconds(10));
+
+        assertThat(text.toString())
+                .contains("1 event", "orders")
+                .doesNotContainPattern("\\b1 (\\w+ )?(events|rows)|not in orders");
     }
 
     private static String cost(Optional<Instant> replaySince, Loss loss) {

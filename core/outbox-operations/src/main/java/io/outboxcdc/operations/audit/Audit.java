@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.audit;
 
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.AuditFindingsTable;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
@@ -72,7 +73,7 @@ public final class Audit {
                 store.setObstacle(scope.retentionProblem(store).orElse(awaited));
             } catch (SQLException | RuntimeException e) {
                 if (!connection.isClosed()) {
-                    store.abort();
+                    Sql.endTransaction(connection);
                     store.setObstacle(describe(e) + AuditGrants.missing(connection, scope, e));
                 }
                 throw e;

@@ -3,7 +3,6 @@ package io.outboxcdc.operations.audit;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.internal.kafka.KafkaAcls;
-import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.operations.table.MappedTable;
 
 import java.sql.Connection;
@@ -11,7 +10,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** Names the privilege that a refused round lacks. */
 final class AuditGrants {
@@ -30,9 +28,7 @@ final class AuditGrants {
         StringBuilder grants = new StringBuilder();
         for (MappedTable table : scope.tables()) {
             List<String> columns = new ArrayList<>(List.of("xmin", "xmax", "cmin"));
-            Stream.of(ColumnRole.ID, ColumnRole.AGGREGATE_TYPE, ColumnRole.KEY)
-                    .forEach(role -> columns.add(table.column(role).name()));
-            table.timeColumn().ifPresent(column -> columns.add(column.name()));
+            columns.addAll(table.comparedColumns());
             Sql.texts(
                             connection,
                             COLUMNS + Sql.isAnyOf(columns, "name") + " GROUP BY attrelid",

@@ -39,7 +39,7 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
     }
 
     List<TableId> ids() {
-        return tables.stream().map(MappedTable::id).toList();
+        return MappedTable.ids(tables);
     }
 
     /** The outbox beside which the audit is stored. */
@@ -62,7 +62,7 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
     }
 
     void requireAuditable(Connection connection) throws SQLException {
-        if (tables.stream().filter(table -> !table.hasUuids()).count() > 1) {
+        if (MappedTable.idsMayClash(tables)) {
             throw new OperationException("several outbox tables can have the same event id");
         }
         for (String key : pipeline.settings().raw().keySet()) {

@@ -82,14 +82,7 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
             connection.commit();
             return result;
         } finally {
-            abort();
-        }
-    }
-
-    void abort() throws SQLException {
-        if (!connection.isClosed() && !connection.getAutoCommit()) {
-            connection.rollback();
-            connection.setAutoCommit(true);
+            Sql.endTransaction(connection);
         }
     }
 

@@ -7,12 +7,12 @@ import io.outboxcdc.operations.checkpoint.LogPositions;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.HeaderText;
+import io.outboxcdc.operations.topic.IdFilter;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -30,8 +30,6 @@ final class EarlierRecords {
     /** {@code created} is whether the row's time shows an insertion in this window. */
     private record Row(boolean created, boolean sharesId) {}
 
-    private static final int FILTER_BITS = 1 << 20;
-
     private final Connection connection;
     private final EventTopics topics;
     /** The records of rows that were created in the window follow these positions. */
@@ -40,8 +38,8 @@ final class EarlierRecords {
     private final LogPositions first;
 
     private final Map<MappedTable, String> queries = new HashMap<>();
-    /** Hashes of the shared ids, so that other records need no lookup. */
-    private final BitSet suspects = new BitSet();
+    /** The shared ids, so that other records need no lookup. */
+    private final IdFilter suspects = new IdFilter(1 << 20);
 
     private final Set<String> untraceable = new HashSet<>();
 
@@ -71,7 +69,7 @@ final class EarlierRecords {
             Sql.forEach(
                     connection,
                     query + sharesId,
-                    row -> suspects.set(hash(Objects.requireNonNullElse(row.getString(1), ""))));
+                    row -> suspects.add(Objects.requireNonNullElse(row.getString(1), "")));
             connection.setAutoCommit(true);
         }
     }
@@ -83,13 +81,13 @@ final class EarlierRecords {
             return batch;
         }
         Map<String, Row> rows = rows(batch.stream()
-                .filter(record -> topics.isDeadLetter(record) || suspects.get(hash(id(record))))
-                .map(EarlierRecords::id)
+                .filter(record -> topics.isDeadLetter(record) || suspects.mayContain(HeaderText.id(record)))
+                .map(HeaderText::id)
                 .filter(id -> id.indexOf(0) < 0)
                 .toList());
         List<ConsumerRecord<byte[], byte[]>> current = new ArrayList<>();
         for (ConsumerRecord<byte[], byte[]> record : batch) {
-            Row row = rows.get(id(record));
+            Row row = rows.get(HeaderText.id(record));
             boolean letter = topics.isDeadLetter(record);
             boolean earlier = row != null && record.offset() < start.afterLastRecord(partition);
             if (row != null && earlier && (letter ? row.created() : row.sharesId())) {
@@ -97,9 +95,9 @@ final class EarlierRecords {
             }
             current.add(record);
             if (letter && earlier && record.offset() < first.afterLastRecord(partition)) {
-                untraceable.add(id(record));
+                untraceable.add(HeaderText.id(record));
             } else if (letter) {
-                untraceable.remove(id(record));
+                untraceable.remove(HeaderText.id(record));
             }
         }
         return current;
@@ -134,13 +132,5 @@ final class EarlierRecords {
                         + " WHERE indrelid = ?::regclass AND attname = ? AND indisvalid AND indpred IS NULL)",
                 table.id().sql(),
                 table.column(ColumnRole.ID).name());
-    }
-
-    private static String id(ConsumerRecord<?, ?> record) {
-        return HeaderText.of(record.headers(), HeaderText.ID).orElse("");
-    }
-
-    private static int hash(String id) {
-        return Math.floorMod(id.hashCode(), FILTER_BITS);
     }
 }

@@ -1,10 +1,8 @@
 package io.outboxcdc.operations.audit;
 
 import io.outboxcdc.admin.catalog.CatalogReader;
-import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.HoldTables;
-import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.delivery.Fact;
 import io.outboxcdc.operations.table.MappedTable;
@@ -16,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Events that were held when their own window was compared. A release does not change their rows, so they are added to a later window.
@@ -84,12 +81,7 @@ record ReleasedEvents(AuditStore store, AuditScope scope, Window window) {
                 || !new CatalogReader(store.connection()).isReadable(partitions)) {
             return List.of();
         }
-        String[] columns = Stream.concat(
-                        Stream.of(ColumnRole.ID, ColumnRole.AGGREGATE_TYPE, ColumnRole.KEY)
-                                .map(outbox::column),
-                        outbox.timeColumn().stream())
-                .map(CatalogTable.Column::name)
-                .toArray(String[]::new);
+        String[] columns = outbox.comparedColumns().toArray(String[]::new);
         return Sql.texts(
                 store.connection(),
                 DETACHED.formatted(partitions.sql()),

@@ -70,8 +70,7 @@ public final class AuditEvidence {
         List<String> pipelines =
                 slots.stream().map(slot -> Shard.of(slot).base()).distinct().toList();
         Optional<TableId> home = pipelines.size() == 1 && MappedTable.showTransactions(connection, tables)
-                ? AuditReading.home(
-                        connection, tables.stream().map(MappedTable::id).toList(), pipelines.get(0))
+                ? AuditReading.home(connection, MappedTable.ids(tables), pipelines.get(0))
                 : Optional.empty();
         AuditEvidence evidence = new AuditEvidence();
         if (home.isEmpty()) {

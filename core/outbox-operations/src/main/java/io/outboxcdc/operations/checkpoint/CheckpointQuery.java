@@ -92,8 +92,7 @@ final class CheckpointQuery {
     static List<Stored> read(
             Connection connection, List<MappedTable> tables, String slot, String repairs, String condition)
             throws SQLException {
-        Optional<TableId> home = AuditReading.home(
-                connection, tables.stream().map(MappedTable::id).toList(), slot);
+        Optional<TableId> home = AuditReading.home(connection, MappedTable.ids(tables), slot);
         if (home.isEmpty()) {
             return List.of();
         }

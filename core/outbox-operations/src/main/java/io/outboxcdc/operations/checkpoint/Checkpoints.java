@@ -90,8 +90,7 @@ public final class Checkpoints {
 
     /** The digest with which the audit notices a change of routing. */
     public static UUID routing(Pipeline pipeline, List<MappedTable> tables) {
-        return UUID.nameUUIDFromBytes((RoutingDigest.of(pipeline.settings().raw()) + " "
-                        + tables.stream().map(MappedTable::id).toList())
+        return UUID.nameUUIDFromBytes((RoutingDigest.of(pipeline.settings().raw()) + " " + MappedTable.ids(tables))
                 .getBytes(StandardCharsets.UTF_8));
     }
 

@@ -42,7 +42,7 @@ public record LogPositions(Map<String, Map<Integer, Entry>> topics) {
         static final Entry UNREAD = new Entry(0, -1, 0);
 
         public static Entry after(ConsumerRecord<?, ?> record) {
-            long id = HeaderText.of(record.headers(), HeaderText.ID).orElse("").hashCode();
+            long id = HeaderText.id(record).hashCode();
             return new Entry(record.offset() + 1, record.offset(), (id << Integer.SIZE) ^ record.timestamp());
         }
     }
@@ -129,8 +129,7 @@ public record LogPositions(Map<String, Map<Integer, Entry>> topics) {
         log.read(
                 probes,
                 batch -> batch.forEach(record -> found.put(
-                        new TopicPartition(record.topic(), record.partition()),
-                        Entry.after(record).digest())));
+                        TopicLog.partition(record), Entry.after(record).digest())));
         List<Range> absent = new ArrayList<>();
         for (Range probe : probes) {
             Long digest = found.get(probe.partition());

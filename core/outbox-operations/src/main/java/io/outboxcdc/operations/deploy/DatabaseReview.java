@@ -92,11 +92,7 @@ final class DatabaseReview {
     /** The server's timeline; 0 on a standby, or if a managed service refuses the function. */
     private static int timeline(Connection connection) {
         try {
-            return Sql.list(
-                            connection,
-                            "SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)",
-                            row -> Integer.parseInt(row.getString(1), 16))
-                    .get(0);
+            return Integer.parseInt(Sql.text(connection, "SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)"), 16);
         } catch (SQLException e) {
             return 0;
         }

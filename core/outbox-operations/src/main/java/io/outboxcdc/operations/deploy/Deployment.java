@@ -9,12 +9,11 @@ import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
-import io.outboxcdc.admin.internal.state.Reading;
-import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.audit.RoutingChange;
 import io.outboxcdc.operations.schema.SchemaCheck;
+import io.outboxcdc.operations.slot.SlotConnector;
 import io.outboxcdc.operations.slot.SlotContext.Connector;
 
 import java.sql.SQLException;
@@ -31,25 +30,12 @@ import java.util.function.Supplier;
 
 import static java.util.stream.Collectors.joining;
 
-/** Deploys one connector. Not thread-safe. */
-public final class Deployment {
+/** Deploys one connector. Both clients address the same cluster, and the reader must read this connector's offset. */
+public record Deployment(ConnectClient connect, ConnectReader connectReader, DeploymentRequest request) {
 
     private static final String PREFIX = "topic.prefix";
     private static final Set<String> OTHER_PIPELINE = Set.of(Checks.NAME_TAKEN, Checks.OTHER_DATABASE, "SLOT_DATABASE");
     private static final Duration DELIVERY = Duration.ofMinutes(2);
-
-    private final ConnectClient connect;
-    private final ConnectReader connectReader;
-    private final DeploymentRequest request;
-    private final String name;
-
-    /** Both clients address the same cluster, and the reader must read this connector's offset. */
-    public Deployment(ConnectClient connect, ConnectReader connectReader, DeploymentRequest request) {
-        this.connect = connect;
-        this.connectReader = connectReader;
-        this.request = request;
-        this.name = request.name();
-    }
 
     /**
      * The findings and changes of a deployment.
@@ -85,7 +71,7 @@ public final class Deployment {
         List<Finding> problems = new ArrayList<>();
         ConfigCheck check;
         try {
-            check = ConfigCheck.of(connect.validate(name, request.settings()));
+            check = ConfigCheck.of(connect.validate(name(), request.settings()));
         } catch (ConnectRestException e) {
             problems.add(Finding.error(
                     "KAFKA_CONNECT",
@@ -96,8 +82,8 @@ public final class Deployment {
             problems.addAll(ofSettings(request));
             return new Plan(false, Optional.empty(), request.applyAccepted(problems), List.of());
         }
-        Map<String, ConnectorFacts> all = all();
-        Optional<ConnectorFacts> existing = Optional.ofNullable(all.get(name));
+        Map<String, ConnectorFacts> all = SlotConnector.all(connectReader);
+        Optional<ConnectorFacts> existing = Optional.ofNullable(all.get(name()));
         Set<String> deployed = existing.map(found -> found.config().keySet()).orElse(Set.of());
         problems.addAll(WorkerReview.problems(request.settings(), check, deployed));
         // A misspelt setting that does not block the deployment stays without effect.
@@ -128,7 +114,7 @@ public final class Deployment {
             }
         }
 
-        existing.flatMap(ConnectorFacts::divergence).ifPresent(found -> problems.add(found.finding(name)));
+        existing.flatMap(ConnectorFacts::divergence).ifPresent(found -> problems.add(found.finding(name())));
         List<String> changes =
                 SettingsDiff.lines(existing.map(ConnectorFacts::config).orElse(Map.of()), request.settings());
         return new Plan(true, existing, request.applyAccepted(problems), changes);
@@ -142,18 +128,18 @@ public final class Deployment {
      */
     public List<Finding> apply(Plan plan) {
         if (plan.existing().isEmpty()) {
-            connect.createStopped(name, request.settings());
+            connect.createStopped(name(), request.settings());
             // Offsets outlive their connector, but are visible only while one of that name exists.
             List<Finding> problems = request.applyAccepted(ofOffset(request.settings(), this::created)).stream()
                     .filter(Finding::blocksDeployment)
                     .toList();
             if (!problems.isEmpty()) {
-                connect.delete(name);
+                connect.delete(name());
                 return problems;
             }
         }
         try (ResumeGuard connector =
-                new ResumeGuard(connect, name, plan.existing().isEmpty())) {
+                new ResumeGuard(connect, name(), plan.existing().isEmpty())) {
             // Stop the old task, so that it cannot be mistaken for the new one. A streaming task can keep running,
             // because a new walsender reveals its replacement.
             if (plan.existing().isPresent()
@@ -194,12 +180,12 @@ public final class Deployment {
     private void start(Plan plan, ResumeGuard connector) {
         Runnable change = () -> {
             if (plan.existing().isPresent() && !plan.changes().isEmpty()) {
-                connect.put(name, request.settings());
+                connect.put(name(), request.settings());
                 reportRouting(plan.existing().get());
             }
             connector.resume();
         };
-        TaskWait wait = new TaskWait(connect, name, DELIVERY);
+        TaskWait wait = new TaskWait(connect, name(), DELIVERY);
         Optional<Supplier<Optional<?>>> sender = walSender();
         if (sender.isEmpty()) {
             change.run();
@@ -207,7 +193,7 @@ public final class Deployment {
         } else if (!wait.untilChanged(sender.get(), change)) {
             throw new OperationException(
                     "Connector %s is RUNNING but has delivered nothing for %d s. Check the worker's log."
-                            .formatted(name, DELIVERY.toSeconds()));
+                            .formatted(name(), DELIVERY.toSeconds()));
         }
     }
 
@@ -226,9 +212,10 @@ public final class Deployment {
     private String explain(RuntimeException failure) {
         return existing()
                 .flatMap(ConnectorFacts::firstFailure)
-                .map(found -> "connector " + name + " is deployed and has failed: " + found.cause() + ". To do: "
+                .map(found -> "connector " + name() + " is deployed and has failed: " + found.cause() + ". To do: "
                         + fix(found)
-                                .orElse("fix it and run this again; the trace is in /connectors/" + name + "/status."))
+                                .orElse("fix it and run this again; the trace is in /connectors/" + name()
+                                        + "/status."))
                 .orElseGet(() ->
                         String.valueOf(failure.getMessage()).lines().findFirst().orElse(""));
     }
@@ -236,8 +223,8 @@ public final class Deployment {
     /** The fix for a failure. The known fixes apply only to PostgreSQL, so a binlog connector gets a link instead. */
     private Optional<String> fix(TaskFailure failure) {
         return Pipeline.of(request.settings()).readsBinlog()
-                ? Optional.of("see docs/how-to/use-mysql.md and the trace in /connectors/" + name + "/status.")
-                : failure.fix(name, Pipeline.of(request.settings()));
+                ? Optional.of("see docs/how-to/use-mysql.md and the trace in /connectors/" + name() + "/status.")
+                : failure.fix(name(), Pipeline.of(request.settings()));
     }
 
     private List<Finding> ofOffset(Map<String, String> settings, Supplier<Optional<Connector>> connector) {
@@ -254,7 +241,7 @@ public final class Deployment {
     private Optional<Connector> created() {
         return Optional.of(existing()
                 .map(this::reader)
-                .orElseThrow(() -> new OperationException("Connector " + name
+                .orElseThrow(() -> new OperationException("Connector " + name()
                         + " was created stopped, and Kafka Connect does" + " not show it yet. Run this again.")));
     }
 
@@ -267,23 +254,15 @@ public final class Deployment {
     }
 
     private Optional<ConnectorFacts> existing() {
-        return Optional.ofNullable(all().get(name));
-    }
-
-    private Map<String, ConnectorFacts> all() {
-        Reading<Map<String, ConnectorFacts>> reading = connectReader.read();
-        return reading.value()
-                .orElseThrow(() -> new OperationException(reading.reason().orElse("") + "."));
+        return Optional.ofNullable(SlotConnector.all(connectReader).get(name()));
     }
 
     private Connector reader(ConnectorFacts found) {
-        if (Pipeline.of(found.config()).differsFrom(Pipeline.of(request.settings()), PREFIX)) {
-            return Connector.of(found, Optional.empty());
-        }
-        Optional<StoredOffset> offset = found.offset()
-                .value()
-                .orElseThrow(() -> new OperationException("The offset of connector " + name + " cannot be read: "
-                        + found.offset().reason().orElse("") + "."));
-        return Connector.of(found, offset);
+        boolean otherPrefix = Pipeline.of(found.config()).differsFrom(Pipeline.of(request.settings()), PREFIX);
+        return otherPrefix ? Connector.of(found, Optional.empty()) : Connector.of(found);
+    }
+
+    private String name() {
+        return request.name();
     }
 }

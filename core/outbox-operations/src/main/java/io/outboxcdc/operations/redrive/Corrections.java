@@ -62,21 +62,13 @@ public record Corrections(Map<String, String> values, List<String> nulls) {
     /** An SQL expression per replaced column. */
     Map<String, String> expressions(MappedTable table) {
         Map<String, String> expressions = new HashMap<>();
-        if (isRelayed(table)) {
+        if (table.isRelayed()) {
             // The relay marked the row as published when it sent the dead letter.
             expressions.putAll(Map.of("published_at", "NULL", "attempts", "0"));
         }
         values.forEach((column, value) -> expressions.put(column, Sql.literal(value)));
         nulls.forEach(column -> expressions.put(column, "NULL"));
         return expressions;
-    }
-
-    /** Whether the relay publishes the table. If a connector does, {@code published_at} has a default. */
-    static boolean isRelayed(MappedTable table) {
-        Column published = table.columns().get("published_at");
-        return published != null
-                && !published.hasDefault()
-                && table.columns().keySet().containsAll(Set.of("seq", "attempts"));
     }
 
     private void requireType(LetterSource source, Column column) throws SQLException {

@@ -2,6 +2,7 @@ package io.outboxcdc.operations.redrive;
 
 import io.outboxcdc.admin.deadletter.DeadLetterReader;
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.ProgressLog;
@@ -28,22 +29,28 @@ public record LetterSource(
         ProgressLog progress) {
 
     public List<TableId> tableIds() {
-        return tables.stream().map(MappedTable::id).toList();
+        return MappedTable.ids(tables);
     }
 
-    public void scan(boolean includeResolved, TopicScanner.Batches<DeadLetterReader.Entry> batches)
+    /** Returns the other tables whose letters were skipped. */
+    public List<String> scan(boolean includeResolved, TopicScanner.Batches<DeadLetterReader.Entry> batches)
             throws SQLException {
         AtomicLong read = new AtomicLong();
-        new DeadLetterReader(kafka).scan(connection, tableIds(), topics.deadLetters(), includeResolved, batch -> {
+        DeadLetterReader reader = new DeadLetterReader(kafka);
+        // The dead letter of a logical message is assigned to the first outbox, so use the default table if the
+        // pipeline has none.
+        List<TableId> outboxes = tables.isEmpty() ? List.of(OutboxTables.DEFAULT_TABLE) : tableIds();
+        reader.scan(connection, outboxes, topics.deadLetters(), includeResolved, batch -> {
             batches.accept(batch);
-            progress.say(read.addAndGet(batch.size()) + " dead letters read");
+            progress.say(Words.count(read.addAndGet(batch.size()), "dead letter") + " read");
         });
+        return reader.otherTables();
     }
 
     /** Describes what was searched. It is shown with an empty result, whose cause may be a wrong table or topic. */
     public String scope() {
-        return "of " + tableIds().stream().map(TableId::toString).collect(Collectors.joining(", ")) + " in "
-                + String.join(", ", topics.deadLetters());
+        String outboxes = tableIds().stream().map(TableId::toString).collect(Collectors.joining(", ", "of ", " "));
+        return (tables.isEmpty() ? "" : outboxes) + "in " + String.join(", ", topics.deadLetters());
     }
 
     TopicLog log() {

@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.redrive;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.admin.kafka.RecordText;
 import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.admin.model.ColumnRole;
@@ -13,6 +14,7 @@ import io.outboxcdc.operations.delivery.Routes;
 import io.outboxcdc.operations.topic.EventId;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.HeaderText;
+import io.outboxcdc.operations.topic.IdFilter;
 import io.outboxcdc.operations.topic.RecordTable;
 import io.outboxcdc.operations.topic.RecordTable.Field;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -21,7 +23,6 @@ import org.apache.kafka.common.TopicPartition;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.BitSet;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -34,7 +35,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 record PublishedEvents(LetterSource source) {
 
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(10);
-    private static final int FILTER_BITS = 1 << 26;
 
     /**
      * Events that reached their topic in another way, such as a manual reinsert. If the row is gone or is being corrected, that topic
@@ -92,7 +92,7 @@ record PublishedEvents(LetterSource source) {
                         source.tables(),
                         table -> "SELECT DISTINCT aggregate_type FROM plan WHERE target = "
                                 + source.tables().indexOf(table));
-        BitSet filter = idsAndKeys();
+        IdFilter filter = idsAndKeys();
         long since = Sql.number(source.connection(), "SELECT min(millis) FROM plan") - CLOCK_SKEW.toMillis();
         EventTopics names = source.topics();
         markUncreated(routes, existing);
@@ -112,11 +112,11 @@ record PublishedEvents(LetterSource source) {
                 List.of(
                         Field.of("topic", "text", ConsumerRecord::topic),
                         Field.of("record_key", "text", PublishedEvents::key),
-                        Field.of("id", "text", PublishedEvents::id),
+                        Field.of("id", "text", HeaderText::id),
                         Field.of(
                                 "is_uuid",
                                 "boolean",
-                                record -> EventId.parse(id(record)).isPresent()),
+                                record -> EventId.parse(HeaderText.id(record)).isPresent()),
                         Field.of("millis", "bigint", record -> timed ? record.timestamp() : Long.MAX_VALUE),
                         Field.of(
                                 "replayed",
@@ -128,8 +128,9 @@ record PublishedEvents(LetterSource source) {
             sent.load(
                     source.log(),
                     List.of(range),
-                    record -> filter.get(bit(id(record))) || filter.get(bit(key(record))),
-                    read -> source.progress().say(read + " published events checked in " + range.partition()));
+                    record -> filter.mayContain(HeaderText.id(record)) || filter.mayContain(key(record)),
+                    read -> source.progress()
+                            .say(Words.count(read, "published event") + " checked in " + range.partition()));
         }
         source.execute("ANALYZE sent");
     }
@@ -154,10 +155,6 @@ record PublishedEvents(LetterSource source) {
         return LATER_RECORDS.formatted(Routes.accepts("last.topic"), hasCaptureTimes());
     }
 
-    private static String id(ConsumerRecord<?, ?> record) {
-        return HeaderText.of(record.headers(), HeaderText.ID).orElse("");
-    }
-
     /**
      * Whether record timestamps are capture times. With a timestamp column, a record's time says nothing about when it was
      * published.
@@ -168,19 +165,15 @@ record PublishedEvents(LetterSource source) {
     }
 
     /** A fixed-size filter of the planned events' ids and keys. A false match only costs a row in {@code sent}. */
-    private BitSet idsAndKeys() throws SQLException {
-        BitSet filter = new BitSet(FILTER_BITS);
+    private IdFilter idsAndKeys() throws SQLException {
+        IdFilter filter = new IdFilter(1 << 26);
         // The driver streams rows only inside a transaction.
         source.connection().setAutoCommit(false);
         Sql.forEach(
                 source.connection(),
                 "SELECT unnest(ARRAY[event, record_key]) FROM plan",
-                row -> filter.set(bit(row.getString(1))));
+                row -> filter.add(row.getString(1)));
         source.connection().setAutoCommit(true);
         return filter;
-    }
-
-    private static int bit(String text) {
-        return Math.floorMod(text.hashCode(), FILTER_BITS);
     }
 }

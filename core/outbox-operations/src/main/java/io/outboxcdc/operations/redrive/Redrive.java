@@ -65,7 +65,7 @@ public final class Redrive {
             throws SQLException, InterruptedException {
         options.corrections().validate(source);
         List<String> lost = new ShardReader(source.connection()).lostSlots(slots);
-        if (!lost.isEmpty() && !source.tables().stream().allMatch(Corrections::isRelayed)) {
+        if (!lost.isEmpty() && !source.tables().stream().allMatch(MappedTable::isRelayed)) {
             throw new OperationException(ReplayPlan.undeliverable("redrive", lost));
         }
         Checkpoints start =

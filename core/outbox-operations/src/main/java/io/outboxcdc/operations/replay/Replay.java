@@ -5,6 +5,7 @@ import io.outboxcdc.admin.deadletter.KeptRows;
 import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.HoldTables;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.table.MappedTable;
@@ -47,8 +48,7 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
         ReplayQueue queue = new ReplayQueue(connection, tables);
         queue.select(order -> selection.condition(order.table()), marker::refusal);
         queue.analyze();
-        HoldTables holds =
-                HoldTables.of(connection, tables.stream().map(MappedTable::id).toList()::contains, false);
+        HoldTables holds = HoldTables.of(connection, MappedTable.ids(tables)::contains, false);
         if (!holds.isEmpty()) {
             Sql.execute(connection, MARK_HELD.formatted(queue.table(), holds.waiting(slots)));
         }
@@ -80,7 +80,7 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
             replayed += queue.size();
             connection.commit();
             refused.forEach(event -> progress.accept("  Rejected " + event.id() + ": " + event.reason()));
-            progress.accept("Replayed " + replayed + " of " + plan.events() + " events.");
+            progress.accept("Replayed " + replayed + " of " + Words.count(plan.events(), "event") + ".");
         }
         return replayed;
     }
@@ -97,7 +97,7 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
      */
     private void listUnresolved(Arrivals arrivals) throws SQLException {
         Sql.execute(connection, "CREATE TEMPORARY TABLE unresolved (target int, id text)");
-        List<TableId> names = tables.stream().map(MappedTable::id).toList();
+        List<TableId> names = MappedTable.ids(tables);
         boolean fromKafka = arrivals.unresolvedLetters(
                 names,
                 batch -> Sql.execute(

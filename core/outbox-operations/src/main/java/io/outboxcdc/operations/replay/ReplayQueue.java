@@ -117,8 +117,7 @@ public final class ReplayQueue {
     /** Like {@link #select(Function)}, with an SQL expression for the column {@code refusal}: the reason to skip a row, or NULL. */
     void select(Function<RowOrder, String> condition, Function<MappedTable, String> refusal) throws SQLException {
 
-        boolean idsMayClash =
-                outboxes.stream().filter(outbox -> !outbox.hasUuids()).count() > 1;
+        boolean idsMayClash = MappedTable.idsMayClash(outboxes);
         for (EventTable source : sources) {
             MappedTable outbox = source.outbox();
             RowOrder order = positions.order(outbox, source.reduced());

@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.replay;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.state.Words;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -45,10 +46,10 @@ public record Skipped(Reason reason, long events, List<String> examples) {
     }
 
     public String message() {
-        return "[%s] Skips %s events: %s%s. %s"
+        return "[%s] Skips %s: %s%s. %s"
                 .formatted(
                         reason,
-                        events,
+                        Words.count(events, "event"),
                         String.join(", ", examples),
                         events > examples.size() ? " and others" : "",
                         reason.advice);

@@ -2,6 +2,7 @@ package io.outboxcdc.operations.schema;
 
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.TableName;
@@ -17,8 +18,6 @@ import java.util.TreeMap;
 
 /** The steps after the scripts: passwords for the pipeline's logins, and write access for applications. */
 public final class Logins {
-
-    private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
     private final PipelineNames names;
     private final List<String> writers;
@@ -73,7 +72,7 @@ public final class Logins {
         try {
             grantAndSetPasswords(connection);
         } catch (SQLException e) {
-            if (!INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
+            if (!SqlErrors.lacksPrivilege(e)) {
                 throw e;
             }
             // A login proves nothing if the server trusts this host.

@@ -52,10 +52,7 @@ public record SchemaPlan(
             Sql.execute(connection, "SET LOCAL lock_timeout = '30s'");
             return read(new SchemaReader(connection), names, given, only);
         } finally {
-            if (!connection.isClosed()) {
-                connection.rollback();
-                connection.setAutoCommit(true);
-            }
+            Sql.endTransaction(connection);
         }
     }
 

@@ -18,17 +18,11 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** Reads the installed version and settings. Releases before 0.4.0 recorded neither, and are recognized by their objects. */
-public final class SchemaReader {
+public record SchemaReader(Connection connection) {
 
     static final String SLOT_SCRIPT = "40_slot.sql";
     static final String INBOX_SCRIPT = "70_inbox.sql";
     private static final String RULES_SCRIPT = "15_event_rules.sql";
-
-    private final Connection connection;
-
-    public SchemaReader(Connection connection) {
-        this.connection = connection;
-    }
 
     /** Reads an outbox's installed version, without locking the outbox. */
     public Installation outbox(TableName table) throws SQLException {

@@ -14,24 +14,18 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Applies a plan while applications write. Each script is one transaction, so an interrupted run can simply be repeated. */
-public final class SchemaUpgrade {
+/**
+ * Applies a plan while applications write. Each script is one transaction, so an interrupted run can simply be repeated.
+ *
+ * @param connection dedicated to this run
+ * @param patience limits the retries of each step
+ */
+public record SchemaUpgrade(Connection connection, Duration patience, Consumer<String> progress) {
 
     /** Every installer takes this lock for each script. */
     private static final AdvisoryLock LOCK = new AdvisoryLock("outbox installation");
 
     private static final Backoff BACKOFF = new Backoff(200, 3_000);
-
-    private final Connection connection;
-    private final Duration wait;
-    private final Consumer<String> progress;
-
-    /** The connection must be dedicated to this run. {@code wait} limits the retries of each step. */
-    public SchemaUpgrade(Connection connection, Duration wait, Consumer<String> progress) {
-        this.connection = connection;
-        this.wait = wait;
-        this.progress = progress;
-    }
 
     /**
      * Excludes other installers until the connection closes. Call it before reading the plan. A pooler would keep such a lock, so
@@ -43,7 +37,7 @@ public final class SchemaUpgrade {
         }
         long start = System.nanoTime();
         for (int attempt = 1; !LOCK.tryAcquire(connection); attempt++) {
-            if (Duration.ofNanos(System.nanoTime() - start).compareTo(wait) >= 0) {
+            if (Duration.ofNanos(System.nanoTime() - start).compareTo(patience) >= 0) {
                 throw blocked("Another installation is running");
             }
             progress.accept("  Another installation is running; retrying.");
@@ -72,7 +66,7 @@ public final class SchemaUpgrade {
 
     private SqlScripts.Applied apply(SqlScripts script) throws SQLException, InterruptedException {
         try {
-            return script.applyTo(connection, wait, line -> progress.accept("  " + line))
+            return script.applyTo(connection, patience, line -> progress.accept("  " + line))
                     .get(0);
         } catch (SqlScriptException e) {
             throw new OperationException(

@@ -75,7 +75,7 @@ final class AffectedRows {
                 Map.of(Fact.RECORD, "seen.replays >= event.replays", Fact.DEAD_LETTER, "letter_xact = xact"));
         Sql.execute(connection, CREATE.formatted(recent, RowSurvey.TABLE, PublishedIdTable.TABLE, delivered));
         // Treat all rows as affected if ids cannot identify them, because they are NULL or may overlap between tables.
-        all = tables.stream().filter(table -> !table.hasUuids()).count() > 1
+        all = MappedTable.idsMayClash(tables)
                 || Sql.isTrue(connection, "EXISTS (SELECT FROM affected WHERE id IS NULL)");
         if (all) {
             return Checkpoints.NONE;

@@ -99,8 +99,7 @@ final class HeldRows {
     /** Removes the events that the connector will release itself. */
     static void removeFrom(ReplayQueue queue, Connection connection, String slot, List<MappedTable> tables)
             throws SQLException {
-        HoldTables holds =
-                HoldTables.of(connection, tables.stream().map(MappedTable::id).toList()::contains, false);
+        HoldTables holds = HoldTables.of(connection, MappedTable.ids(tables)::contains, false);
         for (TableId outbox : holds.outboxes()) {
             String held = Sql.related(outbox, "held").sql();
             Sql.execute(connection, RELEASED.formatted(held, Sql.literal(slot), PublishedIdTable.TABLE));

@@ -34,9 +34,7 @@ public record Loss(long bytes, Optional<Count> count, String uncounted, Optional
 
         @Override
         public String toString() {
-            return (events == 0 ? "" : atLeast ? "at least " : "up to ")
-                    + events
-                    + (events == 1 ? " event" : " events");
+            return (events == 0 ? "" : atLeast ? "at least " : "up to ") + Words.count(events, "event");
         }
     }
 

@@ -17,9 +17,9 @@ import java.util.Set;
 
 /**
  * Counts the events that an operation would skip, by decoding the slot without advancing it. The number of changes is limited,
- * because the server spools them to temporary files.
+ * because the server spools them to temporary files. The connection is in auto-commit mode.
  */
-public final class LossEstimator {
+public record LossEstimator(Connection connection, String name) {
 
     private static final int MAX_CHANGES = 100_000;
     private static final String TIMEOUT = "60s";
@@ -67,15 +67,6 @@ public final class LossEstimator {
      */
     private static final Loss REPLAY_PENDING =
             new Loss(0, Optional.empty(), "a replay is pending from an earlier failure");
-
-    private final Connection connection;
-    private final String name;
-
-    /** Uses a connection in auto-commit mode. */
-    public LossEstimator(Connection connection, String name) {
-        this.connection = connection;
-        this.name = name;
-    }
 
     public Loss of(SlotContext context, SlotOperation operation) throws SQLException {
         if (operation instanceof SlotOperation.Recreate recreate) {

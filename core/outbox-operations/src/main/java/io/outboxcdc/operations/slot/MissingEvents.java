@@ -70,8 +70,7 @@ record MissingEvents(
         queue.markDiscarded();
         List<Skipped> skipped = new ArrayList<>(Skipped.remove(connection, queue));
         HeldRows.removeFrom(queue, connection, slot, tables);
-        HoldTables holds =
-                HoldTables.of(connection, tables.stream().map(MappedTable::id).toList()::contains, false);
+        HoldTables holds = HoldTables.of(connection, MappedTable.ids(tables)::contains, false);
         // A dead letter whose hold was lost is replayed, so that it holds its aggregate's later events again.
         PublishedIdTable.markLetters(
                 queue,

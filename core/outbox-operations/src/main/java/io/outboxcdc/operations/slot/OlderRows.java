@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.operations.replay.ReplayQueue;
 
 import java.sql.SQLException;
@@ -29,8 +30,8 @@ public record OlderRows(long count, Instant registeredAt) {
     }
 
     public String message() {
-        return count
-                + " rows without a record are older than the pipeline's first slot. They were lost, or published in another way."
+        return Words.count(count, "row without a record is", "rows without a record are")
+                + " older than the pipeline's first slot. Such rows were lost, or published in another way."
                 + " If consumers do not need them, pass --since=" + registeredAt + " --accept-loss.";
     }
 }

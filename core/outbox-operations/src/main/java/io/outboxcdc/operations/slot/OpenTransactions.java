@@ -9,14 +9,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Waits for open write transactions while the old slot still exists. A new slot would wait for them too, and miss their writes.
  * Uses {@code pg_locks}, which every role can read.
  */
-public final class OpenTransactions {
+final class OpenTransactions {
 
     private static final Duration SOON = Duration.ofSeconds(1);
+    private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final long POLL_MILLIS = 100;
 
     private static final String OPEN = """
@@ -28,25 +30,30 @@ public final class OpenTransactions {
 
     private OpenTransactions() {}
 
-    /** Returns the owners of the transactions that outlast the wait. {@code waiting} is notified once if they do not end soon. */
-    public static List<String> await(Connection connection, Duration atMost, Consumer<List<String>> waiting)
+    /** Refuses the operation if a transaction outlasts the wait. */
+    static void await(Connection connection, String slot, Consumer<String> progress)
             throws SQLException, InterruptedException {
         long begin = System.nanoTime();
         boolean notified = false;
         Map<String, String> open = read(connection);
-        while (!open.isEmpty() && System.nanoTime() - begin < atMost.toNanos()) {
+        while (!open.isEmpty() && System.nanoTime() - begin < LIMIT.toNanos()) {
             if (!notified && System.nanoTime() - begin > SOON.toNanos()) {
-                waiting.accept(names(open));
+                progress.accept("Waiting for open transactions to end: " + names(open) + ".");
                 notified = true;
             }
             Thread.sleep(POLL_MILLIS);
             open.keySet().retainAll(read(connection).keySet());
         }
-        return names(open);
+        if (!open.isEmpty()) {
+            SlotChange.refuse(
+                    slot,
+                    List.of("a new slot must wait for transactions that have been open for over " + LIMIT.toMinutes()
+                            + " minutes: " + names(open) + ". End them and retry."));
+        }
     }
 
-    private static List<String> names(Map<String, String> open) {
-        return open.values().stream().distinct().toList();
+    private static String names(Map<String, String> open) {
+        return open.values().stream().distinct().collect(Collectors.joining(", "));
     }
 
     private static Map<String, String> read(Connection connection) throws SQLException {

@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
 
@@ -40,7 +41,9 @@ record OtherChanges(Pipeline pipeline) {
                 ? Optional.empty()
                 : Optional.of("the connector also captures "
                         + String.join(", ", tables.subList(0, Math.min(tables.size(), MAX_NAMES)))
-                        + (tables.size() > MAX_NAMES ? " and " + (tables.size() - MAX_NAMES) + " more tables" : "")
+                        + (tables.size() > MAX_NAMES
+                                ? " and " + Words.count(tables.size() - MAX_NAMES, "more table")
+                                : "")
                         + ", whose skipped changes cannot be replayed");
     }
 

@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.operations.ProgressLog;
@@ -13,6 +14,7 @@ import io.outboxcdc.operations.replay.Skipped;
 import io.outboxcdc.operations.table.ReplayCount;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.HeaderText;
+import io.outboxcdc.operations.topic.IdFilter;
 import io.outboxcdc.operations.topic.RecordTable;
 import io.outboxcdc.operations.topic.RecordTable.Field;
 import io.outboxcdc.operations.topic.TopicLog;
@@ -23,7 +25,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,8 +42,6 @@ final class PublishedIdTable {
 
     /** A query for the ids of the dead letters, including those before a checkpoint. */
     static final String LETTER_IDS = "SELECT id FROM " + TABLE + " WHERE in_kafka AND NOT delivered";
-
-    private static final int FILTER_BITS = 1 << 24;
 
     /** The tolerated difference between the clocks of databases, workers and brokers. */
     private static final Duration CLOCK_SKEW = Duration.ofHours(1);
@@ -91,7 +90,7 @@ final class PublishedIdTable {
                 since.isPresent() ? log.since(log.ranges(), since.get().minus(CLOCK_SKEW)) : log.ranges();
         Map<TopicPartition, Long> read = new HashMap<>();
         Map<TopicPartition, Long> newest = stretches.get(stretches.size() - 1).from();
-        BitSet surveyed = stretches.size() > 1 ? surveyedIds(connection) : new BitSet();
+        IdFilter surveyed = stretches.size() > 1 ? surveyedIds(connection) : new IdFilter(1);
         for (VerifiedHistory.Stretch stretch : stretches) {
             // Read the dead-letter topics in full, because the rows that retention keeps for them can be of any age.
             List<Range> parts = ranges.stream()
@@ -100,16 +99,14 @@ final class PublishedIdTable {
                     .toList();
             // An earlier stretch can span an hour of verified events for the sake of one backdated row.
             Predicate<ConsumerRecord<?, ?>> wanted = record -> topics.isDeadLetter(record)
-                    || record.offset()
-                            >= newest.getOrDefault(new TopicPartition(record.topic(), record.partition()), 0L)
-                    || surveyed.get(
-                            bit(HeaderText.of(record.headers(), HeaderText.ID).orElse("")));
+                    || record.offset() >= newest.getOrDefault(TopicLog.partition(record), 0L)
+                    || surveyed.mayContain(HeaderText.id(record));
             table(connection, topics::isDeadLetter)
                     .load(
                             log,
                             parts,
                             wanted.and(RecordTable::hasRowId),
-                            count -> progress.say(count + " records read"));
+                            count -> progress.say(Words.count(count, "record") + " read"));
             parts.forEach(part -> read.merge(part.partition(), part.end(), Math::max));
         }
         return ranges.stream()
@@ -151,20 +148,16 @@ final class PublishedIdTable {
                         Field.of("topic", "text", ConsumerRecord::topic)));
     }
 
-    private static BitSet surveyedIds(Connection connection) throws SQLException {
-        BitSet ids = new BitSet();
+    private static IdFilter surveyedIds(Connection connection) throws SQLException {
+        IdFilter ids = new IdFilter(1 << 24);
         // The driver streams rows only inside a transaction.
         connection.setAutoCommit(false);
         Sql.forEach(
                 connection,
                 "SELECT id FROM " + RowSurvey.TABLE + " WHERE id IS NOT NULL",
-                row -> ids.set(bit(row.getString(1))));
+                row -> ids.add(row.getString(1)));
         connection.setAutoCommit(true);
         return ids;
-    }
-
-    private static int bit(String id) {
-        return Math.floorMod(id.hashCode(), FILTER_BITS);
     }
 
     private static boolean hasLetters(EventTopics topics, Range range) {

@@ -1,5 +1,6 @@
 package io.outboxcdc.operations.slot;
 
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.operations.slot.RecoveryFacts.OffsetStatus;
 import io.outboxcdc.operations.slot.RecoveryFacts.SlotStatus;
@@ -55,7 +56,7 @@ public record RecoveryPlan(
     RecoveryPlan withRehearsal(SlotReplay.Rehearsal result) {
         List<String> rejected = result.refused().isEmpty()
                 ? List.of()
-                : List.of("the outbox rejects " + result.refused().size() + " events");
+                : List.of("the outbox rejects " + Words.count(result.refused().size(), "event"));
         return new RecoveryPlan(action, options, blockers, concat(losses, rejected), Optional.of(result));
     }
 
@@ -87,8 +88,8 @@ public record RecoveryPlan(
         long uncertain = rehearsal.map(each -> each.removed().uncertain()).orElse(0L);
         if (uncertain > 0 && options.removed().isEmpty()) {
             refusals.add(
-                    uncertain
-                            + " rows may have been delivered, and then compacted, expired, rerouted or hidden by ACLs."
+                    Words.count(uncertain, "row")
+                            + " may have been delivered, and then compacted, expired, rerouted or hidden by ACLs."
                             + " Pass --removed-records=replay to risk duplicates, or --removed-records=skip to risk their loss.");
         }
         return refusals;
@@ -107,8 +108,9 @@ public record RecoveryPlan(
         List<String> reasons = new ArrayList<>();
         rehearsal.get().older().ifPresent(rows -> reasons.add(rows.message()));
         if (rehearsal.get().duplicates() > 0) {
-            reasons.add("The replay would duplicate " + rehearsal.get().duplicates()
-                    + " delivered events, which follow a row without a record or share an id.");
+            reasons.add(
+                    "The replay would duplicate " + Words.count(rehearsal.get().duplicates(), "delivered event")
+                            + " after a row without a record, or with a shared id.");
         }
         return reasons.isEmpty()
                 ? List.of()

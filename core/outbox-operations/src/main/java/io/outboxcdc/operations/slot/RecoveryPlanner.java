@@ -3,6 +3,7 @@ package io.outboxcdc.operations.slot;
 import io.outboxcdc.admin.internal.read.AuditReading;
 import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.client.ledger.Tally;
@@ -197,9 +198,9 @@ public final class RecoveryPlanner {
         VerifyResult result = verify((finding, id, place) -> {}, true);
         Tally tally = result.tally();
         if (tally.count(Kind.LOST) == 0 && tally.count(Kind.ON_THE_WAY) > result.held()) {
-            throw new OperationException("Cannot tell yet whether " + tally.count(Kind.ON_THE_WAY)
-                    + " events are pending or lost: slot " + target.slot()
-                    + " has not confirmed them. Retry with a longer --wait. Nothing was changed.");
+            throw new OperationException("Cannot tell yet whether "
+                    + Words.count(tally.count(Kind.ON_THE_WAY), "event is", "events are") + " pending or lost: slot "
+                    + target.slot() + " has not confirmed all rows. Retry with a longer --wait. Nothing was changed.");
         }
         return tally.count(Kind.LOST) > 0;
     }

@@ -83,7 +83,7 @@ record RecoveryRisks(Connection connection, Pipeline pipeline) {
     List<String> possibleLosses(String slot, List<MappedTable> tables) throws SQLException {
         List<String> losses = new ArrayList<>();
         OtherChanges others = new OtherChanges(pipeline);
-        others.loss(connection, tables.stream().map(MappedTable::id).toList()).ifPresent(losses::add);
+        others.loss(connection, MappedTable.ids(tables)).ifPresent(losses::add);
         if (others.capturesMessages()) {
             losses.add("events written as logical decoding messages exist only in the WAL");
         }

@@ -2,6 +2,7 @@ package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.operations.replay.ReplayQueue;
 
 import java.sql.Connection;
@@ -77,7 +78,7 @@ final class ReplayTransaction {
             lockFailed(attempt);
         }
         queueBacklog();
-        progress.accept("Reinserting " + queue.size() + " events.");
+        progress.accept("Reinserting " + Words.count(queue.size(), "event") + ".");
         if (lockFirst) {
             for (int attempt = 1; !pause.tryLock(); attempt++) {
                 lockFailed(attempt);
@@ -123,7 +124,7 @@ final class ReplayTransaction {
                 return;
             }
             previous = took;
-            progress.accept("Catching up with writers: " + events + " events so far.");
+            progress.accept("Catching up with writers: " + Words.count(events, "event") + " so far.");
         }
     }
 

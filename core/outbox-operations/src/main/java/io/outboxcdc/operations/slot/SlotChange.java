@@ -33,7 +33,6 @@ public record SlotChange(
         String slot,
         OutboxTables tables,
         Supplier<Optional<Connector>> connector) {
-    private static final Duration OPEN_TRANSACTIONS = Duration.ofMinutes(5);
 
     /** What the operation would lose, and why it must not be applied, if there is a reason. */
     public record Plan(SlotContext found, SlotOperation operation, Loss loss, List<String> blockers) {}
@@ -62,17 +61,12 @@ public record SlotChange(
     /** Plans the replay. This is a separate step, because it reads the outbox and all topics. */
     public PlannedReplay planReplay(Plan plan, Instant since, Optional<RecoveryKafka> kafka, Duration maxWritePause)
             throws SQLException, InterruptedException {
-        SlotReplay replay =
-                new SlotReplay(connection, slot, plan.found().server().oldestOpen(), tables, maxWritePause);
+        long oldestOpen = plan.found().server().oldestOpen();
+        SlotReplay replay = new SlotReplay(connection, slot, oldestOpen, tables, maxWritePause);
         Optional<List<String>> topics = kafka.isEmpty()
                 ? Optional.empty()
-                : Optional.of(replay.skip(new Incident(
-                        connection,
-                        slot,
-                        tables,
-                        kafka.get(),
-                        Optional.of(since),
-                        plan.found().server().oldestOpen())));
+                : Optional.of(replay.skip(
+                        new Incident(connection, slot, tables, kafka.get(), Optional.of(since), oldestOpen)));
         return new PlannedReplay(replay, since, replay.rehearse(since), topics);
     }
 
@@ -82,26 +76,11 @@ public record SlotChange(
         }
     }
 
-    static void awaitOpenTransactions(Connection connection, String slot, Consumer<String> progress)
-            throws SQLException, InterruptedException {
-        List<String> open = OpenTransactions.await(
-                connection,
-                OPEN_TRANSACTIONS,
-                names -> progress.accept("Waiting for open transactions to end: " + String.join(", ", names) + "."));
-        if (!open.isEmpty()) {
-            refuse(
-                    slot,
-                    List.of("a new slot must wait for transactions that have been open for over "
-                            + OPEN_TRANSACTIONS.toMinutes() + " minutes: " + String.join(", ", open)
-                            + ". End them and retry."));
-        }
-    }
-
     /** Returns the slot's new state. */
     public SlotContext apply(Plan plan, Optional<PlannedReplay> replay, Consumer<String> progress)
             throws SQLException, InterruptedException {
         if (plan.operation() instanceof SlotOperation.Recreate) {
-            awaitOpenTransactions(connection, slot, progress);
+            OpenTransactions.await(connection, slot, progress);
         }
         // Minutes may have passed since the plan.
         SlotDatabase database = database();
@@ -157,9 +136,7 @@ public record SlotChange(
     }
 
     private List<TableId> outboxes() throws SQLException {
-        return tables.named().isEmpty()
-                ? tables.routed(connection)
-                : tables.selected(connection).stream().map(MappedTable::id).toList();
+        return tables.named().isEmpty() ? tables.routed(connection) : MappedTable.ids(tables.selected(connection));
     }
 
     static OperationException incomplete(String slot, SQLException cause, Supplier<Optional<Connector>> connector) {

@@ -6,7 +6,6 @@ import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Reading;
-import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.PostgresOnly;
@@ -15,7 +14,6 @@ import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -60,19 +58,19 @@ public record SlotConnector(String name, URI url, ConnectClient client, Supplier
 
     /** The connector's current state and offset. */
     public SlotContext.Connector read() {
-        Reading<Map<String, ConnectorFacts>> reading = newReader.get().read();
-        ConnectorFacts found = reading.value()
-                .orElseThrow(() -> new OperationException(reading.reason().orElse("") + "."))
-                .get(name);
+        ConnectorFacts found = all(newReader.get()).get(name);
         if (found == null) {
             throw missing();
         }
         PostgresOnly.require(Pipeline.of(found.config()));
-        Optional<StoredOffset> offset = found.offset()
-                .value()
-                .orElseThrow(() -> new OperationException("Cannot read the offset of connector " + name + ": "
-                        + found.offset().reason().orElse("") + "."));
-        return SlotContext.Connector.of(found, offset);
+        return SlotContext.Connector.of(found);
+    }
+
+    /** The cluster's connectors. Fails if Connect cannot be read. */
+    public static Map<String, ConnectorFacts> all(ConnectReader reader) {
+        Reading<Map<String, ConnectorFacts>> reading = reader.read();
+        return reading.value()
+                .orElseThrow(() -> new OperationException(reading.reason().orElse("") + "."));
     }
 
     private OperationException missing() {

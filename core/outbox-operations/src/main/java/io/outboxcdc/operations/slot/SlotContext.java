@@ -4,9 +4,11 @@ import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.OffsetCheck;
+import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.operations.OperationException;
 
 import java.util.List;
 import java.util.Map;
@@ -65,6 +67,14 @@ public record SlotContext(Server server, Optional<ReplicationSlot> slot, Optiona
         private static final String DEFAULT_SLOT = "debezium";
 
         private static final String DEFAULT_PUBLICATION = "dbz_publication";
+
+        /** Fails if the offset could not be read, which must not count as no offset. */
+        public static Connector of(ConnectorFacts found) {
+            Reading<Optional<StoredOffset>> offset = found.offset();
+            String problem = "Cannot read the offset of connector " + found.name() + ": "
+                    + offset.reason().orElse("");
+            return of(found, offset.value().orElseThrow(() -> new OperationException(problem + ".")));
+        }
 
         public static Connector of(ConnectorFacts found, Optional<StoredOffset> offset) {
             Map<String, String> config = found.config();

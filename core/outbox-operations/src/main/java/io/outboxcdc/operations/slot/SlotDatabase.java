@@ -127,7 +127,7 @@ public final class SlotDatabase {
      * recreation that no replay has repaired. True without an audit log.
      */
     public boolean mayHavePassedGap() throws SQLException {
-        if (registry().read().stream().anyMatch(SlotRegistration::lostByKafka)) {
+        if (registry.lostByKafka()) {
             return true;
         }
         for (TableId outbox : outboxes) {
@@ -189,8 +189,7 @@ public final class SlotDatabase {
             Sql.execute(connection, "SELECT pg_replication_slot_advance(?, ?::pg_lsn)", name, to.toString());
             connection.commit();
         } finally {
-            connection.rollback();
-            connection.setAutoCommit(true);
+            Sql.endTransaction(connection);
         }
     }
 

@@ -164,7 +164,7 @@ public final class SlotRecovery {
     }
 
     private void recreateSlot(SlotContext planned, Loss loss) throws SQLException, InterruptedException {
-        SlotChange.awaitOpenTransactions(planner.connection(), slot, progress);
+        OpenTransactions.await(planner.connection(), slot, progress);
         SlotContext now = database.read(Optional.of(connector.read()));
         SlotChange.refuse(slot, SlotPreconditions.unlessIdle(slot, now));
         // Patroni recreates a permanent slot by itself, and any usable slot can carry the replay.

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.operations.replay.OtherSlots;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrder;
@@ -95,7 +96,7 @@ public final class SlotReplay {
     public record Result(long events, long duplicates, Optional<Lsn> advancedTo) {
 
         String summary() {
-            return "Replayed " + events() + " events."
+            return "Replayed " + Words.count(events, "event") + "."
                     + (advancedTo().isPresent()
                             ? ""
                             : " The slot holds changes that the outbox lacks, so it keeps its position and delivers its contents before the replayed events.");
@@ -135,14 +136,9 @@ public final class SlotReplay {
                     effects,
                     skipped,
                     OtherSlots.read(connection, tables, List.of(slot)),
-                    OlderRows.in(
-                            queue,
-                            SlotRegistry.of(
-                                    connection,
-                                    slot,
-                                    tables.stream().map(MappedTable::id).toList())));
+                    OlderRows.in(queue, SlotRegistry.of(connection, slot, MappedTable.ids(tables))));
         } finally {
-            endTransaction();
+            Sql.endTransaction(connection);
         }
     }
 
@@ -186,7 +182,7 @@ public final class SlotReplay {
             RowOrigins.prepare(connection, outbox, incident.isEmpty(), progress);
             savePositions(since);
         } finally {
-            endTransaction();
+            Sql.endTransaction(connection);
         }
         Result result;
         try (Connection control = RecoverySession.open(address, CONTROL_TIMEOUT);
@@ -197,7 +193,7 @@ public final class SlotReplay {
             connection.setAutoCommit(false);
             result = replay(since, control, stream, progress);
         } finally {
-            endTransaction();
+            Sql.endTransaction(connection);
         }
         RecoverySession.setTimeout(connection, timeout);
         if (result.advancedTo().isPresent()) {
@@ -268,12 +264,5 @@ public final class SlotReplay {
 
     private MissingEvents missing(Instant since) {
         return new MissingEvents(connection, slot, tables, since, oldestOpen, removed, incident, outbox.pipeline());
-    }
-
-    private void endTransaction() throws SQLException {
-        if (!connection.isClosed() && !connection.getAutoCommit()) {
-            connection.rollback();
-            connection.setAutoCommit(true);
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.sql.internal.Backoff;
@@ -131,7 +132,7 @@ public final class SlotWatcher {
         long events = recovery.apply(plan).map(SlotReplay.Result::events).orElse(0L);
         stoppedOn = Optional.empty();
         if (recovery.awaitTask()) {
-            report(State.RECOVERED, "Replayed " + events + " events, and the task is reading the slot.");
+            report(State.RECOVERED, "Replayed " + Words.count(events, "event") + ", and the task is reading the slot.");
         } else {
             recovery.undoneResume().ifPresent(advice -> report(State.WAITING, advice));
         }

@@ -14,6 +14,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -37,6 +38,15 @@ public record MappedTable(TableId id, String name, Router router, Map<String, Co
 
     public static boolean hasTimeZone(Column column) {
         return column.type().equals(TIMESTAMPTZ);
+    }
+
+    public static List<TableId> ids(List<MappedTable> tables) {
+        return tables.stream().map(MappedTable::id).toList();
+    }
+
+    /** Whether unrelated events of these tables can have the same id. */
+    public static boolean idsMayClash(List<MappedTable> tables) {
+        return tables.stream().filter(table -> !table.hasUuids()).count() > 1;
     }
 
     /** How far a row's creation time may differ from the server's clock. */
@@ -83,6 +93,27 @@ public record MappedTable(TableId id, String name, Router router, Map<String, Co
     /** Whether ids are UUIDs. Ids of other types may also occur in other tables and other pipelines. */
     public boolean hasUuids() {
         return column(ColumnRole.ID).type().equals("uuid");
+    }
+
+    /** Whether the table has the columns of {@code sql/65_polling.sql}. Unmarked rows are the relay's, even after a handover. */
+    public boolean hasRelayColumns() {
+        return columns.keySet().containsAll(List.of("published_at", "seq", "attempts"));
+    }
+
+    /** Whether the polling relay publishes new rows. If a connector does, {@code published_at} has a default. */
+    public boolean isRelayed() {
+        return hasRelayColumns()
+                && !Objects.requireNonNull(columns.get("published_at")).hasDefault();
+    }
+
+    /** The names of the columns that every comparison with Kafka reads. */
+    public List<String> comparedColumns() {
+        return Stream.concat(
+                        Stream.of(ColumnRole.ID, ColumnRole.AGGREGATE_TYPE, ColumnRole.KEY)
+                                .map(this::column),
+                        timeColumn().stream())
+                .map(Column::name)
+                .toList();
     }
 
     public boolean hasIntegerIds() {

@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.topic;
 
 import io.outboxcdc.admin.kafka.RecordText;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Headers;
 
 import java.util.Optional;
@@ -20,8 +21,8 @@ public final class HeaderText {
         return RecordText.header(headers, name);
     }
 
-    /** Removes the quotes or the schema envelope that Connect's {@code JsonConverter} puts around a header or a key. */
-    public static String unwrap(String text) {
-        return RecordText.unwrap(text);
+    /** The event id; empty text if the record has none. */
+    public static String id(ConsumerRecord<?, ?> record) {
+        return of(record.headers(), ID).orElse("");
     }
 }

@@ -26,6 +26,10 @@ public interface TopicLog extends AutoCloseable {
         return policy == null || policy.value().contains(TopicConfig.CLEANUP_POLICY_COMPACT);
     }
 
+    static TopicPartition partition(ConsumerRecord<?, ?> record) {
+        return new TopicPartition(record.topic(), record.partition());
+    }
+
     /** All visible topics of the cluster. */
     Set<String> topics();
 

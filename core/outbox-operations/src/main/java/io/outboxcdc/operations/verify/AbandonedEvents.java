@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.verify;
 
 import io.outboxcdc.admin.internal.state.Divergence;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.client.ledger.Finding;
 
 import java.time.Instant;
@@ -88,10 +89,10 @@ final class AbandonedEvents implements FindingSink {
         }
         return Optional.of(start
                 + (lastWithRow().isEmpty() && !newest.isEmpty()
-                        ? "None of the last " + newest.size()
-                                + " events before it has a row, so lost rows cannot be told from deleted ones. All count as unknown."
-                        : "The last " + events().size()
-                                + " events before it have no row. See docs/how-to/fail-over.md#after-a-failover."));
+                        ? "No row was found for the last " + Words.count(newest.size(), "event")
+                                + " before it, so lost rows cannot be told from deleted ones. All count as unknown."
+                        : "The last " + Words.count(events().size(), "event before it has", "events before it have")
+                                + " no row. See docs/how-to/fail-over.md#after-a-failover."));
     }
 
     private OptionalLong lastWithRow() {

@@ -1,5 +1,6 @@
 package io.outboxcdc.operations.verify;
 
+import io.outboxcdc.admin.kafka.RecordText;
 import io.outboxcdc.client.ledger.Aggregate;
 import io.outboxcdc.client.ledger.Position;
 import io.outboxcdc.client.ledger.Reconciliation;
@@ -87,7 +88,7 @@ final class Comparison implements AutoCloseable {
             sink.filtered();
             return false;
         }
-        UUID key = ids.key(HeaderText.unwrap(text(row, 1)));
+        UUID key = ids.key(RecordText.unwrap(text(row, 1)));
         Aggregate aggregate = new Aggregate(text(row, 2), text(row, 3));
         long time = Objects.requireNonNullElse(row.getObject(4, Long.class), UNKNOWN_TIME);
         long major = row.getLong(5);

@@ -74,9 +74,7 @@ public record Focus(
                         .isPresent()) {
             return false;
         }
-        return tables.stream()
-                        .allMatch(
-                                table -> table.time().isPresent() && !new OutboxColumns(table, false, false).relayed())
+        return tables.stream().allMatch(table -> table.time().isPresent() && !table.isRelayed())
                 && MappedTable.showTransactions(connection, tables);
     }
 

@@ -3,6 +3,7 @@ package io.outboxcdc.operations.verify;
 import io.outboxcdc.client.ledger.Position;
 import io.outboxcdc.operations.delivery.Fact;
 import io.outboxcdc.operations.delivery.Route;
+import io.outboxcdc.operations.topic.TopicLog;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
@@ -54,7 +55,7 @@ final class Labels {
     }
 
     Position of(ConsumerRecord<?, ?> record, boolean letter, int replays) {
-        Lane lane = new Lane(new TopicPartition(record.topic(), record.partition()), letter, replays);
+        Lane lane = new Lane(TopicLog.partition(record), letter, replays);
         return new Position(number(lane, lanes), record.offset());
     }
 

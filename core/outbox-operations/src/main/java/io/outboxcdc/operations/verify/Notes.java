@@ -1,5 +1,6 @@
 package io.outboxcdc.operations.verify;
 
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.client.ledger.Tally;
 import io.outboxcdc.operations.delivery.Outcome;
@@ -31,8 +32,8 @@ final class Notes {
         if (options.eventId().isEmpty()) {
             add(
                     absences.held() > 0,
-                    absences.held()
-                            + " of the events on the way are held after a dead letter: see docs/how-to/release-a-held-aggregate.md.");
+                    Words.count(absences.held(), "of the events on the way is", "of the events on the way are")
+                            + " held after a dead letter: see docs/how-to/release-a-held-aggregate.md.");
             scope(comparison);
             order();
         }
@@ -89,8 +90,8 @@ final class Notes {
                 "Events that seem late may be duplicates: their topic is compacted, or has dropped its oldest records.");
         add(
                 absences.count(Outcome.DELIVERED) > 0,
-                "Kafka no longer shows " + absences.count(Outcome.DELIVERED)
-                        + " events that the audit has verified. They count as delivered.");
+                "Kafka no longer shows " + Words.count(absences.count(Outcome.DELIVERED), "event")
+                        + " that the audit has verified. Such events count as delivered.");
         add(
                 comparison.filtered() > 0,
                 "Rows not compared, because transform " + String.join(", ", comparison.filters())
@@ -113,9 +114,19 @@ final class Notes {
         add(
                 rows.rows() > 0 && !rows.absentTypes().isEmpty(),
                 "No selected row has aggregate type " + String.join(", ", rows.absentTypes()) + ".");
-        add(comparison.withoutId() > 0, comparison.withoutId() + " records have no valid id header and were ignored.");
-        add(comparison.discarded() > 0, comparison.discarded() + " dead letters were discarded and are not faults.");
-        add(comparison.replays() > 0, comparison.replays() + " records are replays and do not count as duplicates.");
+        add(
+                comparison.withoutId() > 0,
+                "Ignored " + Words.count(comparison.withoutId(), "record") + " without a valid id header.");
+        add(
+                comparison.discarded() > 0,
+                Words.count(comparison.discarded(), "dead letter was", "dead letters were")
+                        + " discarded, which is not a fault.");
+        add(
+                comparison.replays() > 0,
+                Words.count(
+                        comparison.replays(),
+                        "record is a replay, not a duplicate.",
+                        "records are replays, not duplicates."));
         options.readSince()
                 .ifPresent(since ->
                         notes.add("Because of --look-back, duplicates and order errors that involve records before "
@@ -130,22 +141,22 @@ final class Notes {
                 "Order was not checked. Set track_commit_timestamp = on, or name a counter with --order-by.");
         add(
                 !unordered && tally.withoutSequence() > 0,
-                "The order of " + tally.withoutSequence() + " events was not checked: " + source
-                        + " gives no position for them.");
+                "The order of " + Words.count(tally.withoutSequence(), "event") + " was not checked: " + source
+                        + " gives no position.");
         add(
                 tally.tied() > 0,
-                tally.tied() + " events have the same " + source
-                        + " as an earlier event of their aggregate, so their relative order was not checked."
+                Words.count(tally.tied(), "event has", "events have") + " the same " + source
+                        + " as an earlier event of the aggregate, so their relative order was not checked."
                         + (rows.order() instanceof OrderSource.CommitTime
                                 ? " This applies to the rows of one INSERT, and to rows rewritten by ALTER TABLE."
                                 : ""));
         add(
                 tally.sentAgain() > 0,
-                tally.sentAgain() + " events are redriven dead letters. Their order was not checked.");
+                "The order of " + Words.count(tally.sentAgain(), "redriven dead letter") + " was not checked.");
         add(
                 tally.spreadAggregates() > 0,
-                tally.spreadAggregates()
-                        + " aggregates have events in more than one partition. Kafka keeps no order across partitions.");
+                Words.count(tally.spreadAggregates(), "aggregate has", "aggregates have")
+                        + " events in more than one partition. Kafka keeps no order across partitions.");
     }
 
     private void add(boolean applies, String note) {

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Builds the query that reads one table for the comparison.
@@ -30,20 +29,8 @@ record OutboxColumns(MappedTable mapped, boolean commitTimes, boolean validatesI
 
     static final String COMMIT_TIME = "pg_xact_commit_timestamp(xmin)";
 
-    private static final String PUBLISHED_AT = "published_at";
-
     String table() {
         return mapped.name();
-    }
-
-    /** Whether the table has the columns of {@code sql/65_polling.sql}. Unmarked rows are the relay's, even after a handover. */
-    boolean marked() {
-        return mapped.columns().keySet().containsAll(List.of(PUBLISHED_AT, "seq", "attempts"));
-    }
-
-    /** Whether the polling relay publishes new rows. */
-    boolean relayed() {
-        return marked() && !column(PUBLISHED_AT).hasDefault();
     }
 
     /** The row's time. The commit time substitutes for a missing column if the query reads it anyway. */
@@ -53,10 +40,7 @@ record OutboxColumns(MappedTable mapped, boolean commitTimes, boolean validatesI
 
     /** The columns that the query reads. */
     List<String> columnsRead(OrderSource order, boolean sinceCommit) {
-        Set<String> columns = new LinkedHashSet<>();
-        Stream.of(ColumnRole.ID, ColumnRole.AGGREGATE_TYPE, ColumnRole.KEY)
-                .forEach(each -> columns.add(mapped.column(each).name()));
-        mapped.timeColumn().ifPresent(time -> columns.add(time.name()));
+        Set<String> columns = new LinkedHashSet<>(mapped.comparedColumns());
         if (sinceCommit) {
             columns.add("xmin");
         }
@@ -67,8 +51,8 @@ record OutboxColumns(MappedTable mapped, boolean commitTimes, boolean validatesI
         } else if (order instanceof OrderSource.Member member) {
             columns.add(member.column());
         }
-        if (marked()) {
-            columns.add(PUBLISHED_AT);
+        if (mapped.hasRelayColumns()) {
+            columns.add("published_at");
         }
         return List.copyOf(columns);
     }
@@ -95,7 +79,7 @@ record OutboxColumns(MappedTable mapped, boolean commitTimes, boolean validatesI
                         "CASE WHEN isfinite(%1$s) THEN (extract(epoch FROM least(%1$s, '9999-12-31')) * 1000000)::bigint END"
                                 ::formatted)
                 .orElse("NULL::bigint");
-        if (marked()) {
+        if (mapped.hasRelayColumns()) {
             micros = "CASE WHEN published_at IS NULL THEN " + UNPUBLISHED + " ELSE " + micros + " END";
         }
         String select = "SELECT %s, %s, %s, %s, %s, "

@@ -104,20 +104,23 @@ public final class OutboxDatabase implements AutoCloseable {
         List<MappedTable> selected = options.tables().selectedIfAny(connection);
         List<OutboxColumns> tables = new ArrayList<>();
         boolean commitTimes = Sql.tracksCommitTimes(connection);
-        for (MappedTable table : options.tables().sharingIds(connection)) {
+        List<MappedTable> all = options.tables().sharingIds(connection);
+        for (MappedTable table : all) {
             tables.add(new OutboxColumns(
                     table, commitTimes, connection.getMetaData().getDatabaseMajorVersion() >= 16));
         }
-        OrderSource order = order(tables.stream().anyMatch(OutboxColumns::relayed), commitTimes);
+        OrderSource order = order(all.stream().anyMatch(MappedTable::isRelayed), commitTimes);
         String scope = Poolers.adapt(connection) ? "LOCAL" : "SESSION";
         connection.setAutoCommit(false);
         Sql.execute(connection, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY; SET LOCAL jit = off");
         // Rows that a policy hides from this role would look deleted.
         Sql.execute(connection, "SET " + scope + " row_security = off");
         // The first query takes the snapshot, so the position comes after every row in it.
-        Instant readAt = Instant.parse(
-                text("SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.US\"Z\"')"));
-        String position = text(
+        Instant readAt = Instant.parse(Sql.text(
+                connection,
+                "SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.US\"Z\"')"));
+        String position = Sql.text(
+                connection,
                 "SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_insert_lsn() END)::text");
         long beforeXid = Sql.number(connection, "SELECT pg_snapshot_xmin(pg_current_snapshot())");
         List<String> published = new ArrayList<>();
@@ -126,8 +129,8 @@ public final class OutboxDatabase implements AutoCloseable {
                     ? RowSelection.of(options, table, usesCommitTime(table), tables.size() == 1)
                     : new RowSelection("false", "true", Optional.empty(), List.of());
             read(table, order, choice.within(focus.rows().apply(table.mapped())), comparison, evidence);
-            if (table.relayed()) {
-                published.add("(" + table.isPublishedUpTo(text(table.lastUnpublished())) + ")");
+            if (table.mapped().isRelayed()) {
+                published.add("(" + table.isPublishedUpTo(Sql.text(connection, table.lastUnpublished())) + ")");
             }
         }
         connection.commit();
@@ -141,8 +144,8 @@ public final class OutboxDatabase implements AutoCloseable {
                 readAt,
                 List.copyOf(absentTypes),
                 published.isEmpty() ? Optional.empty() : Optional.of("SELECT " + String.join(" AND ", published)),
-                tables.stream().anyMatch(OutboxColumns::marked),
-                tables.stream().filter(table -> !table.mapped().hasUuids()).count() > 1);
+                all.stream().anyMatch(MappedTable::hasRelayColumns),
+                MappedTable.idsMayClash(all));
     }
 
     @Override
@@ -167,7 +170,7 @@ public final class OutboxDatabase implements AutoCloseable {
     }
 
     private boolean usesCommitTime(OutboxColumns table) {
-        return options.since().isPresent() && !table.relayed() && table.commitTimes();
+        return options.since().isPresent() && !table.mapped().isRelayed() && table.commitTimes();
     }
 
     private void read(
@@ -188,7 +191,7 @@ public final class OutboxDatabase implements AutoCloseable {
                     table.query(
                             order,
                             choice,
-                            table.relayed() ? Map.of() : evidence.about(AuditEvidence.Row.of(mapped)),
+                            mapped.isRelayed() ? Map.of() : evidence.about(AuditEvidence.Row.of(mapped)),
                             replays),
                     row -> {
                         comparison.addRow(mapped, row);
@@ -215,7 +218,7 @@ public final class OutboxDatabase implements AutoCloseable {
     }
 
     private CannotVerifyException refusal(OutboxColumns table, OrderSource order) throws SQLException {
-        String role = text("SELECT quote_ident(current_user)");
+        String role = Sql.text(connection, "SELECT quote_ident(current_user)");
         List<String> columns = new ArrayList<>();
         for (String column : table.columnsRead(order, usesCommitTime(table))) {
             columns.addAll(Sql.texts(connection, "SELECT quote_ident(?)", column));
@@ -228,9 +231,5 @@ public final class OutboxDatabase implements AutoCloseable {
                                 String.join(", ", columns),
                                 DetachedPartitions.missingGrant(
                                         connection, table.mapped().id(), role)));
-    }
-
-    private String text(String query) throws SQLException {
-        return Sql.text(connection, query);
     }
 }

@@ -74,7 +74,7 @@ record RowSelection(String compared, String read, Optional<String> sharingAnId, 
     }
 
     private static Optional<String> commitTime(OutboxColumns columns, boolean sinceCommit) {
-        if (columns.relayed()) {
+        if (columns.mapped().isRelayed()) {
             // The relay's UPDATE replaces the row's commit timestamp. Use published_at, which is after the original
             // commit.
             return Optional.of("coalesce(published_at, 'infinity')");

@@ -30,21 +30,10 @@ import java.util.Set;
 /**
  * Reads the rows in one snapshot, waits until the slots confirm a position after them, then reads the topics to their ends. A
  * missing row is therefore not in flight. Records written after the start are not expected to have a row.
+ *
+ * @param full whether to ignore the audit's checkpoints
  */
-public final class Verification {
-
-    private final VerifyOptions options;
-    private final ProgressLog progress;
-    private final FindingSink sink;
-    private final boolean full;
-
-    /** {@code full} ignores the audit's checkpoints. */
-    public Verification(VerifyOptions options, ProgressLog progress, FindingSink sink, boolean full) {
-        this.options = options;
-        this.progress = progress;
-        this.sink = sink;
-        this.full = full;
-    }
+public record Verification(VerifyOptions options, ProgressLog progress, FindingSink sink, boolean full) {
 
     /** Throws {@link CannotVerifyException} if the outbox or Kafka cannot be read. */
     public VerifyResult run() throws InterruptedException {
@@ -86,22 +75,22 @@ public final class Verification {
     private Pass pass(Optional<Connection> session, Focus requested, boolean mayNarrow) throws InterruptedException {
         sink.restart();
         try (OutboxDatabase database = new OutboxDatabase(options, progress, session);
-                PipelineTopics topics = new PipelineTopics(
+                KafkaTopicLog log = new KafkaTopicLog(
                         TopicScanner.headersOnly(options.client(), options.readUncommitted()),
                         options.topics(),
-                        options.readUncommitted())) {
-            TopicLog log = new KafkaTopicLog(topics.kafka(), options.topics());
+                        options.grace(),
+                        progress)) {
             Focus focus = mayNarrow ? Focus.fromCheckpoint(database.connection(), options, log) : requested;
             // An absent row leads from a checkpoint to a second pass, which explains it.
             AuditEvidence evidence = focus.offsets().isEmpty()
                     ? AuditEvidence.read(database.connection(), options.tables(), options.slots(), log, !full)
                     : AuditEvidence.none();
             List<MappedTable> tables = options.tables().selectedIfAny(database.connection());
-            topics.include(database.topics(focus));
+            log.include(database.topics(focus));
             Routes routes = new Routes(options.tables(), options.topics(), log.topics(), log::isHidden);
             try (Comparison comparison = new Comparison(
-                    options, sink, routes, () -> TopicCleanup.read(log, topics.names(), evidence.search(), tables))) {
-                return compare(database, topics, comparison, evidence, focus, session.isPresent());
+                    options, sink, routes, () -> TopicCleanup.read(log, log.names(), evidence.search(), tables))) {
+                return compare(database, log, comparison, evidence, focus, session.isPresent());
             }
         } catch (SQLException e) {
             throw new CannotVerifyException("Cannot read the outbox: " + SqlErrors.firstLine(e), e);
@@ -114,36 +103,34 @@ public final class Verification {
 
     private Pass compare(
             OutboxDatabase database,
-            PipelineTopics topics,
+            KafkaTopicLog log,
             Comparison comparison,
             AuditEvidence evidence,
             Focus focus,
             boolean othersFound)
             throws SQLException, InterruptedException {
-        Map<TopicPartition, Long> endsBefore = topics.ends();
-        Map<TopicPartition, Long> beginningsBefore = topics.beginnings();
+        Map<TopicPartition, Long> endsBefore = log.ends();
+        Map<TopicPartition, Long> beginningsBefore = log.beginnings();
         RowsRead rows = database.readInto(comparison, evidence, focus);
         // The snapshot may contain the first row of a new aggregate type.
-        topics.include(database.topics(focus));
+        log.include(database.topics(focus));
         SlotScope scope = SlotScope.read(database.connection(), options, rows);
         DeliveryState slots = scope.await(database.connection(), rows, options.grace(), progress);
         comparison.readWithheld(database.connection(), rows.tables(), rows.beforeXid());
-        Set<TopicPartition> unreadable = topics.awaitTransactions(
-                topic -> Destination.matches(options.topics().deadLetters(), topic) || !comparison.isCopy(topic),
-                options.grace(),
-                progress);
+        Set<TopicPartition> unreadable = log.outlastingTransactions(topic -> !options.readUncommitted()
+                && (Destination.matches(options.topics().deadLetters(), topic) || !comparison.isCopy(topic)));
         Unread unread = new Unread(DetachedPartitions.read(database.connection(), rows.tables(), options), unreadable);
         boolean mayBeFirstEvent = options.eventId().isPresent() && slots == DeliveryState.BEHIND;
         // After a change of routing, no topic exists until the next event.
         boolean explained =
                 mayBeFirstEvent || evidence.vouches() || !focus.offsets().isEmpty();
-        if (topics.ends().isEmpty() && rows.rows() > comparison.filtered() && !explained) {
+        if (log.ends().isEmpty() && rows.rows() > comparison.filtered() && !explained) {
             throw new CannotVerifyException(
                     "No topic matches " + options.topics()
                             + ". Check --topics and --dead-letter-topic, and that the Kafka user has the DESCRIBE and READ ACLs on them.");
         }
-        readRecords(topics, comparison, endsBefore, rows, focus);
-        VerifyResult result = evaluate(topics, comparison, rows, scope, slots, unread, othersFound);
+        readRecords(log, comparison, endsBefore, rows, focus);
+        VerifyResult result = evaluate(log, comparison, rows, scope, slots, unread, othersFound);
         for (String note : focus.notes()) {
             result = result.withNote(note);
         }
@@ -154,28 +141,23 @@ public final class Verification {
                 needsOlderRecords
                         || (hasMissingOrOutOfOrder(result.tally())
                                 && (options.readSince().isPresent()
-                                        || !topics.beginnings().entrySet().containsAll(beginningsBefore.entrySet()))));
+                                        || !log.beginnings().entrySet().containsAll(beginningsBefore.entrySet()))));
     }
 
     private void readRecords(
-            PipelineTopics topics,
-            Comparison comparison,
-            Map<TopicPartition, Long> endsBefore,
-            RowsRead rows,
-            Focus focus)
+            KafkaTopicLog log, Comparison comparison, Map<TopicPartition, Long> endsBefore, RowsRead rows, Focus focus)
             throws SQLException {
         boolean uuids = rows.tables().stream().allMatch(MappedTable::hasUuids);
-        topics.read(options.readSince(), focus.offsets(), progress, batch -> {
+        log.read(options.readSince(), focus.offsets(), batch -> {
             if (!batch.isEmpty()) {
-                TopicPartition partition =
-                        new TopicPartition(batch.get(0).topic(), batch.get(0).partition());
+                TopicPartition partition = TopicLog.partition(batch.get(0));
                 comparison.addRecords(batch, endsBefore.getOrDefault(partition, 0L), uuids);
             }
         });
     }
 
     private VerifyResult evaluate(
-            PipelineTopics topics,
+            KafkaTopicLog log,
             Comparison comparison,
             RowsRead rows,
             SlotScope scope,
@@ -193,9 +175,9 @@ public final class Verification {
         notes.addAll(unread.notes());
         if (options.eventId().isPresent()
                 && (tally.count(Kind.LOST) > 0 || (rows.rows() == 0 && tally.count(Kind.UNKNOWN) == 0))) {
-            notes.add("Searched the visible topics that match " + topics.searched() + ".");
+            notes.add("Searched the visible topics that match " + log.searched() + ".");
             if (rows.rows() == 0) {
-                unsearchedTopicsNote(topics).ifPresent(notes::add);
+                unsearchedTopicsNote(log).ifPresent(notes::add);
             }
         }
         // If tables share ids, an event of one table can be mistaken for the redrive of another table's dead letter.
@@ -203,9 +185,9 @@ public final class Verification {
         return new VerifyResult(
                 rows.tableNames(),
                 tally,
-                topics.records(),
+                log.records(),
                 comparison.withoutId(),
-                topics.names(),
+                log.names(),
                 slots,
                 rows.order(),
                 unread.isNothing() && rows.absentTypes().isEmpty() && !orderByHasNoEffect(tally) && !ambiguous,
@@ -215,10 +197,10 @@ public final class Verification {
     }
 
     /** If the topics to read are derived from the rows, an event without a row can be in a topic that was not read. */
-    private Optional<String> unsearchedTopicsNote(PipelineTopics topics) {
-        EventTopics searched = topics.searched();
+    private Optional<String> unsearchedTopicsNote(KafkaTopicLog log) {
+        EventTopics searched = log.searched();
         String advice = " Name the event's topic with --topics.";
-        if (topics.names().stream().allMatch(name -> Destination.matches(searched.deadLetters(), name))) {
+        if (log.names().stream().allMatch(name -> Destination.matches(searched.deadLetters(), name))) {
             return Optional.of("No event topic was searched." + advice);
         }
         return searched.origin() == options.topics().origin()

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * The result of a comparison. It is {@code complete} if all selected rows, types and topics were read, and a requested order was checked.
@@ -67,25 +67,12 @@ public record VerifyResult(
     }
 
     VerifyResult withNote(String note) {
-        List<String> all = new ArrayList<>(notes);
-        all.add(note);
-        return new VerifyResult(
-                tables, tally, records, recordsWithoutId, topics, slots, order, complete, all, held, othersFound);
+        return withNotes(Stream.concat(notes.stream(), Stream.of(note)).toList());
     }
 
-    public VerifyResult mapNotes(UnaryOperator<String> change) {
+    public VerifyResult withNotes(List<String> all) {
         return new VerifyResult(
-                tables,
-                tally,
-                records,
-                recordsWithoutId,
-                topics,
-                slots,
-                order,
-                complete,
-                notes.stream().map(change).toList(),
-                held,
-                othersFound);
+                tables, tally, records, recordsWithoutId, topics, slots, order, complete, all, held, othersFound);
     }
 
     /** Why a result without faults is undecided. */

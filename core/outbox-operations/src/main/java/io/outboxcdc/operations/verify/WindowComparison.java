@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.verify;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.kafka.RecordText;
 import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.client.ledger.Finding.Kind;
@@ -12,6 +13,7 @@ import io.outboxcdc.operations.delivery.Search;
 import io.outboxcdc.operations.delivery.TopicCleanup;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.topic.HeaderText;
+import io.outboxcdc.operations.topic.IdFilter;
 import io.outboxcdc.operations.topic.TopicLog;
 import io.outboxcdc.sql.internal.task.RowSecurity;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -21,10 +23,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -56,15 +56,14 @@ public final class WindowComparison implements AutoCloseable {
     }
 
     private static final Settlement CONFIRMED = new Settlement(OutboxColumns.UNPUBLISHED - 1, false);
-    private static final int FILTER_BITS = 1 << 23;
 
     private final VerifyOptions options;
     private final TopicLog log;
     private final Search search;
     private final Comparison comparison;
     private final List<MappedTable> tables = new ArrayList<>();
-    /** Hashes of the rows' ids, so that a long search for a few events sorts few records. */
-    private final BitSet wanted = new BitSet(FILTER_BITS);
+    /** The rows' ids, so that a long search for a few events sorts few records. */
+    private final IdFilter wanted = new IdFilter(1 << 23);
 
     private Set<String> read = Set.of();
     private Optional<Map<String, TopicCleanup>> cleanup = Optional.empty();
@@ -88,7 +87,7 @@ public final class WindowComparison implements AutoCloseable {
         Sql.execute(connection, "SET LOCAL row_security = " + openPolicy);
         AtomicLong compared = new AtomicLong();
         Sql.forEach(connection, new OutboxColumns(table, false, false).query(rows), row -> {
-            wanted.set(hash(HeaderText.unwrap(Objects.requireNonNullElse(row.getString(1), ""))));
+            wanted.add(RecordText.unwrap(Objects.requireNonNullElse(row.getString(1), "")));
             compared.addAndGet(comparison.addRow(table, row) ? 1 : 0);
         });
         return compared.get();
@@ -122,12 +121,11 @@ public final class WindowComparison implements AutoCloseable {
                         .toList(),
                 batch -> {
                     if (!batch.isEmpty()) {
-                        TopicPartition partition = new TopicPartition(
-                                batch.get(0).topic(), batch.get(0).partition());
-                        List<ConsumerRecord<byte[], byte[]>> records =
-                                observer.accept(Objects.requireNonNull(byPartition.get(partition)), batch);
-                        comparison.addRecords(
-                                records.stream().filter(this::isWanted).toList(), Long.MAX_VALUE, uuids);
+                        Range range = Objects.requireNonNull(byPartition.get(TopicLog.partition(batch.get(0))));
+                        List<ConsumerRecord<byte[], byte[]>> records = observer.accept(range, batch).stream()
+                                .filter(record -> wanted.mayContain(HeaderText.id(record)))
+                                .toList();
+                        comparison.addRecords(records, Long.MAX_VALUE, uuids);
                     }
                 });
         return ranges;
@@ -154,14 +152,5 @@ public final class WindowComparison implements AutoCloseable {
             cleanup = Optional.of(TopicCleanup.read(log, read, search, tables));
         }
         return cleanup.get();
-    }
-
-    private boolean isWanted(ConsumerRecord<?, ?> record) {
-        return wanted.get(hash(HeaderText.of(record.headers(), HeaderText.ID).orElse("")));
-    }
-
-    /** UUIDs match in either case. */
-    private static int hash(String id) {
-        return Math.floorMod(id.toLowerCase(Locale.ROOT).hashCode(), FILTER_BITS);
     }
 }

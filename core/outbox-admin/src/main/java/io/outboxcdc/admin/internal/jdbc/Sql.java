@@ -84,6 +84,14 @@ public final class Sql {
         return Jdbc.execute(connection, sql, values);
     }
 
+    /** Rolls back what was not committed, and returns to auto-commit mode. A lost connection is left alone. */
+    public static void endTransaction(Connection connection) throws SQLException {
+        if (!connection.isClosed() && !connection.getAutoCommit()) {
+            connection.rollback();
+            connection.setAutoCommit(true);
+        }
+    }
+
     /** The first column of each row, without NULLs. */
     public static List<String> texts(Connection connection, String sql, @Nullable Object... values)
             throws SQLException {

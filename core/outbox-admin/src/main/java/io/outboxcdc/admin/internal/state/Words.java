@@ -32,7 +32,12 @@ public final class Words {
 
     /** For nouns with a regular plural. */
     public static String count(long number, String one) {
-        return number + " " + one + (number == 1 ? "" : "s");
+        return count(number, one, one + "s");
+    }
+
+    /** For a phrase that must agree with the number, such as "event is" and "events are". */
+    public static String count(long number, String one, String many) {
+        return number + " " + (number == 1 ? one : many);
     }
 
     /** A duration in its two largest units. */
