@@ -90,7 +90,7 @@ class InitCommandIT {
         assertThat(folder.resolve("kafka-admin.sh"))
                 .content()
                 .contains("--transactional-id shared-billing-", "--topic o\n")
-                .doesNotContain("billing-worker");
+                .doesNotContain("billing-worker", "--add-config ");
     }
 
     @Test

@@ -16,6 +16,8 @@ fi
 kafka=(--bootstrap-server "$1" --command-config "$2")
 secrets=${SECRETS_DIR:-@secrets@}
 mkdir -p "$secrets"
+credential=$(mktemp "$secrets/credential.XXXXXX")
+trap 'rm -f "$credential"' EXIT
 
 login() {
   local file="$secrets/$1.password" password
@@ -23,7 +25,9 @@ login() {
     password=$(openssl rand -hex 24)
     echo "password=$password" > "$file"
   fi
-  kafka-configs.sh "${kafka[@]}" --alter --entity-type users --entity-name "$1" --add-config "SCRAM-SHA-512=[$(cat "$file")]"
+  # Other users of this host could read a password on a command line.
+  echo "SCRAM-SHA-512=$(cat "$file")" > "$credential"
+  kafka-configs.sh "${kafka[@]}" --alter --entity-type users --entity-name "$1" --add-config-file "$credential"
 }
 
 allow() {
