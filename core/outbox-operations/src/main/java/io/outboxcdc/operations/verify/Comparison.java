@@ -40,8 +40,15 @@ import java.util.function.Supplier;
  */
 final class Comparison implements AutoCloseable {
 
-    /** The counts of one evaluation. */
-    record Result(Tally tally, Absences absences) {}
+    /** The counts of one evaluation. {@code filters} are the transforms that drop all events of some type. */
+    record Result(
+            Tally tally,
+            Absences absences,
+            Set<String> filters,
+            long filtered,
+            long discarded,
+            long withoutId,
+            long replays) {}
 
     /**
      * Stands in for the time of a row that has none. It is older than every other, yet counts as pending while no row is known to
@@ -133,9 +140,8 @@ final class Comparison implements AutoCloseable {
     /** Passes the findings to {@code receiver}. See {@link Evaluation} for {@code untraceable}. */
     Result evaluate(Settlement settlement, Set<String> untraceable, FindingSink receiver) {
         Absences absences = new Absences(logs);
-        return new Result(
-                new Evaluation(labels, ids, withheld(), absences, settlement, untraceable, receiver).run(ledger),
-                absences);
+        Tally tally = new Evaluation(labels, ids, withheld(), absences, settlement, untraceable, receiver).run(ledger);
+        return new Result(tally, absences, filters, filtered, discarded, withoutId, replays);
     }
 
     /** The routes of the rows so far. */
@@ -147,25 +153,8 @@ final class Comparison implements AutoCloseable {
         return Instant.EPOCH.plus(oldestMicros, ChronoUnit.MICROS).isBefore(time);
     }
 
-    /** The transforms that drop all events of some type. */
-    Set<String> filters() {
-        return filters;
-    }
-
     long filtered() {
         return filtered;
-    }
-
-    long discarded() {
-        return discarded;
-    }
-
-    long withoutId() {
-        return withoutId;
-    }
-
-    long replays() {
-        return replays;
     }
 
     @Override

@@ -15,26 +15,29 @@ import java.util.stream.Stream;
 final class Notes {
     private final VerifyOptions options;
     private final RowsRead rows;
+    private final Comparison.Result comparison;
     private final Tally tally;
     private final boolean othersFound;
     private final List<String> notes = new ArrayList<>();
 
-    Notes(VerifyOptions options, RowsRead rows, Tally tally, boolean othersFound) {
+    Notes(VerifyOptions options, RowsRead rows, Comparison.Result comparison, boolean othersFound) {
         this.othersFound = othersFound;
         this.options = options;
         this.rows = rows;
-        this.tally = tally;
+        this.comparison = comparison;
+        this.tally = comparison.tally();
     }
 
-    List<String> all(SlotScope scope, DeliveryState slots, Absences absences, Comparison comparison) {
+    List<String> all(SlotScope scope, DeliveryState slots) {
+        Absences absences = comparison.absences();
         delivery(scope, slots);
-        absences(absences, comparison);
+        absences(absences);
         if (options.eventId().isEmpty()) {
             add(
                     absences.held() > 0,
                     Words.count(absences.held(), "of the events on the way is", "of the events on the way are")
                             + " held after a dead letter: see docs/how-to/release-a-held-aggregate.md.");
-            scope(comparison);
+            scope();
             order();
         }
         return notes;
@@ -80,7 +83,7 @@ final class Notes {
                         + " and a record from one table can hide a loss or a dead letter in another.");
     }
 
-    private void absences(Absences absences, Comparison comparison) {
+    private void absences(Absences absences) {
         List<String> reasons = Stream.of(Outcome.NOT_AUDITABLE, Outcome.UNVERIFIED)
                 .flatMap(outcome -> absences.reasons(outcome).stream())
                 .toList();
@@ -101,7 +104,7 @@ final class Notes {
                 "The connector's transforms were not checked. If it renames topics or filters events, pass --connect-url or --connector-config.");
     }
 
-    private void scope(Comparison comparison) {
+    private void scope() {
         add(
                 options.tables().pipeline().routesMessages(),
                 "Events without a table have no row to compare: they count as unknown, and their loss is not detected. For their dead letters, run outboxctl deadletters list.");

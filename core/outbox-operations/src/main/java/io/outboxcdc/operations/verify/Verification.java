@@ -170,8 +170,7 @@ public record Verification(VerifyOptions options, ProgressLog progress, FindingS
                 options.wholeTable() && !othersFound);
         Comparison.Result result = comparison.evaluate(settlement, Set.of(), sink);
         Tally tally = result.tally();
-        List<String> notes =
-                new Notes(options, rows, tally, othersFound).all(scope, slots, result.absences(), comparison);
+        List<String> notes = new Notes(options, rows, result, othersFound).all(scope, slots);
         notes.addAll(unread.notes());
         if (options.eventId().isPresent()
                 && (tally.count(Kind.LOST) > 0 || (rows.rows() == 0 && tally.count(Kind.UNKNOWN) == 0))) {
@@ -186,7 +185,7 @@ public record Verification(VerifyOptions options, ProgressLog progress, FindingS
                 rows.tableNames(),
                 tally,
                 log.records(),
-                comparison.withoutId(),
+                result.withoutId(),
                 log.names(),
                 slots,
                 rows.order(),
