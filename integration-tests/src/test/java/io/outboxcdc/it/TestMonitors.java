@@ -3,6 +3,8 @@ package io.outboxcdc.it;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.admin.internal.alert.AlertRule;
+import io.outboxcdc.admin.internal.read.DatabaseTarget;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.monitor.config.ConfigurationReader;
 
@@ -14,6 +16,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -49,5 +54,17 @@ public final class TestMonitors {
 
     public static JsonNode detail(URI monitor) throws IOException {
         return json(monitor, "api/detail");
+    }
+
+    /** A database as the monitor's readers take it, with a login that needs no password. */
+    public static DatabaseTarget target(
+            String name, String url, String user, List<ExpectedSlot> slots, List<String> standbyUrls) {
+        return new DatabaseTarget(
+                name, url, user, "", slots, Optional.empty(), OptionalLong.empty(), Optional.empty(), standbyUrls);
+    }
+
+    public static ExpectedSlot shippedSlot(String database, boolean failover) {
+        return new ExpectedSlot(
+                database, "outbox", "outbox", "public.outbox", Optional.empty(), failover, Optional.empty(), Set.of());
     }
 }

@@ -1,6 +1,5 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.admin.internal.read.DatabaseTarget;
 import io.outboxcdc.admin.internal.read.PostgresReader;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Failover;
@@ -8,6 +7,7 @@ import io.outboxcdc.admin.internal.state.ServerFacts;
 import io.outboxcdc.it.RequiresProgram;
 import io.outboxcdc.it.ReservedPorts;
 import io.outboxcdc.it.TestHome;
+import io.outboxcdc.it.TestMonitors;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.Tag;
@@ -22,8 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 
@@ -99,18 +97,13 @@ class FailoverFindingsIT {
 
     /** What the monitor reports with {@code failover.required}. */
     private static List<String> readinessProblems(DatabaseCluster cluster) {
-        ExpectedSlot slot = new ExpectedSlot(
-                "shop", "outbox", "outbox", "public.outbox", Optional.empty(), true, Optional.empty(), Set.of());
+        ExpectedSlot slot = TestMonitors.shippedSlot("shop", true);
         String url = "jdbc:postgresql://127.0.0.1:%d/postgres";
-        try (PostgresReader reader = new PostgresReader(new DatabaseTarget(
+        try (PostgresReader reader = new PostgresReader(TestMonitors.target(
                 "shop",
                 url.formatted(cluster.address().port()),
                 "outbox_monitor",
-                "",
                 List.of(slot),
-                Optional.empty(),
-                OptionalLong.empty(),
-                Optional.empty(),
                 List.of(url.formatted(cluster.standby().port()))))) {
             ServerFacts server = reader.read().value().orElseThrow();
             return Failover.problems(slot, Optional.ofNullable(server.slots().get("outbox")), server);

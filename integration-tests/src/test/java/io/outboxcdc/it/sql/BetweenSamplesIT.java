@@ -4,13 +4,13 @@ import io.outboxcdc.admin.internal.read.DatabaseTarget;
 import io.outboxcdc.admin.internal.sample.Sampler;
 import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.admin.internal.sample.Sources;
-import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Gap;
 import io.outboxcdc.admin.internal.state.Mismatch.Skipped;
 import io.outboxcdc.admin.internal.state.ServerFacts;
 import io.outboxcdc.admin.internal.state.SlotFacts;
 import io.outboxcdc.admin.internal.state.Thresholds;
 import io.outboxcdc.it.Shell;
+import io.outboxcdc.it.TestMonitors;
 import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,8 +25,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -201,23 +199,11 @@ class BetweenSamplesIT {
     }
 
     private static DatabaseTarget target(TestServer server) {
-        return new DatabaseTarget(
+        return TestMonitors.target(
                 "test",
                 "jdbc:postgresql://localhost:" + server.port() + "/postgres",
                 "outbox_monitor",
-                "",
-                List.of(new ExpectedSlot(
-                        "test",
-                        "outbox",
-                        "outbox",
-                        "public.outbox",
-                        Optional.empty(),
-                        false,
-                        Optional.empty(),
-                        Set.of())),
-                Optional.empty(),
-                OptionalLong.empty(),
-                Optional.empty(),
+                List.of(TestMonitors.shippedSlot("test", false)),
                 List.of());
     }
 }

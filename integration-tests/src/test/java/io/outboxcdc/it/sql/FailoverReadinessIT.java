@@ -6,6 +6,7 @@ import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Failover;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.ServerFacts;
+import io.outboxcdc.it.TestMonitors;
 import io.outboxcdc.operations.slot.Loss;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotDatabase;
@@ -24,8 +25,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
 
 import static io.outboxcdc.it.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -135,8 +134,7 @@ class FailoverReadinessIT {
     }
 
     private static List<String> problems(TestServer primary, String standbyUrl) {
-        ExpectedSlot expected = new ExpectedSlot(
-                "test", "outbox", "outbox", "public.outbox", Optional.empty(), true, Optional.empty(), Set.of());
+        ExpectedSlot expected = TestMonitors.shippedSlot("test", true);
         List<String> standbys = standbyUrl.isEmpty() ? List.of() : List.of(standbyUrl);
         try (PostgresReader reader =
                 new PostgresReader(target(primary, "outbox_monitor", List.of(expected), standbys))) {
@@ -147,15 +145,7 @@ class FailoverReadinessIT {
 
     private static DatabaseTarget target(
             TestServer server, String user, List<ExpectedSlot> slots, List<String> standbyUrls) {
-        return new DatabaseTarget(
-                "test",
-                "jdbc:postgresql://localhost:" + server.port() + "/postgres",
-                user,
-                "",
-                slots,
-                Optional.empty(),
-                OptionalLong.empty(),
-                Optional.empty(),
-                standbyUrls);
+        return TestMonitors.target(
+                "test", "jdbc:postgresql://localhost:" + server.port() + "/postgres", user, slots, standbyUrls);
     }
 }

@@ -1,11 +1,11 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.admin.internal.read.DatabaseTarget;
 import io.outboxcdc.admin.internal.read.PostgresReader;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.PendingReplay;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
+import io.outboxcdc.it.TestMonitors;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -53,16 +52,7 @@ class NamedPipelineReadingIT extends EachPostgresVersion {
 
     private PostgresReader reader() {
         String user = NAMES.role("monitor");
-        return new PostgresReader(new DatabaseTarget(
-                "main",
-                database.url(user),
-                user,
-                "",
-                List.of(SLOT),
-                Optional.empty(),
-                OptionalLong.empty(),
-                Optional.empty(),
-                List.of()));
+        return new PostgresReader(TestMonitors.target("main", database.url(user), user, List.of(SLOT), List.of()));
     }
 
     private static SlotRegistration registration(PostgresReader reader) {

@@ -2,7 +2,6 @@ package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
-import io.outboxcdc.admin.internal.read.DatabaseTarget;
 import io.outboxcdc.admin.internal.read.PostgresReader;
 import io.outboxcdc.admin.internal.state.Cadence;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
@@ -21,6 +20,7 @@ import io.outboxcdc.admin.internal.state.StateDecision;
 import io.outboxcdc.admin.internal.state.StateFinding;
 import io.outboxcdc.admin.internal.state.Thresholds;
 import io.outboxcdc.admin.internal.state.TimeLag;
+import io.outboxcdc.it.TestMonitors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +37,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 
 import static java.util.Objects.requireNonNull;
@@ -79,22 +78,17 @@ class SlotReadingIT extends EachPostgresVersion {
     }
 
     private PostgresReader reader(String user, String table) {
-        return new PostgresReader(new DatabaseTarget(
+        return new PostgresReader(TestMonitors.target(
                 "test",
                 database.url(user),
                 user,
-                "",
                 List.of(new ExpectedSlot(
                         "test", "outbox", "outbox", table, Optional.empty(), false, Optional.empty(), Set.of())),
-                Optional.empty(),
-                OptionalLong.empty(),
-                Optional.empty(),
                 List.of()));
     }
 
     private static ExpectedSlot expected() {
-        return new ExpectedSlot(
-                "test", "outbox", "outbox", "public.outbox", Optional.empty(), false, Optional.empty(), Set.of());
+        return TestMonitors.shippedSlot("test", false);
     }
 
     /** What would break: nobody watches the WAL, for want of a right that pg_monitor does not bring. */

@@ -8,6 +8,7 @@ import io.outboxcdc.admin.internal.sample.Sources;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.ServerFacts.Holder;
 import io.outboxcdc.admin.internal.state.Thresholds;
+import io.outboxcdc.it.TestMonitors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -16,9 +17,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -83,18 +81,8 @@ class WalHoldersIT {
     }
 
     private static DatabaseTarget target(TestDatabase database) {
-        ExpectedSlot slot = new ExpectedSlot(
-                "test", "outbox", "outbox", "public.outbox", Optional.empty(), false, Optional.empty(), Set.of());
-        return new DatabaseTarget(
-                "test",
-                database.url("outbox_monitor"),
-                "outbox_monitor",
-                "",
-                List.of(slot),
-                Optional.empty(),
-                OptionalLong.empty(),
-                Optional.empty(),
-                List.of());
+        ExpectedSlot slot = TestMonitors.shippedSlot("test", false);
+        return TestMonitors.target("test", database.url("outbox_monitor"), "outbox_monitor", List.of(slot), List.of());
     }
 
     /** The one that holds most, when it is of this kind and holds all of the segments, of the first one perhaps a part. */
