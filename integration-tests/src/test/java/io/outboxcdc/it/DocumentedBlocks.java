@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** What a page shows between code fences, for the tests that run it. */
+/** What a page shows between code fences, for the tests that run it. The psql variable {@code slot} is the default slot. */
 public final class DocumentedBlocks {
 
     private static final Pattern NEXT_SECTION = Pattern.compile("(?m)^## |\\z");
@@ -42,7 +42,7 @@ public final class DocumentedBlocks {
         return Pattern.compile("(?ms)^ *```" + Pattern.quote(language) + "\\n(.*?)^ *```")
                 .matcher(text)
                 .results()
-                .map(found -> found.group(1).stripIndent())
+                .map(found -> found.group(1).stripIndent().replace(":'slot'", "'outbox'"))
                 .toList();
     }
 }

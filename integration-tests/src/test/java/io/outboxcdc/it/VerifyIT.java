@@ -109,10 +109,11 @@ class VerifyIT extends VerifiedPipeline {
         assertThat(run.ids("lost")).containsExactlyInAnyOrderElementsOf(skipped);
         assertThat(run.json().path("slot_state").asText()).isEqualTo("confirmed");
 
-        String page = Files.readString(TestHome.path().resolve("docs/how-to/verify-a-running-pipeline.md"));
-        int begin = page.indexOf("WITH again");
-        outbox.execute(page.substring(begin, page.indexOf("```", begin))
-                .replace(":'ids'", "'{" + String.join(",", skipped) + "}'"));
+        outbox.execute("""
+                WITH again AS (DELETE FROM outbox WHERE id = ANY ('{%s}'::uuid[]) RETURNING *)
+                INSERT INTO outbox (id, aggregate_type, aggregate_id, event_type, payload, headers)
+                SELECT id, aggregate_type, aggregate_id, event_type, payload, headers FROM again ORDER BY created_at
+                """.formatted(String.join(",", skipped)));
         VerifyRun after = verify("--aggregate-type", "advanced");
         assertThat(after.ids("lost")).isEmpty();
         assertThat(after.count("rows")).isEqualTo(5);

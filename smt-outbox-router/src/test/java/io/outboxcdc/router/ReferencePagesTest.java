@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -60,7 +59,11 @@ class ReferencePagesTest {
             String time =
                     code.failsAfter().map(limit -> limit.toSeconds() + " s").orElse("no limit");
             codesByCells.merge(
-                    String.join(" | ", code.kind().name().toLowerCase(Locale.ROOT), time, code.remedy()),
+                    String.join(
+                            " | ",
+                            code.kind() == TaskCode.Kind.PASSING ? "transient" : "permanent",
+                            time,
+                            code.remedy()),
                     "`" + code + "`",
                     (first, next) -> first + ", " + next);
         }
@@ -84,7 +87,7 @@ class ReferencePagesTest {
 
                 Generated; do not edit. Set `transforms.<alias>.type` to `io.outboxcdc.router.OutboxRouter` and each option as
                 `transforms.<alias>.<option>`. Options of Debezium's router keep their names. The task reports all invalid options
-                when it starts. Connect's validation endpoint reports them earlier, except for unknown names. Unless stated, an option is a string and has no default value.
+                when it starts. Connect's validation endpoint reports them earlier, except for unknown names. Unless stated, an option has no default value.
                 """);
         for (RouterOption.Group group : RouterOption.Group.values()) {
             page.append("\n## ").append(group.title).append('\n');
@@ -100,7 +103,9 @@ class ReferencePagesTest {
         Object value = option.kind.defaultValue();
         String accepted = option.kind.check().toString();
         return "\n### `" + option.key + "`\n\n" + option.doc + "\n\n"
-                + (typeOf(option).equals("string") || !accepted.isEmpty() ? "" : "- Type: " + typeOf(option) + "\n")
+                + (typeOf(option).equals("string") || !accepted.isEmpty() || value instanceof Boolean
+                        ? ""
+                        : "- Type: " + typeOf(option) + "\n")
                 + (accepted.isEmpty()
                                 || accepted.equals("the name of a column")
                                 || namesEveryChoice(option.doc, accepted)

@@ -30,6 +30,13 @@ class ReferencePageTest {
 
     private static final Path PAGE = Path.of("../../docs/reference/outboxctl.md");
 
+    /** Nearly every command takes these, and they would hide its own flags in the usage line. */
+    private static final List<String> UBIQUITOUS = List.of(
+            "--jdbc-url", "--bootstrap-servers", "--kafka-config", "--connect-url", "--connect-user", "--output");
+
+    /** A shorter description is repeated, because a reference would save the reader nothing. */
+    private static final int SHORTEST_REFERENCED = 60;
+
     @Test
     void thePageSaysWhatTheCommandsSay() throws IOException {
         String expected = page();
@@ -64,7 +71,7 @@ class ReferencePageTest {
                 If no connector is named, a command uses `outbox` if a connector or slot has that name, and otherwise the database's only pipeline.
                 `--slot` and `--table` turn that search off.
 
-                `up` prints [shell assignments](../tutorial/first-event.md#1-start-a-pipeline); the password and `POSTGRES_PID` appear only for the embedded database.
+                `up` prints `JDBC_URL`, `KAFKA_BOOTSTRAP_SERVERS`, `CONNECT_URL`, `KAFKA_PID`, `CONNECT_PID`, `MONITOR_PAGE` and `MONITOR_URL`. For the embedded database, it adds the password and `POSTGRES_PID`.
                 `demo` without `--exit` prints `MONITOR_URL` and `MONITOR_PAGE`, a link with the page's token, to stderr after the first event. Both print alerts to stderr.
                 """);
         List<CommandLine> commands = commands(root).toList();
@@ -83,7 +90,7 @@ class ReferencePageTest {
         List<OptionSpec> flags =
                 common.values().stream().map(same -> same.get(0)).toList();
         page.append(
-                        "\n## Common flags\n\nA command takes those that its usage line names, and describes a flag itself where the meaning differs.\n\n```\n")
+                        "\n## Common flags\n\nA command describes a flag itself where the meaning differs. The usage lines omit `--output` and the flags that connect to PostgreSQL, Kafka and Connect; `--help` shows which of them apply, and examples.\n\n```\n")
                 .append(new Help(root.getCommandSpec(), Help.defaultColorScheme(Ansi.OFF))
                         .optionListExcludingGroups(flags))
                 .append("```\n");
@@ -101,6 +108,8 @@ class ReferencePageTest {
                 .map(spec::findOption)
                 .filter(Objects::nonNull)
                 .forEach(spec::remove);
+        // The how-to pages have the examples.
+        spec.usageMessage().footer(new String[0]);
         Map<String, String> exitCodes = new LinkedHashMap<>(spec.usageMessage().exitCodeList());
         exitCodes.values().removeAll(List.of("failed", "the command failed", "could not check", "invalid arguments"));
         if (exitCodes.size() == 1) {
@@ -129,6 +138,10 @@ class ReferencePageTest {
             return heading + String.join(" ", spec.usageMessage().description())
                     + " See `--help` and [performance](performance.md).\n";
         }
+        UBIQUITOUS.stream()
+                .map(spec::findOption)
+                .filter(option -> option != null && common.contains(text(option)))
+                .forEach(spec::remove);
         List<OptionSpec> options = spec.options().stream()
                 .filter(option -> !option.hidden() && !common.contains(text(option)))
                 .toList();
@@ -137,11 +150,9 @@ class ReferencePageTest {
                         option -> describedAt.computeIfAbsent(text(option), text -> name),
                         TreeMap::new,
                         Collectors.toList()));
-        // A reference to one or two flags would save the reader nothing.
         byCommand
                 .entrySet()
-                .removeIf(
-                        group -> group.getKey().equals(name) || group.getValue().size() < 3);
+                .removeIf(group -> group.getKey().equals(name) || length(group.getValue()) < SHORTEST_REFERENCED);
         List<OptionSpec> own = new ArrayList<>(options);
         byCommand.values().forEach(own::removeAll);
         command.getHelpSectionMap()
@@ -166,6 +177,12 @@ class ReferencePageTest {
                         .distinct()
                         .filter(each -> !each.getCommandName().equals("help"))
                         .flatMap(ReferencePageTest::commands));
+    }
+
+    private static int length(List<OptionSpec> options) {
+        return options.stream()
+                .mapToInt(option -> String.join(" ", option.description()).length())
+                .sum();
     }
 
     private static List<String> text(OptionSpec option) {

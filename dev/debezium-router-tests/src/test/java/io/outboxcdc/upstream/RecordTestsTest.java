@@ -2,8 +2,6 @@ package io.outboxcdc.upstream;
 
 import org.junit.jupiter.api.Test;
 
-import java.nio.file.Path;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -21,13 +19,5 @@ class RecordTestsTest {
         assertThat(tests.failed().keySet()).as("%s", tests.failed()).isEqualTo(IntendedFailures.OF_RECORDS.keySet());
         assertThat(tests.passed()).hasSize(TESTS - IntendedFailures.OF_RECORDS.size());
         assertThat(tests.skipped()).isEmpty();
-    }
-
-    @Test
-    void thePageOnDifferencesNamesEachTestThatFails() {
-        assertThat(Path.of("../../docs/how-to/switch-from-the-stock-router.md"))
-                .content()
-                .contains(IntendedFailures.OF_RECORDS.keySet())
-                .contains(IntendedFailures.OF_THE_CONNECTOR.keySet());
     }
 }

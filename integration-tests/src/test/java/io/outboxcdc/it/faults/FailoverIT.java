@@ -7,11 +7,14 @@ import io.outboxcdc.it.sql.PostgresVersion;
 import io.outboxcdc.it.sql.TestServer;
 import io.outboxcdc.monitor.SlotMonitor;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -103,20 +106,55 @@ class FailoverIT {
 
             primary.kill();
             standby.run(statements(PROMOTE));
-            Shell.run(
-                    DocumentedBlocks.of(PAGE, "sh")
-                            .get(0)
-                            .replace(
-                                    "http://connect:8083",
-                                    stack.stack().connectUrl().toString())
-                            .replace("\"db2\"", "\"localhost\"")
-                            .replace("5432", Integer.toString(standby.port())),
-                    Map.of());
+            Shell.run(deployment(profile, standby), environment(stack, standby));
             FaultStack.write(standby.address(), trial, transactions);
 
             await().atMost(SOON).until(() -> trial.outstanding() == unknown);
             assertThat(standby.one("SELECT count(*) FROM outbox")).isEqualTo(Long.toString(2 * unknown));
         }
+    }
+
+    @Test
+    void aStandbyWithoutTheSlotTakesOverAfterARecovery() throws Exception {
+        PostgresVersion version = PostgresVersion.PG18;
+        Profile profile = Profile.EXACTLY_ONCE;
+        try (TestServer primary = TestServer.start(version, folder.resolve("primary"));
+                FaultStack stack = FaultStack.startOn(primary.address(), profile);
+                TestServer standby = standbyOf(primary, primary.port(), version);
+                Trial trial = stack.trialWithoutLoad("failover to a standby without the slot")) {
+            primary.run(statements(WAIT_FOR_STANDBY));
+            FaultStack.write(primary.address(), trial, 5);
+            await().atMost(SOON).until(() -> trial.outstanding() == 0);
+            primary.kill();
+            standby.run(statements(PROMOTE));
+            standby.run("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots");
+            FaultStack.write(standby.address(), trial, 5);
+
+            Map<String, String> environment = environment(stack, standby);
+            String deploy = deployment(profile, standby);
+            assertThat(Shell.run("! " + deploy, environment)).contains("[SLOT_MISSING]");
+            assertThat(Shell.run("! " + deploy + " --accept SLOT_MISSING --accept OFFSET_WITHOUT_SLOT", environment))
+                    .contains("is deployed and has failed");
+            assertThat(Shell.run("./outboxctl slot recover --yes", environment)).contains("Clean");
+
+            await().atMost(SOON).until(() -> trial.outstanding() == 0);
+        }
+    }
+
+    /** The page's command, with a connector file that names the new primary. */
+    private String deployment(Profile profile, TestServer primary) throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("connector.json"),
+                profile.configuration(
+                        Map.of("database.hostname", "localhost", "database.port", Integer.toString(primary.port()))));
+        return DocumentedBlocks.of(PAGE, "sh").get(0).strip().replace("connector.json", file.toString());
+    }
+
+    private static Map<String, String> environment(FaultStack stack, TestServer primary) {
+        return Map.of(
+                "JDBC_URL", primary.address().jdbcUrl(),
+                "CONNECT_URL", stack.stack().connectUrl().toString(),
+                "KAFKA_BOOTSTRAP_SERVERS", stack.stack().bootstrapServers());
     }
 
     private TestServer standbyOf(TestServer primary, int port, PostgresVersion version) throws Exception {

@@ -86,7 +86,7 @@ class UpgradeIT {
                         .until(() -> old.one(statement(NOBODY_WRITES)).equals("t"));
                 String position = old.one(statement(POSITION));
                 await().atMost(SOON)
-                        .until(() -> old.one(statement(IS_CONFIRMED).replace(":position", "'" + position + "'"))
+                        .until(() -> old.one(statement(IS_CONFIRMED).replace(":'position'", "'" + position + "'"))
                                 .equals("t"));
                 stack.stack().connect().stop(OutboxPipeline.CONNECTOR);
                 stack.stack().connect().deleteOffsets(OutboxPipeline.CONNECTOR);

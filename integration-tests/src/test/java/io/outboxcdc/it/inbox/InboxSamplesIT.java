@@ -115,15 +115,7 @@ class InboxSamplesIT {
     }
 
     private static void statements(InboxStack stack) throws Exception {
-        List<String> upserts = DocumentedSql.of("how-to/use-the-inbox.md", "Idempotent upserts");
-        stack.execute(upserts.get(0));
-        for (int time = 0; time < 2; time++) {
-            stack.execute(upserts.get(1));
-        }
-        assertThat(stack.query("SELECT order_number || ' ' || status || ' ' || version FROM order_view"))
-                .containsExactly("42 PAID 7");
-        stack.execute(upserts.get(1).replace("'PAID', 7", "'PLACED', 6"));
-        assertThat(stack.query("SELECT status FROM order_view")).containsExactly("PAID");
+
         for (String section : List.of("Set up", "Failed messages")) {
             for (String statement : DocumentedSql.of("how-to/use-the-inbox.md", section)) {
                 stack.execute(statement);

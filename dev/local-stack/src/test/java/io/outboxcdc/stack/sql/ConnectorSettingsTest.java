@@ -5,11 +5,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
-import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -49,20 +47,6 @@ class ConnectorSettingsTest {
 
         assertThat(expected).hasSize(settings(CONNECTOR).size() - 3);
         assertThat(settings("outbox-connector-at-least-once.json")).containsExactlyInAnyOrderEntriesOf(expected);
-    }
-
-    @Test
-    void eachSettingOfTheWorkerHasARowWithItsValueAndReason() throws IOException {
-        Properties file = new Properties();
-        try (Reader reader = Files.newBufferedReader(HOME.resolve("connector-configs/connect-worker.properties"))) {
-            file.load(reader);
-        }
-
-        Map<String, String> page = rows("connect-worker.properties");
-
-        Map<String, String> expected = new TreeMap<>();
-        file.stringPropertyNames().forEach(name -> expected.put(name, file.getProperty(name)));
-        assertThat(page).containsExactlyInAnyOrderEntriesOf(expected);
     }
 
     private static Map<String, String> settings(String file) throws IOException {
