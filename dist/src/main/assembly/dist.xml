@@ -61,6 +61,7 @@
         <include>examples/spring-boot-orders/src/**</include>
         <include>integration-tests/images/README.md</include>
         <include>integration-tests/src/test/java/io/outboxcdc/it/payload/*</include>
+        <include>integration-tests/src/test/java/io/outboxcdc/it/platforms/brokers/Consumers.java</include>
         <include>integration-tests/src/test/java/io/outboxcdc/it/samples/*</include>
       </includes>
       <fileMode>0644</fileMode>
