@@ -5,6 +5,7 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.sql.internal.task.ShardNames;
+import io.outboxcdc.sql.internal.task.SlotRow;
 import org.postgresql.replication.LogSequenceNumber;
 
 import java.sql.Connection;
@@ -39,22 +40,13 @@ public record ShardReader(Connection connection) {
             WHERE pubname = ANY (?) ORDER BY length(pubname), pubname
             """;
 
-    /**
-     * Whether a former slot has delivered its last events. A slot can be advanced without delivering, so its position counts only
-     * while a connector streams it, or once all new shards have advanced past the cutover.
-     */
-    private static final String DELIVERED = """
-            SELECT (j ->> 'owes_events')::boolean IS NOT TRUE AND (
-                (j ->> 'delivered_at')::timestamptz > registered_at AND (j ->> 'delivered_lsn')::pg_lsn >= closed_at
-                OR confirmed AND (
-                    EXISTS (SELECT FROM pg_replication_slots s JOIN pg_stat_replication ON pid = active_pid
-                        WHERE s.slot_name = r.slot_name AND application_name <> 'Outbox continuity check')
-                    OR (SELECT bool_and(confirmed_flush_lsn > closed_at)
-                        FROM pg_replication_slots s JOIN pg_publication p ON pubname = s.slot_name
-                        WHERE %s = base
-                            AND coalesce(obj_description(p.oid, 'pg_publication'), '') !~ '^resharding: ')))
-            FROM %s r, to_jsonb(r) j, (SELECT ?::pg_lsn, ?::boolean, ?::text) AS given (closed_at, confirmed, base) WHERE slot_name = ?
-            """;
+    /** A former slot's position counts only while a connector streams it, or once all new shards have advanced past the cutover. */
+    private static final String WAS_READ = """
+            EXISTS (SELECT FROM pg_replication_slots JOIN pg_stat_replication ON pid = active_pid
+                WHERE slot_name = ? AND application_name <> 'Outbox continuity check')
+            OR (SELECT bool_and(confirmed_flush_lsn > ?::pg_lsn) FROM pg_replication_slots JOIN pg_publication p ON pubname = slot_name
+                WHERE %s = ? AND coalesce(obj_description(p.oid, 'pg_publication'), '') !~ '^resharding: ')
+            """.formatted(ShardNames.baseSql("pubname"));
 
     /** The publications of the pipeline that a slot or publication belongs to; empty if it has no shards. */
     public List<ShardPublication> publications(String name) throws SQLException {
@@ -143,24 +135,20 @@ public record ShardReader(Connection connection) {
      */
     private boolean isDrained(Shard shard, Optional<ReplicationSlot> slot, String closedAt, Set<TableId> tables)
             throws SQLException {
-        boolean confirmed = slot.flatMap(ReplicationSlot::confirmed)
-                .filter(position -> position.compareTo(LogSequenceNumber.valueOf(closedAt)) >= 0)
-                .isPresent();
+        long cutover = LogSequenceNumber.valueOf(closedAt).asLong();
+        Optional<Long> confirmed = slot.map(
+                found -> found.confirmed().map(LogSequenceNumber::asLong).orElse(0L));
         for (TableId table : tables) {
             TableId registry = Sql.related(table, "slot");
             if (new CatalogReader(connection).isReadable(registry)) {
-                // The operator unregisters a lost slot after replaying its events.
-                return Sql.first(
-                                connection,
-                                DELIVERED.formatted(ShardNames.baseSql("pubname"), registry.sql()),
-                                row -> row.getBoolean(1),
-                                closedAt,
-                                confirmed,
-                                shard.base(),
-                                shard.slot())
-                        .orElse(confirmed || slot.isEmpty());
+                boolean wasRead = Sql.isTrue(connection, WAS_READ, shard.slot(), closedAt, shard.base());
+                return SlotRow.isDrained(
+                        SlotRow.read(connection, registry.sql(), Optional.empty(), shard.slot()),
+                        cutover,
+                        confirmed,
+                        wasRead);
             }
         }
-        return confirmed;
+        return confirmed.orElse(0L) >= cutover;
     }
 }

@@ -53,6 +53,21 @@ public record SlotRow(
         return position <= Math.max(registered, delivered);
     }
 
+    /**
+     * Whether the slot of a former shard has delivered its events up to the cutover at {@code closedAt}.
+     *
+     * @param registration empty once the operator has replayed the slot's events and unregistered it
+     * @param confirmed the slot's position; empty if it is lost or missing
+     * @param wasRead whether that position proves a delivery, since a slot can also be advanced without one
+     */
+    public static boolean isDrained(
+            Optional<SlotRow> registration, long closedAt, Optional<Long> confirmed, boolean wasRead) {
+        boolean passed = confirmed.filter(position -> position >= closedAt).isPresent();
+        return registration
+                .map(row -> !row.replayPending && (row.delivered >= closedAt || (passed && wasRead)))
+                .orElse(passed || confirmed.isEmpty());
+    }
+
     private static SlotRow of(ResultSet row) throws SQLException {
         // Ignore a receipt for another position. An older plugin updates the position, but leaves its predecessor's
         // receipt.

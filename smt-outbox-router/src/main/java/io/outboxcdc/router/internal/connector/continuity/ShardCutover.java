@@ -63,18 +63,12 @@ record ShardCutover(boolean prepared, List<FormerSlot> former) {
     }
 
     private static Optional<Decision> obstacle(FormerSlot former) {
-        // The operator unregisters a former slot after replaying its events.
-        SlotRow known = former.registration().orElse(null);
-        Optional<Slot> usable = former.slot().filter(slot -> !slot.lost());
-        boolean drained =
-                usable.filter(slot -> slot.confirmed() >= former.closedAt()).isPresent();
-        if (known == null
-                ? drained || usable.isEmpty()
-                : !known.replayPending()
-                        && (known.delivered() >= former.closedAt() || (drained && former.streaming()))) {
+        Optional<Long> confirmed = former.slot().filter(slot -> !slot.lost()).map(Slot::confirmed);
+        if (SlotRow.isDrained(former.registration(), former.closedAt(), confirmed, former.streaming())) {
             return Optional.empty();
         }
-        if (usable.isEmpty() || (known != null && known.replayPending())) {
+        if (confirmed.isEmpty()
+                || former.registration().filter(SlotRow::replayPending).isPresent()) {
             return Optional.of(new Decision.Fail(
                     TaskCode.SHARD_CUTOVER_GAP, "follows slot " + former.name() + ", which lost or skipped events"));
         }
