@@ -9,15 +9,16 @@ import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record's value that is more than the payload column as it is: expanded JSON, an envelope, or both.
+ * A record value that the router builds from the payload: expanded JSON, an envelope around the payload, or both.
  *
- * @param besidePayload what is written beside the payload's text, in bytes before conversion: the envelope's columns, and
- *                      the schema, since JsonConverter writes it with each value
+ * @param besidePayload the estimated bytes that this adds to the payload's own size, for the size limit. They are the envelope's other
+ *     columns and the expanded JSON's schema, which JsonConverter writes into every record
  */
 record StructuredValue(Schema schema, Object value, long besidePayload) {
 
     /**
-     * @param payload never null: that makes a tombstone or a dead letter
+     * Expands the payload if it is text and {@code expansion} is set, then wraps it in the table's envelope, if there is one.
+     *
      * @throws NotExpressibleException if the payload is to be expanded and cannot be
      */
     static StructuredValue of(
