@@ -27,7 +27,9 @@ class UpstreamFieldsIT {
 
     @Test
     void thePluginUsesAtMost45Fields() {
-        assertThat(ConnectField.values().length + DebeziumField.values().length).isLessThanOrEqualTo(45);
+        // QueueOwner reads one more, which exists only in a running task. MySqlGapsIT covers it.
+        assertThat(ConnectField.values().length + DebeziumField.values().length + 1)
+                .isLessThanOrEqualTo(45);
     }
 
     @ParameterizedTest
@@ -56,8 +58,7 @@ class UpstreamFieldsIT {
                 "copy-dependencies",
                 "binlog.connector=mariadb",
                 "debezium.version=" + System.getProperty("debezium.version"));
-        // A lambda's class exists only in a running task, so MySqlIT covers that field.
-        Set<DebeziumField> fields = EnumSet.complementOf(EnumSet.of(DebeziumField.LOGGING_CONTEXT_TASK));
+        Set<DebeziumField> fields = EnumSet.allOf(DebeziumField.class);
 
         assertThat(missing(fields, postgres, binlog, connect("4.3.1"), mariaDb)).isEmpty();
     }

@@ -13,6 +13,8 @@ import io.debezium.relational.TableId;
 import io.outboxcdc.router.internal.upstream.ConnectField;
 import io.outboxcdc.router.internal.upstream.DebeziumField;
 import io.outboxcdc.router.internal.upstream.PrivateMethods;
+import io.outboxcdc.router.internal.upstream.QueueOwner;
+import org.apache.kafka.connect.source.SourceTask;
 import org.apache.kafka.connect.source.SourceTaskContext;
 
 import java.io.IOException;
@@ -63,15 +65,17 @@ public final class BinlogGuard {
         FailStopQueue.install(dispatcher, errors, backlog);
     }
 
-    /** The stored offset, with the labels that Debezium drops when it loads one. Empty if a snapshot has replaced it. */
+    /**
+     * Reads the offset from Connect again, because Debezium's parsed copy lacks the labels of {@link UnreadRows}. Empty if the task
+     * took a snapshot instead of resuming at that offset.
+     */
     @SuppressWarnings("deprecation") // nothing else has the snapshot mode as text
     private static Map<String, ?> resumedOffset(
             EventDispatcher<?, ?> dispatcher,
             ChangeEventSourceCoordinator<?, ?> coordinator,
             CommonConnectorConfig config)
             throws ReflectiveOperationException {
-        Object task = DebeziumField.LOGGING_CONTEXT_TASK.of(
-                DebeziumField.LOGGING_CONTEXT.of(DebeziumField.QUEUE.of(dispatcher)));
+        SourceTask task = QueueOwner.of(DebeziumField.QUEUE.of(dispatcher));
         Offsets<?, ?> previous = config.getBeanRegistry().lookupByName(StandardBeanNames.OFFSETS, Offsets.class);
         Map<String, Object> stored = ((SourceTaskContext) ConnectField.TASK_CONTEXT.of(task))
                 .offsetStorageReader()

@@ -34,9 +34,8 @@ public enum DebeziumField implements PrivateField {
     BINLOG_CLIENT("io.debezium.connector.binlog.BinlogStreamingChangeEventSource", "client"),
     QUEUE_PROVIDER("io.debezium.connector.base.ChangeEventQueue", "queue"),
 
-    // The binlog guard's path to its task. Only lambdas refer to Debezium's task; this one captures nothing else.
-    LOGGING_CONTEXT("io.debezium.connector.base.ChangeEventQueue", "loggingContextSupplier"),
-    LOGGING_CONTEXT_TASK("", "arg$1");
+    // The start of the binlog guard's path to its task: see QueueOwner.
+    LOGGING_CONTEXT("io.debezium.connector.base.ChangeEventQueue", "loggingContextSupplier");
 
     private final String owner;
 
