@@ -14,8 +14,12 @@ import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.router.internal.connector.acks.Logs;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
+import io.outboxcdc.sql.internal.task.Jdbc;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.errors.RetriableException;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.replication.LogSequenceNumber;
@@ -29,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** One table of cases for the task, the tools and the SQL that guards retention. What would break: they disagree about a gap. */
 class GapRuleIT extends EachPostgresVersion {
@@ -140,6 +145,25 @@ class GapRuleIT extends EachPostgresVersion {
         } finally {
             database.run("ALTER DATABASE " + database.name() + " RESET ALL");
         }
+    }
+
+    @Test
+    void aLockedRegistryDelaysTheFailureUntilRetentionIsSuspended() throws Exception {
+        database.apply();
+        database.run("SELECT pg_drop_replication_slot('outbox')");
+        Configuration config = Configuration.from(settings());
+        ThrowingCallable start = () -> new ContinuityGuard()
+                .start(config, new PostgresConnectorConfig(config), new NoDataSnapshotter(), Map::of, Map.of());
+
+        try (Connection maintenance = database.connect()) {
+            maintenance.setAutoCommit(false);
+            Jdbc.execute(maintenance, "SELECT FROM outbox_slot FOR UPDATE");
+            assertThatThrownBy(start).isInstanceOf(RetriableException.class);
+            maintenance.rollback();
+        }
+
+        assertThatThrownBy(start).hasMessageStartingWith("SLOT_MISSING:");
+        assertThat(database.one("SELECT owes_events FROM outbox_slot")).isEqualTo("t");
     }
 
     /** Without a connector, as 0.3.0 recorded it. */

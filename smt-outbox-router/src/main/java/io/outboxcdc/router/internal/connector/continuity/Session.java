@@ -17,8 +17,8 @@ public record Session(Connection jdbc) implements AutoCloseable {
 
     static final String NAME = "Outbox continuity check";
 
-    /** The SQLSTATEs of an outage: connection errors, insufficient resources and shutdown. */
-    private static final Pattern OUTAGE = Pattern.compile("(08|53|57)...");
+    /** The SQLSTATEs that are not a refusal: connection errors, deadlock, insufficient resources, shutdown and lock timeout. */
+    private static final Pattern TRANSIENT = Pattern.compile("(08|40|53|57)...|55P03");
 
     public static Session plain(StreamSettings settings) throws SQLException {
         return open(settings.jdbc().edit());
@@ -52,7 +52,7 @@ public record Session(Connection jdbc) implements AutoCloseable {
         try {
             return list(sql, mapper, parameters).stream().findFirst();
         } catch (SQLException e) {
-            if (e.getSQLState() == null || OUTAGE.matcher(e.getSQLState()).matches()) {
+            if (e.getSQLState() == null || TRANSIENT.matcher(e.getSQLState()).matches()) {
                 throw e;
             }
             return Optional.empty();
