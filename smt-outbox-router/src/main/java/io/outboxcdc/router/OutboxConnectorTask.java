@@ -13,7 +13,6 @@ import io.debezium.pipeline.spi.Offsets;
 import io.debezium.schema.DatabaseSchema;
 import io.debezium.spi.snapshot.Snapshotter;
 import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
-import io.outboxcdc.router.internal.connector.continuity.StartErrors;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
 import io.outboxcdc.router.internal.connector.delivery.DeliveryGuard;
 import io.outboxcdc.router.internal.connector.delivery.DeliveryMode;
@@ -90,7 +89,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         try {
             started = super.start(config);
         } catch (RuntimeException e) {
-            throw errors.classify(StartErrors.retriableIfDisconnected(e, confirmer.isPresent()));
+            throw errors.classify(StreamErrors.retriableIfDisconnected(e, confirmer.isPresent()));
         }
         tuning = StreamTuning.apply(started, config);
         confirmer = Optional.of(new SlotConfirmer(

@@ -1,10 +1,10 @@
 package io.outboxcdc.sql;
 
+import io.outboxcdc.sql.internal.task.Jdbc;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.ServerErrorMessage;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
@@ -29,7 +29,8 @@ final class ScriptRunner {
                 own.execute(sql);
             }
             for (Map.Entry<String, String> setting : settings.entrySet()) {
-                set(connection, setting.getKey(), setting.getValue());
+                // Local to this transaction, so that nothing is left in the session.
+                Jdbc.execute(connection, "SELECT set_config(?, ?, true)", setting.getKey(), setting.getValue());
             }
             for (SqlScript.Statement statement : script.statements()) {
                 execute(connection, script, statement, notices);
@@ -47,15 +48,6 @@ final class ScriptRunner {
             }
         }
         return List.copyOf(notices);
-    }
-
-    /** Applies the settings to this transaction only, so that nothing is left in the session. */
-    private static void set(Connection connection, String name, String value) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement("SELECT set_config(?, ?, true)")) {
-            statement.setString(1, name);
-            statement.setString(2, value);
-            statement.execute();
-        }
     }
 
     private static void execute(

@@ -4,20 +4,18 @@ import io.outboxcdc.router.internal.smt.decode.DropRule;
 import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import io.outboxcdc.router.internal.smt.route.Verdict;
 
-import java.util.EnumMap;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The router's counters since its task started. Thread-safe, and cheap enough to update for each record. */
 public final class LocalCounts {
 
     public final LongAdder published = new LongAdder();
-    private final Map<DeadLetterReason, LongAdder> deadLetters = adders(DeadLetterReason.class);
-    private final Map<DropRule, LongAdder> dropped = adders(DropRule.class);
     public final LongAdder headerCollisions = new LongAdder();
     public final LongAdder invalidTraces = new LongAdder();
     public final LongAdder replacedTimes = new LongAdder();
+    private final Map<Enum<?>, LongAdder> byCause = new ConcurrentHashMap<>();
 
     public void published(Verdict.Publish event) {
         published.increment();
@@ -33,30 +31,19 @@ public final class LocalCounts {
     }
 
     public void deadLetter(DeadLetterReason reason) {
-        adder(deadLetters, reason).increment();
+        adder(reason).increment();
     }
 
     public void dropped(DropRule rule) {
-        adder(dropped, rule).increment();
+        adder(rule).increment();
     }
 
-    public long countOf(DeadLetterReason reason) {
-        return adder(deadLetters, reason).sum();
+    /** The count for a {@link DeadLetterReason} or a {@link DropRule}. */
+    public long countOf(Enum<?> cause) {
+        return adder(cause).sum();
     }
 
-    public long countOf(DropRule rule) {
-        return adder(dropped, rule).sum();
-    }
-
-    private static <E extends Enum<E>> Map<E, LongAdder> adders(Class<E> keys) {
-        Map<E, LongAdder> adders = new EnumMap<>(keys);
-        for (E key : keys.getEnumConstants()) {
-            adders.put(key, new LongAdder());
-        }
-        return adders;
-    }
-
-    private static <E extends Enum<E>> LongAdder adder(Map<E, LongAdder> adders, E key) {
-        return Objects.requireNonNull(adders.get(key));
+    private LongAdder adder(Enum<?> cause) {
+        return byCause.computeIfAbsent(cause, unused -> new LongAdder());
     }
 }

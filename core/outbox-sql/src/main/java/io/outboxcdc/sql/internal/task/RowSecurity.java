@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 
 /**
@@ -83,9 +82,7 @@ public record RowSecurity(String table, String role, boolean hidesRows) {
                 throw new HiddenRowsException(each);
             }
         }
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("SET row_security = " + !found.isEmpty());
-        }
+        Jdbc.execute(connection, "SET row_security = " + !found.isEmpty());
     }
 
     public String problem() {

@@ -36,7 +36,7 @@ record RegistryTables(List<Names> outboxes) {
             ORDER BY 3""";
 
     private static final String DELIVERED =
-            "UPDATE %s SET delivered_lsn = ?::pg_lsn, delivered_at = clock_timestamp() WHERE slot_name = ? RETURNING 1";
+            "UPDATE %s SET delivered_lsn = ?::pg_lsn, delivered_at = clock_timestamp() WHERE slot_name = ?";
 
     /**
      * Writes the receipt. After its first write, a stream replaces only its own receipt: a frozen task can wake after its
@@ -44,11 +44,10 @@ record RegistryTables(List<Names> outboxes) {
      */
     private static final String RECEIPT = """
             UPDATE %s SET delivered_lsn = ?::pg_lsn, delivered_at = clock_timestamp(), receipt = mine FROM (SELECT ?::jsonb) given (mine)
-            WHERE slot_name = ? AND (? OR receipt -> 'stream' = mine -> 'stream' AND receipt -> 'loss' IS NULL AND delivered_at > registered_at)
-            RETURNING 1""";
+            WHERE slot_name = ? AND (? OR receipt -> 'stream' = mine -> 'stream' AND receipt -> 'loss' IS NULL AND delivered_at > registered_at)""";
 
     private static final String LOSS =
-            "UPDATE %s SET receipt = receipt || ?::jsonb WHERE slot_name = ? AND registered_lsn = ?::pg_lsn RETURNING 1";
+            "UPDATE %s SET receipt = receipt || ?::jsonb WHERE slot_name = ? AND registered_lsn = ?::pg_lsn";
 
     static RegistryTables find(Session session, StreamSettings settings) throws SQLException {
         List<Optional<Names>> found = session.list(
@@ -87,10 +86,9 @@ record RegistryTables(List<Names> outboxes) {
         prepareWrite(session);
         for (Names names : outboxes) {
             if (names.writable().contains("receipt")) {
-                session.list(
-                        RECEIPT.formatted(names.slots()), row -> true, Continuity.text(position), receipt, slot, first);
+                session.execute(RECEIPT.formatted(names.slots()), Continuity.text(position), receipt, slot, first);
             } else if (names.writable().contains("delivered_lsn")) {
-                session.list(DELIVERED.formatted(names.slots()), row -> true, Continuity.text(position), slot);
+                session.execute(DELIVERED.formatted(names.slots()), Continuity.text(position), slot);
             }
         }
     }
@@ -103,7 +101,7 @@ record RegistryTables(List<Names> outboxes) {
         prepareWrite(session);
         for (Names names : outboxes) {
             if (names.writable().contains("receipt")) {
-                session.list(LOSS.formatted(names.slots()), row -> true, lossJson, slot, Continuity.text(registeredAt));
+                session.execute(LOSS.formatted(names.slots()), lossJson, slot, Continuity.text(registeredAt));
             }
         }
     }
@@ -127,8 +125,8 @@ record RegistryTables(List<Names> outboxes) {
      * by default.
      */
     private static void prepareWrite(Session session) throws SQLException {
-        session.one("""
+        session.execute("""
                 SELECT set_config('synchronous_commit', 'local', false), set_config('lock_timeout', '2s', false),
-                    set_config('default_transaction_read_only', 'off', false)""", row -> true);
+                    set_config('default_transaction_read_only', 'off', false)""");
     }
 }

@@ -47,6 +47,10 @@ public record Session(Connection jdbc) implements AutoCloseable {
         return list(sql, mapper, parameters).get(0);
     }
 
+    public void execute(String sql, Object... parameters) throws SQLException {
+        Jdbc.execute(jdbc, sql, parameters);
+    }
+
     /** The first row, or nothing if the server refuses. Managed services refuse functions, each with its own SQLSTATE. */
     public <T> Optional<T> ifAllowed(String sql, RowMapper<T> mapper, Object... parameters) throws SQLException {
         try {

@@ -6,7 +6,6 @@ import io.debezium.jdbc.JdbcConfiguration;
 import io.debezium.relational.TableId;
 import io.outboxcdc.sql.internal.task.GapRule;
 
-import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -37,15 +36,11 @@ public record StreamSettings(
                 config.getString("name", "NAME"),
                 config.getString(PostgresConnectorConfig.SLOT_NAME),
                 config.getString(PostgresConnectorConfig.PUBLICATION_NAME),
-                keyword(config, "plugin.name").equals("pgoutput"),
+                options.apply("plugin.name").strip().equalsIgnoreCase("pgoutput"),
                 GapRule.trustsSlot(options),
                 GapRule.letsSlotLead(options, hasFlushMode),
                 config.hasKey("offset.storage"),
                 parsed.getJdbcConfig(),
                 parsed.getTableFilters().dataCollectionFilter()::isIncluded);
-    }
-
-    private static String keyword(Configuration config, String key) {
-        return config.getString(key, "").strip().toLowerCase(Locale.ROOT);
     }
 }

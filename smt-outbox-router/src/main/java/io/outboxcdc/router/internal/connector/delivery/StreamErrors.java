@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,6 +38,10 @@ public final class StreamErrors {
     /** A database that is closed for maintenance also has SQLSTATE 55000. */
     private static final String CLOSED = "not currently accepting connections";
 
+    /** The SQLSTATEs of a lost connection, a shutdown, or no free connection. */
+    private static final Pattern DISCONNECTED = Pattern.compile("0800[0136]|57P0[123]|53300");
+    /** A login refused by NOLOGIN or pg_hba.conf. Once the task has connected, that means maintenance rather than a wrong setting. */
+    private static final String LOCKED_OUT = "28000";
     /** Debezium reports this only after {@code slot.max.retries} attempts of its own. */
     private static final String RETRIES_EXHAUSTED = "Failed to start replication stream";
 
@@ -82,12 +87,31 @@ public final class StreamErrors {
     public static RuntimeException retriableIfNotReady(RuntimeException error) {
         // Debezium's error handler wraps what it does not retry in a plain ConnectException.
         boolean notReady = error.getClass() == ConnectException.class
-                && Stream.<Throwable>iterate(error, Objects::nonNull, Throwable::getCause)
-                        .limit(MAX_CAUSES)
-                        .anyMatch(cause -> cause instanceof SQLException sql && "55000".equals(sql.getSQLState()));
+                && hasSqlCause(error, sql -> "55000".equals(sql.getSQLState()));
         return notReady
                 ? new RetriableException("The database or the slot is not ready for streaming.", error.getCause())
                 : error;
+    }
+
+    /**
+     * Makes connection failures during a task's start retriable. Debezium opens several connections to start, and retries only if the
+     * first fails. During a failover any of them can.
+     */
+    public static RuntimeException retriableIfDisconnected(RuntimeException error, boolean reconnecting) {
+        boolean disconnected = hasSqlCause(
+                error,
+                sql -> DISCONNECTED.matcher(String.valueOf(sql.getSQLState())).matches()
+                        || String.valueOf(sql.getMessage()).contains(CLOSED)
+                        || (reconnecting && LOCKED_OUT.equals(sql.getSQLState())));
+        return disconnected && !(error instanceof RetriableException)
+                ? new RetriableException("The database became unavailable while the task started.", error)
+                : error;
+    }
+
+    private static boolean hasSqlCause(Throwable error, Predicate<SQLException> test) {
+        return Stream.iterate(error, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .anyMatch(cause -> cause instanceof SQLException sql && test.test(sql));
     }
 
     /** Returns the exception to throw: the given one, or one that fails the task with the cause. */

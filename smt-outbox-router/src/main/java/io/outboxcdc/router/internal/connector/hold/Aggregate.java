@@ -1,15 +1,15 @@
 package io.outboxcdc.router.internal.connector.hold;
 
 import io.outboxcdc.router.internal.smt.decode.OutboxEvent;
+import io.outboxcdc.router.internal.smt.model.BinaryText;
 import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
-import org.apache.kafka.common.utils.Utils;
+import io.outboxcdc.router.internal.smt.model.RecordSize;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.data.Values;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -40,11 +40,8 @@ record Aggregate(UUID key, String type) {
 
     /** An id or key as PostgreSQL prints it; empty if it is NULL or blank. */
     static String text(@Nullable Object value) {
-        if (value instanceof ByteBuffer buffer) {
-            return text(Utils.toArray(buffer.duplicate()));
-        }
-        if (value instanceof byte[] bytes) {
-            return bytes.length == 0 ? "" : "\\x" + HexFormat.of().formatHex(bytes);
+        if (value instanceof ByteBuffer || value instanceof byte[]) {
+            return RecordSize.of(value) == 0 ? "" : String.valueOf(BinaryText.ofPostgres(value));
         }
         if (value instanceof Struct struct) {
             return Values.convertToString(struct.schema(), struct);

@@ -38,7 +38,8 @@ record DatabaseRetry(Optional<OutageWait> worker) {
                         && StreamErrors.obstacle(e).isEmpty()) {
                     since = System.nanoTime();
                 }
-                if (System.nanoTime() - since > LIMIT.toNanos() || !pause()) {
+                if (System.nanoTime() - since > LIMIT.toNanos()
+                        || !worker.orElse(DatabaseRetry::sleep).tryPause(DELAY)) {
                     throw new ConnectException(
                             TaskCode.ROW_NOT_KEPT.message(problem + ". A restart resumes at this event."));
                 }
@@ -46,18 +47,8 @@ record DatabaseRetry(Optional<OutageWait> worker) {
         }
     }
 
-    private boolean pause() {
-        try {
-            if (worker.isPresent()) {
-                return worker.get().pause(DELAY);
-            }
-            Thread.sleep(DELAY.toMillis());
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ReflectiveOperationException e) {
-            LOG.warn("Cannot keep the task waiting", e);
-        }
-        return false;
+    private static boolean sleep(Duration delay) throws InterruptedException {
+        Thread.sleep(delay.toMillis());
+        return true;
     }
 }

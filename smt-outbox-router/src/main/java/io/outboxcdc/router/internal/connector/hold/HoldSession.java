@@ -155,7 +155,7 @@ final class HoldSession implements AutoCloseable {
     private Session connected() throws SQLException {
         if (session == null) {
             session = Session.plain(settings);
-            session.one(CONFIGURE, row -> true);
+            session.execute(CONFIGURE);
             RowSecurity.requireAllRows(
                     session.jdbc(), tables.outbox().schema(), tables.outbox().table(), RowSecurity.HOLD_TABLES);
             session.jdbc().setAutoCommit(false);

@@ -126,9 +126,8 @@ final class KeptRowWriter {
         disabled.remove(Safeguard.KEPT_ROWS);
         try (Session probe = Session.plain(settings)) {
             // Maintenance may hold a lock, which the start need not wait for.
-            probe.one(
-                    "SELECT set_config('lock_timeout', '100ms', false), set_config('default_transaction_read_only', 'off', false)",
-                    row -> true);
+            probe.execute(
+                    "SELECT set_config('lock_timeout', '100ms', false), set_config('default_transaction_read_only', 'off', false)");
             for (OutboxObjects outbox : OutboxObjects.withKeptRows(probe, settings)) {
                 releases.load(probe, outbox);
                 keepRows(probe, outbox, List.of());
@@ -205,7 +204,7 @@ final class KeptRowWriter {
         try {
             Session connected = connected();
             if (replicate) {
-                connected.one("SELECT set_config('synchronous_commit', NULL, false)", row -> true);
+                connected.execute("SELECT set_config('synchronous_commit', NULL, false)");
             }
             for (Map.Entry<String, List<String>> pending : pendingByTable.entrySet()) {
                 write(connected, pending.getKey(), pending.getValue());
@@ -217,7 +216,7 @@ final class KeptRowWriter {
                 }
             }
             if (replicate) {
-                connected.one("SELECT set_config('synchronous_commit', 'local', false)", row -> true);
+                connected.execute("SELECT set_config('synchronous_commit', 'local', false)");
             }
             replicate = false;
             limitPending = false;
@@ -243,8 +242,8 @@ final class KeptRowWriter {
     /** Throws transient errors, such as a deadlock. A permanent refusal must not stop delivery. */
     private void keepRows(Session connected, OutboxObjects outbox, List<String> ids) throws SQLException {
         try {
-            connected.one("SELECT " + outbox.related("keep_rows") + "(?::text[])", row -> true, (Object)
-                    ids.toArray(String[]::new));
+            connected.execute(
+                    "SELECT " + outbox.related("keep_rows") + "(?::text[])", (Object) ids.toArray(String[]::new));
         } catch (SQLException e) {
             if (StreamErrors.isOutage(e) && StreamErrors.obstacle(e).isEmpty()) {
                 throw e;
@@ -258,10 +257,9 @@ final class KeptRowWriter {
             session = Session.plain(settings);
             // Delivery must not wait for a synchronous standby, or for writers that were made read-only before an
             // upgrade.
-            session.one(
+            session.execute(
                     "SELECT set_config('synchronous_commit', 'local', false), set_config('lock_timeout', '0', false),"
                             + " set_config('default_transaction_read_only', 'off', false), set_config('outbox_script.slot', ?, false)",
-                    row -> true,
                     settings.slot());
             outboxes = OutboxObjects.withKeptRows(session, settings);
         }

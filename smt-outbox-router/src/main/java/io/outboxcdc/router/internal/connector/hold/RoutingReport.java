@@ -28,18 +28,17 @@ final class RoutingReport {
      */
     private static final String REPORT = """
             UPDATE %s SET tasks = tasks || jsonb_build_object(slot, digest), routed_xid = CASE WHEN tasks ->> slot IS NULL THEN routed_xid END
-            FROM (SELECT ?::text, ?::text) AS task (slot, digest) WHERE pipeline = ? AND tasks ->> slot IS DISTINCT FROM digest RETURNING true""";
+            FROM (SELECT ?::text, ?::text) AS task (slot, digest) WHERE pipeline = ? AND tasks ->> slot IS DISTINCT FROM digest""";
 
     private RoutingReport() {}
 
     /** Stores the task's routing digest for the audit. A failure is only logged, so that it does not stop delivery. */
     static void send(StreamSettings stream, Map<String, String> config) {
         try (Session session = Session.plain(stream)) {
-            session.one(SETTINGS, row -> true);
+            session.execute(SETTINGS);
             for (OutboxObjects outbox : OutboxObjects.withAudit(session, stream)) {
-                session.list(
+                session.execute(
                         REPORT.formatted(outbox.related("audit_state")),
-                        row -> true,
                         stream.slot(),
                         RoutingDigest.of(config).toString(),
                         ShardNames.base(stream.slot()));

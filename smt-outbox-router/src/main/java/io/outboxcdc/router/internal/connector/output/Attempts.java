@@ -45,17 +45,10 @@ record Attempts(OutageWait outage) {
 
     private void pause(String why, long millis) {
         LOG.warn("Delivery is waiting: {}. Retrying in {} ms.", why, millis);
-        try {
-            if (outage.pause(Duration.ofMillis(millis))) {
-                return;
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ReflectiveOperationException e) {
-            LOG.warn("Cannot keep the task waiting", e);
+        if (!outage.tryPause(Duration.ofMillis(millis))) {
+            throw new OutputException(
+                    TaskCode.OUTPUT_UNAVAILABLE,
+                    "The task ended during an outage: " + why + ". A restart resumes at this record.");
         }
-        throw new OutputException(
-                TaskCode.OUTPUT_UNAVAILABLE,
-                "The task ended during an outage: " + why + ". A restart resumes at this record.");
     }
 }

@@ -5,8 +5,8 @@ import io.outboxcdc.router.internal.link.RejectedException.Scope;
 import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -31,11 +31,9 @@ record Failure(List<Throwable> causes) {
             "org\\.apache\\.kafka\\.connect\\.(converters\\..*|transforms\\.util\\.Requirements)|io\\.debezium\\.converters\\..*");
 
     static Failure of(Throwable error) {
-        List<Throwable> causes = new ArrayList<>();
-        for (Throwable cause = error; cause != null && causes.size() < MAX_CAUSES; cause = cause.getCause()) {
-            causes.add(cause);
-        }
-        return new Failure(causes);
+        return new Failure(Stream.iterate(error, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .toList());
     }
 
     boolean isOutage() {

@@ -1,5 +1,7 @@
 package io.outboxcdc.router.internal.connector.output;
 
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 
 /** Suspends the task while a service that the current record needs is unavailable. */
@@ -8,4 +10,16 @@ public interface OutageWait {
 
     /** Returns whether to retry, which is false once the task is stopping. */
     boolean pause(Duration delay) throws ReflectiveOperationException, InterruptedException;
+
+    /** As {@link #pause}, but also returns false if the task is interrupted or cannot wait. */
+    default boolean tryPause(Duration delay) {
+        try {
+            return pause(delay);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ReflectiveOperationException e) {
+            LoggerFactory.getLogger(OutageWait.class).warn("Cannot keep the task waiting", e);
+        }
+        return false;
+    }
 }
