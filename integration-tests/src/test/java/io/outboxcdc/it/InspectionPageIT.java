@@ -78,6 +78,10 @@ class InspectionPageIT extends BillingPipeline {
             });
             assertThat(page.locator("#verdict")).hasText("Healthy");
             Assertions.assertThat(page.url()).doesNotContain("token");
+            Assertions.assertThat(page.locator(".stages p")
+                            .evaluateAll("all => all.filter(text => text.scrollHeight > text.clientHeight).length"))
+                    .as("stage texts that are cut off")
+                    .isEqualTo(0);
             screenshot(page, "healthy");
 
             List<UUID> ids = hold("INV-1042");

@@ -64,12 +64,8 @@ public final class AlertEngine {
             return gone.filter(time -> !time.isAfter(now)).orElse(now);
         }
 
-        private Track goingOn() {
-            return new Track(rule, labels, detail, holding, Optional.empty(), firing, reason);
-        }
-
-        private Track afterGone(Instant since) {
-            return new Track(rule, labels, detail, holding, Optional.of(since), firing, reason);
+        private Track withGone(Optional<Instant> since) {
+            return new Track(rule, labels, detail, holding, since, firing, reason);
         }
     }
 
@@ -134,12 +130,12 @@ public final class AlertEngine {
                 // One unreadable sample must not reset the timer.
                 Instant unseen = track.goneSince(now);
                 if (isUnknown(track, measured) && Duration.between(unseen, now).compareTo(UNSEEN) <= 0) {
-                    after.put(track.key(), track.afterGone(unseen));
+                    after.put(track.key(), track.withGone(Optional.of(unseen)));
                 }
                 continue;
             }
             if (isUnknown(track, measured)) {
-                after.put(track.key(), track.goingOn());
+                after.put(track.key(), track.withGone(Optional.empty()));
                 continue;
             }
             Instant gone = track.goneSince(now);
@@ -147,7 +143,7 @@ public final class AlertEngine {
                 String standing = details.of(track.rule(), track.labels(), true);
                 alerts.add(track.alert(standing, Optional.of(gone)));
             } else {
-                after.put(track.key(), track.afterGone(gone));
+                after.put(track.key(), track.withGone(Optional.of(gone)));
             }
         }
         after.values().stream()

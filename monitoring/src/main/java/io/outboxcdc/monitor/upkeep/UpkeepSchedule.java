@@ -15,7 +15,6 @@ import org.slf4j.LoggerFactory;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,6 +40,7 @@ public final class UpkeepSchedule implements AutoCloseable {
     /** Schedules nothing until {@link #start} is called. */
     public UpkeepSchedule(Configuration configuration) {
         this.targets = configuration.upkeeps();
+        targets.forEach(target -> counts.put(target.database(), MaintenanceCounts.NONE));
         this.letters = new LetterCheck(configuration);
         this.threads = Executors.newScheduledThreadPool(targets.size(), Daemons.named(APPLICATION_NAME));
     }
@@ -55,11 +55,7 @@ public final class UpkeepSchedule implements AutoCloseable {
 
     /** The outcomes of the runs, by database. */
     public Map<String, MaintenanceCounts> counts() {
-        Map<String, MaintenanceCounts> now = new LinkedHashMap<>();
-        for (UpkeepTarget target : targets) {
-            now.put(target.database(), counts.getOrDefault(target.database(), MaintenanceCounts.NONE));
-        }
-        return now;
+        return Map.copyOf(counts);
     }
 
     /** Stops the schedule. A running step either commits, or rolls back when the process exits. */
@@ -79,15 +75,12 @@ public final class UpkeepSchedule implements AutoCloseable {
         try {
             outboxes(target);
             inbox(target);
-            counts.merge(target.database(), MaintenanceCounts.NONE.afterDone(), (before, one) -> before.afterDone());
+            counts.computeIfPresent(target.database(), (name, before) -> before.afterDone());
         } catch (SQLException | RuntimeException e) {
             // Catch everything, because a scheduled task that throws is never run again.
             String why = String.valueOf(e.getMessage());
             LOG.warn("The {} failed: {}", target, why);
-            counts.merge(
-                    target.database(),
-                    MaintenanceCounts.NONE.afterFailed(why),
-                    (before, one) -> before.afterFailed(why));
+            counts.computeIfPresent(target.database(), (name, before) -> before.afterFailed(why));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -1,4 +1,8 @@
-/** The state of consumers' inboxes. */
+/**
+ * The state of consumers' inboxes.
+ *
+ * @deprecated meant for this project's programs only; use {@code outboxctl} or the monitor's HTTP API
+ */
 @NullMarked
 package io.outboxcdc.admin.inbox;
 

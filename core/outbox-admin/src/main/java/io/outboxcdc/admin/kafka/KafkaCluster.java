@@ -42,15 +42,7 @@ public record KafkaCluster(
             ConnectorSettings brokerSettings,
             Set<String> topicNames,
             Map<String, Topic> topics) {
-        this(
-                brokers,
-                metadataLevel,
-                transactionVersion,
-                brokerSettings,
-                topicNames,
-                topics,
-                Optional.empty(),
-                Map.of());
+        this(brokers, metadataLevel, transactionVersion, brokerSettings, topicNames, topics, Optional.empty());
     }
 
     public KafkaCluster(

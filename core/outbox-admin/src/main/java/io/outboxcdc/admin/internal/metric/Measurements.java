@@ -6,6 +6,7 @@ import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.admin.internal.sample.Snapshot.ClusterStatus;
 import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
 import io.outboxcdc.admin.internal.state.AuditFacts;
+import io.outboxcdc.admin.internal.state.AuditFacts.Progress;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Failover;
 import io.outboxcdc.admin.internal.state.Forecast;
@@ -147,11 +148,8 @@ public final class Measurements {
 
     /** Adds the audit's metrics. Shards share one audit, so only the first reports its findings, and an alert fires once. */
     private void audit(SlotStatus status, Optional<AuditFacts> audit) {
-        add(
-                Metric.AUDIT_AGE_SECONDS,
-                audit.flatMap(AuditFacts::progress)
-                        .map(AuditFacts.Progress::ageSeconds)
-                        .orElse(INFINITE));
+        Optional<Progress> progress = audit.flatMap(AuditFacts::progress);
+        add(Metric.AUDIT_AGE_SECONDS, progress.map(Progress::ageSeconds).orElse(INFINITE));
         boolean follows = Shard.of(status.expected().slot())
                 .follows(snapshot.slotsOf(status.expected().database()).stream()
                         .map(other -> other.expected().slot()));
@@ -162,7 +160,7 @@ public final class Measurements {
                         && !status.observation().isRelayed());
         add(Metric.AUDIT_MISSING_EVENTS, own.map(found -> found.missing().count()));
         add(Metric.AUDIT_DUPLICATED_EVENTS, own.map(found -> found.duplicated().count()));
-        add(Metric.AUDIT_UNVERIFIED_EVENTS, own.flatMap(AuditFacts::progress).map(AuditFacts.Progress::unverified));
+        add(Metric.AUDIT_UNVERIFIED_EVENTS, own.flatMap(AuditFacts::progress).map(Progress::unverified));
     }
 
     private void kafka(SlotStatus status) {
@@ -182,20 +180,17 @@ public final class Measurements {
     private void database(DatabaseStatus status) {
         labels = List.of(status.name());
         Optional<ServerFacts> known = status.lastKnown();
+        Optional<ServerFacts.Wal> wal = known.map(ServerFacts::wal);
         flag(Metric.DATABASE_UP, status.reading().value().isPresent());
-        add(Metric.WAL_BYTES, known.map(facts -> facts.wal().bytes()));
+        add(Metric.WAL_BYTES, wal.map(ServerFacts.Wal::bytes));
         add(Metric.WAL_HELD_BYTES, known.map(ServerFacts::heldBytes));
-        long heldByOthers = snapshot.otherHolders(status).stream()
-                .findFirst()
-                .map(Holder::retainedBytes)
-                .orElse(0L);
+        List<Holder> others = snapshot.otherHolders(status);
+        long heldByOthers = others.isEmpty() ? 0 : others.get(0).retainedBytes();
         add(Metric.WAL_HELD_BY_OTHERS_BYTES, heldByOthers);
         add(Metric.WAL_HELD_BY_OTHERS_RATIO, ratio(heldByOthers, known));
-        add(Metric.ARCHIVE_READY_SEGMENTS, known.map(facts -> facts.wal().readyToArchive()));
-        flag(
-                Metric.ARCHIVER_FAILING,
-                known.map(facts -> facts.wal().archiverFailing()).orElse(false));
-        OptionalLong free = known.map(facts -> facts.wal().diskFree()).orElse(OptionalLong.empty());
+        add(Metric.ARCHIVE_READY_SEGMENTS, wal.map(ServerFacts.Wal::readyToArchive));
+        flag(Metric.ARCHIVER_FAILING, wal.map(ServerFacts.Wal::archiverFailing).orElse(false));
+        OptionalLong free = wal.map(ServerFacts.Wal::diskFree).orElse(OptionalLong.empty());
         flag(Metric.DISK_KNOWN, free.isPresent());
         add(Metric.DISK_FREE_BYTES, free.orElse(0));
         add(Metric.DISK_ROOM_RATIO, known.map(ServerFacts::roomRatio).orElse(1.0));
@@ -215,6 +210,7 @@ public final class Measurements {
     }
 
     private void cluster(ClusterStatus status) {
+        ActionCounts counts = extras.actions();
         labels = List.of(status.name());
         flag(Metric.CONNECT_UP, status.reading().value().isPresent());
         status.kafka().ifPresent(kafka -> flag(Metric.KAFKA_UP, kafka.value().isPresent()));
@@ -239,10 +235,8 @@ public final class Measurements {
                             .filter(task -> task.state().equals("RUNNING"))
                             .count());
             String key = status.name() + "/" + name;
-            add(Metric.CONNECTOR_RESTARTS, extras.actions().restarts().getOrDefault(key, 0L));
-            add(
-                    Metric.CONNECTOR_RESTARTS_RECENTLY,
-                    extras.actions().restartsRecently().getOrDefault(key, 0L));
+            add(Metric.CONNECTOR_RESTARTS, counts.restarts().getOrDefault(key, 0L));
+            add(Metric.CONNECTOR_RESTARTS_RECENTLY, counts.restartsRecently().getOrDefault(key, 0L));
         }
     }
 
@@ -276,8 +270,8 @@ public final class Measurements {
     }
 
     private static double ratio(long retained, Optional<ServerFacts> server) {
-        OptionalLong total = server.map(facts -> facts.wal().diskTotal()).orElse(OptionalLong.empty());
-        return total.isEmpty() || total.getAsLong() == 0 ? 0 : (double) retained / total.getAsLong();
+        long total = server.map(facts -> facts.wal().diskTotal().orElse(0)).orElse(0L);
+        return total == 0 ? 0 : (double) retained / total;
     }
 
     private static double safe(Optional<SlotFacts> facts) {
