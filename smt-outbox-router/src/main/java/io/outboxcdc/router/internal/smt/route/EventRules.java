@@ -39,7 +39,6 @@ final class EventRules {
     private final CloudEvents cloudEvents;
     private final @Nullable JsonExpansion expansion;
     private final Set<String> configuredHeaders;
-    private final HeadersColumn headersColumn = new HeadersColumn();
 
     EventRules(Settings settings, Clock clock, TopicCatalog catalog) {
         this.catalog = catalog;
@@ -102,7 +101,7 @@ final class EventRules {
         if (payload == null && !tombstone) {
             return deadLetter(event, DeadLetterReason.PAYLOAD_MISSING, table.payload(), "the payload is NULL");
         }
-        HeadersJson.Result members = headersColumn.read(event.headers());
+        HeadersJson.Result members = HeadersColumn.read(event.headers());
         if (members instanceof HeadersJson.Refused refused) {
             return new Verdict.DeadLetter(
                     event, refused.reason(), table.headers().map(Column::name), refused.why());
