@@ -3,8 +3,10 @@ package io.outboxcdc.router.internal.connector.tuning;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
@@ -15,9 +17,10 @@ public final class IdentityRecord extends SourceRecord {
 
     private final long sequence = COPIES.getAndIncrement();
 
-    private IdentityRecord(SourceRecord record, UnaryOperator<Map<String, ?>> offsets) {
+    private IdentityRecord(
+            SourceRecord record, @Nullable Map<String, ?> partition, UnaryOperator<Map<String, ?>> offsets) {
         super(
-                record.sourcePartition(),
+                partition,
                 record.sourceOffset() == null ? null : offsets.apply(record.sourceOffset()),
                 record.topic(),
                 record.kafkaPartition(),
@@ -29,10 +32,17 @@ public final class IdentityRecord extends SourceRecord {
                 record.headers());
     }
 
+    /** Equal source partitions become one object. Debezium gives each record its own map, which Connect hashes and compares. */
     public static List<SourceRecord> copiesOf(List<SourceRecord> records, UnaryOperator<Map<String, ?>> offsets) {
-        return records.stream()
-                .<SourceRecord>map(record -> new IdentityRecord(record, offsets))
-                .toList();
+        List<SourceRecord> copies = new ArrayList<>(records.size());
+        Map<String, ?> partition = null;
+        for (SourceRecord record : records) {
+            if (!Objects.equals(partition, record.sourcePartition())) {
+                partition = record.sourcePartition();
+            }
+            copies.add(new IdentityRecord(record, partition, offsets));
+        }
+        return copies;
     }
 
     /** A number that increases with each record created. Records must be created in the order in which Connect receives them. */

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -35,5 +36,17 @@ class IdentityRecordTest {
                         .usingRecursiveComparison()
                         .ignoringFields("sequence")
                         .isEqualTo(record));
+    }
+
+    @Test
+    void consecutiveRecordsShareAnEqualPartitionAndKeepADifferentOne() {
+        List<SourceRecord> records = Stream.of("a", "a", "b")
+                .map(server -> new SourceRecord(Map.of("server", server), null, "topic", null, null))
+                .toList();
+
+        List<SourceRecord> copies = IdentityRecord.copiesOf(records, offset -> offset);
+
+        assertThat(copies.get(1).sourcePartition()).isSameAs(records.get(0).sourcePartition());
+        assertThat(copies.get(2).sourcePartition()).isEqualTo(Map.of("server", "b"));
     }
 }
