@@ -28,8 +28,9 @@ final class QueuePoller {
     private final int maxBatchSize;
     private final long pauseNanos;
     private boolean busy;
+    private long polledNanos;
 
-    /** {@code pause} separates batches that are not full. Kafka delays a transaction that starts before the previous one is complete. */
+    /** {@code pause} separates batches that are not full. */
     QueuePoller(ChangeEventQueue<DataChangeEvent> queue, Duration pause) throws ReflectiveOperationException {
         this.queue = queue;
         lock = (Lock) DebeziumField.QUEUE_LOCK.of(queue);
@@ -47,7 +48,7 @@ final class QueuePoller {
         lock.lock();
         try {
             if (busy) {
-                await(maxBatchSize, start + pauseNanos);
+                await(maxBatchSize, start + remainingPause(pauseNanos, start - polledNanos));
             }
             await(1, start + MAX_WAIT_NANOS);
             // Poll even an empty queue, because that throws the stream's error.
@@ -57,7 +58,16 @@ final class QueuePoller {
             lock.unlock();
         }
         busy = !events.isEmpty();
+        polledNanos = System.nanoTime();
         return events.stream().map(DataChangeEvent::getRecord).toList();
+    }
+
+    /**
+     * The time spent sending a batch counts toward the pause, but only up to half of it. Kafka delays a transaction that starts
+     * before the previous one is complete.
+     */
+    static long remainingPause(long pauseNanos, long sendingNanos) {
+        return Math.max(pauseNanos / 2, pauseNanos - sendingNanos);
     }
 
     private void await(int records, long deadlineNanos) throws InterruptedException {

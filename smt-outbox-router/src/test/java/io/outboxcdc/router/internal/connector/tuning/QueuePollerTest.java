@@ -5,6 +5,8 @@ import io.debezium.pipeline.DataChangeEvent;
 import io.debezium.util.LoggingContext;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.time.Duration;
 import java.util.List;
@@ -40,5 +42,11 @@ class QueuePollerTest {
         queue.producerException(error);
 
         assertThatThrownBy(new QueuePoller(queue, Duration.ZERO)::poll).isSameAs(error);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 10", "3, 7", "5, 5", "400, 5"})
+    void sendingABatchShortensThePauseByAtMostHalf(long sending, long remaining) {
+        assertThat(QueuePoller.remainingPause(10, sending)).isEqualTo(remaining);
     }
 }
