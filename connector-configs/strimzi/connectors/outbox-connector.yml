@@ -54,8 +54,8 @@ spec:
     producer.override.interceptor.classes: ""
     producer.override.compression.type: lz4
     producer.override.linger.ms: 50
-    producer.override.batch.size: 131072
-    producer.override.buffer.memory: 67108864
+    producer.override.batch.size: 262144
+    producer.override.buffer.memory: 134217728
     producer.override.max.request.size: 1048576
     producer.override.transaction.timeout.ms: 15000
     topic.creation.default.replication.factor: -1

@@ -183,7 +183,7 @@ class KafkaChecksTest {
         "600, errors.tolerance=all, true",
         "600, producer.override.partitioner.class=Custom, true",
         "1200, tasks.max=1, false",
-        "1200, producer.override.batch.size=1000000, true",
+        "2400, producer.override.batch.size=1000000, true",
         "9000, tasks.max=1, true"
     })
     void warnsOfAProducerBufferThatIsTooSmallForThePartitionsUntilItsAdviceIsFollowed(
