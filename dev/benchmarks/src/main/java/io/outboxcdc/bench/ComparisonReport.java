@@ -14,15 +14,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** Formats a comparison as text or JSON. */
-public final class ComparisonReport {
-
-    private final Effort effort;
-    private final List<CaseResult> results;
-
-    public ComparisonReport(Effort effort, List<CaseResult> results) {
-        this.effort = effort;
-        this.results = List.copyOf(results);
-    }
+public record ComparisonReport(Effort effort, List<CaseResult> results) {
 
     /** A table of nanoseconds and bytes per record. */
     public String text() {

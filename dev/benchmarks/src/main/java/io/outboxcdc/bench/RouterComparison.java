@@ -12,38 +12,27 @@ import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.stream.DoubleStream;
+
+import static io.outboxcdc.bench.pipeline.PipelineReport.median;
 
 /**
  * Measures both routers on the same records, alternating between separate JVMs. Both timings include creating the input record,
  * so the ratios are slightly closer to 1 than those of the routers alone.
+ *
+ * @param progress receives a short description before each measurement
  */
-public final class RouterComparison {
+public record RouterComparison(Effort effort, Consumer<String> progress) {
 
     /** A small heap and the serial collector cause the least noise. The worker's defaults matter little here. */
     static final List<String> JVM_OPTIONS = List.of("-Xms512m", "-Xmx512m", "-XX:+UseSerialGC");
 
     private static final String ALLOCATION = "gc.alloc.rate.norm";
-
-    private final Effort effort;
-    private final Consumer<String> progress;
-
-    /**
-     * Prepares a comparison, which {@link #run} starts.
-     *
-     * @param progress receives a short description before each measurement
-     */
-    public RouterComparison(Effort effort, Consumer<String> progress) {
-        this.effort = effort;
-        this.progress = progress;
-    }
 
     /**
      * Measures one case after the other.
@@ -108,8 +97,9 @@ public final class RouterComparison {
     private static Cost cost(List<IterationResult> iterations) {
         return new Cost(
                 median(iterations.stream()
-                        .mapToDouble(iteration -> iteration.getPrimaryResult().getScore())),
-                median(iterations.stream().mapToDouble(RouterComparison::allocation)));
+                        .map(iteration -> iteration.getPrimaryResult().getScore())
+                        .toList()),
+                median(iterations.stream().map(RouterComparison::allocation).toList()));
     }
 
     private static double allocation(IterationResult iteration) {
@@ -118,13 +108,5 @@ public final class RouterComparison {
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("JMH's profiler of allocations has found nothing"));
         return Objects.requireNonNull(iteration.getSecondaryResults().get(name)).getScore();
-    }
-
-    /** Unlike the mean, the median is unaffected by one noisy iteration. */
-    private static double median(DoubleStream scores) {
-        double[] sorted = scores.sorted().toArray();
-        return Arrays.stream(sorted, (sorted.length - 1) / 2, sorted.length / 2 + 1)
-                .average()
-                .orElseThrow(() -> new IllegalStateException("JMH has measured nothing"));
     }
 }

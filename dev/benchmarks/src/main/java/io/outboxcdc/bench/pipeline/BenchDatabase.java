@@ -1,5 +1,6 @@
 package io.outboxcdc.bench.pipeline;
 
+import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.PostgresAddress;
 
 import java.sql.Connection;
@@ -25,6 +26,27 @@ record BenchDatabase(PostgresAddress address) {
     static String insertInto(String table, int rows) {
         return INSERT.formatted(table) + "VALUES "
                 + String.join(", ", Collections.nCopies(rows, "(?, ?, 'OrderPlaced', ?::jsonb)"));
+    }
+
+    /** Creates another database on this server, and applies the scripts to it. */
+    BenchDatabase create(String name, SqlScripts scripts) throws SQLException {
+        execute("CREATE DATABASE " + name);
+        PostgresAddress other =
+                new PostgresAddress(address.host(), address.port(), name, address.user(), address.password());
+        try (Connection connection = other.connect()) {
+            scripts.applyTo(connection);
+        }
+        return new BenchDatabase(other);
+    }
+
+    /** Adds what the contenders need besides the outbox. */
+    void addContenderObjects() throws SQLException {
+        execute(
+                "CREATE TABLE purchase (id int PRIMARY KEY, status text, details jsonb)",
+                "CREATE PUBLICATION " + ConnectorConfigs.STOCK_PUBLICATION
+                        + " FOR TABLE outbox WITH (publish = 'insert')");
+        createShardPublications(Scenario.SHARDS_2.shards());
+        createShardPublications(Scenario.SHARDS_4.shards());
     }
 
     String text(String query) throws SQLException {
@@ -86,7 +108,7 @@ record BenchDatabase(PostgresAddress address) {
     }
 
     /** Creates the publications of a sharded outbox, with the columns and the row filter of {@code 30_publication.sql}. */
-    void createShardPublications(int shards) throws SQLException {
+    private void createShardPublications(int shards) throws SQLException {
         String columns =
                 text("SELECT array_to_string(attnames, ', ') FROM pg_publication_tables WHERE pubname = 'outbox'");
         for (int shard = 0; shard < shards; shard++) {

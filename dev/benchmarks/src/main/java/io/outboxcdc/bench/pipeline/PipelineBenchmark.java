@@ -35,6 +35,7 @@ public final class PipelineBenchmark {
      */
     private static final Set<Scenario> WITH_OWN_WARM_UP = Set.of(
             Scenario.LATENCY,
+            Scenario.LATENCY_200,
             Scenario.AT_LEAST_ONCE_LATENCY,
             Scenario.DRAIN_300P,
             Scenario.DRAIN_1200P,
@@ -168,10 +169,8 @@ public final class PipelineBenchmark {
         progress.accept(scenario + ": preparing");
         if (WITH_OWN_WARM_UP.contains(scenario)) {
             Publisher first = plan.order(scenario, 0).get(0);
-            show(
-                    scenario + " warm-up",
-                    first,
-                    measure(scenario, first, scenario.shape.brokers() > 1 ? 2 * plan.seconds() : plan.seconds()));
+            // While the JIT compiler works, it delays other threads by milliseconds, which decides a p99.
+            show(scenario + " warm-up", first, measure(scenario, first, (plan.warmUps() + 1) * plan.seconds()));
         }
         for (int round = 0; !plan.order(scenario, round).isEmpty(); round++) {
             for (Publisher publisher : plan.order(scenario, round)) {

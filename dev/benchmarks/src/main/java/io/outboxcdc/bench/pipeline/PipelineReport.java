@@ -99,7 +99,8 @@ public final class PipelineReport {
                 .filter(Double::isFinite);
     }
 
-    private static double median(List<Double> values) {
+    /** Unlike the mean, the median is unaffected by one noisy sample. */
+    public static double median(List<Double> values) {
         List<Double> sorted = values.stream().sorted().toList();
         return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2;
     }

@@ -13,9 +13,8 @@ import java.util.TreeSet;
  * @param otherRounds replaces {@code rounds} for figures that have no target
  * @param maxRounds limits the rounds of single scenarios
  * @param backlog events in a backlog of small payloads
- * @param held events that wait for one dead letter
- * @param warmUps unmeasured drains for each contender
  * @param seconds length of a latency trial
+ * @param quick whether to shorten the warm-up and the held scenario
  */
 public record Plan(
         Set<Scenario> scenarios,
@@ -24,30 +23,17 @@ public record Plan(
         int otherRounds,
         Map<Scenario, Integer> maxRounds,
         int backlog,
-        int held,
-        int warmUps,
-        int seconds) {
+        int seconds,
+        boolean quick) {
 
-    public static Plan full(Set<Scenario> scenarios, Set<Publisher> publishers, int rounds) {
-        return new Plan(scenarios, publishers, rounds, rounds, Map.of(), 150_000, 1_000_000, 3, 30);
+    /** Events that wait for one dead letter. */
+    int held() {
+        return quick ? 30_000 : 1_000_000;
     }
 
-    public static Plan quick(Set<Scenario> scenarios, Set<Publisher> publishers, int rounds) {
-        return new Plan(scenarios, publishers, rounds, rounds, Map.of(), 30_000, 30_000, 1, 2);
-    }
-
-    public Plan withOtherRounds(int count) {
-        return new Plan(scenarios, publishers, rounds, count, maxRounds, backlog, held, warmUps, seconds);
-    }
-
-    public Plan withMaxRounds(Map<Scenario, Integer> limits) {
-        return new Plan(
-                scenarios, publishers, rounds, otherRounds, Map.copyOf(limits), backlog, held, warmUps, seconds);
-    }
-
-    public Plan withLengths(int backlogEvents, int latencySeconds) {
-        return new Plan(
-                scenarios, publishers, rounds, otherRounds, maxRounds, backlogEvents, held, warmUps, latencySeconds);
+    /** Unmeasured drains for each contender. */
+    int warmUps() {
+        return quick ? 1 : 3;
     }
 
     int roundsOf(Scenario scenario, boolean hasTarget) {

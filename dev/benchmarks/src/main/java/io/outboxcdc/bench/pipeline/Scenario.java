@@ -21,9 +21,12 @@ public enum Scenario {
     DRAIN_240B_X1("drain-240b-x1", Kind.DRAIN, 240, 1),
     DRAIN_4KB_X1("drain-4kb-x1", Kind.DRAIN, 4096, 1),
     DRAIN_4KB_X10("drain-4kb-x10", Kind.DRAIN, 4096, 10),
+    /** The payload column is json instead of jsonb. */
+    DRAIN_4KB_JSON("drain-4kb-json", Kind.DRAIN, 4096, 10),
     /** A separate drain, because its forced garbage collections would distort the other results. */
     MEMORY("memory", Kind.MEMORY, 4096, 10),
     LATENCY("latency", Kind.LATENCY, 240, 1),
+    LATENCY_200("latency-200", Kind.LATENCY, Shape.P30),
     LATENCY_5000("latency-5000", Kind.LATENCY, 240, 5),
     LATENCY_10("latency-10", Kind.LATENCY, 240, 1),
     /** Runs after the latency rounds, which make the JIT compiler optimize the code that each heartbeat runs. */
@@ -100,9 +103,9 @@ public enum Scenario {
         boolean compared = publisher == OURS || publisher == STOCK_TUNED;
         return switch (this) {
             case DRAIN_240B_X10 -> compared || publisher == OURS_HOLD;
-            case DRAIN_4KB_X10 -> compared || publisher == RELAY;
-            case LATENCY, IDLE_20, CLUSTER_2MS_LATENCY -> compared;
-            case DRAIN_300P -> compared || publisher == RELAY || publisher == Publisher.STOCK_DEFAULT;
+            case DRAIN_4KB_X10, DRAIN_300P -> compared || publisher == RELAY;
+            case DRAIN_4KB_JSON, LATENCY, LATENCY_200, IDLE_20, CLUSTER_2MS_LATENCY -> compared;
+
             default -> compared && kind == Kind.DRAIN && !shape.equals(Shape.P3);
         };
     }
@@ -125,7 +128,7 @@ public enum Scenario {
 
     /** The transaction rate of a latency scenario. */
     int transactionsPerSecond() {
-        if (shape.brokers() > 1) {
+        if (!shape.equals(Shape.P3)) {
             return 200;
         }
         return this == LATENCY_10 ? 10 : 1000;

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,8 +30,10 @@ final class Testbed {
     private final LocalStack stack;
     private final ConnectorConfigs configs;
     private final BenchCluster cluster;
-    private final BenchDatabase database;
+    private final BenchDatabase jsonbOutbox;
+    private final BenchDatabase jsonOutbox;
     private final BenchDatabase relayDatabase;
+    private BenchDatabase database;
     private @Nullable StackProcess relay;
     private List<Object> backlogShape = List.of();
     private int slots;
@@ -40,21 +41,24 @@ final class Testbed {
     Testbed(LocalStack stack, Path home) throws IOException, SQLException, InterruptedException, ExecutionException {
         this.stack = stack;
         configs = new ConnectorConfigs(home);
-        PostgresAddress server = stack.postgres();
-        database = new BenchDatabase(server);
-        relayDatabase = new BenchDatabase(
-                new PostgresAddress(server.host(), server.port(), "relay", server.user(), server.password()));
+        database = new BenchDatabase(stack.postgres());
         // Background work would be charged to whichever contender happens to run.
         database.execute(
                 "ALTER SYSTEM SET autovacuum = off",
                 "ALTER SYSTEM SET max_connections = 200",
                 "ALTER SYSTEM SET max_wal_senders = 50",
-                "ALTER SYSTEM SET max_replication_slots = 50",
-                "CREATE TABLE purchase (id int PRIMARY KEY, status text, details jsonb)",
-                "CREATE PUBLICATION " + ConnectorConfigs.STOCK_PUBLICATION
-                        + " FOR TABLE outbox WITH (publish = 'insert')");
-        database.createShardPublications(Scenario.SHARDS_2.shards());
-        database.createShardPublications(Scenario.SHARDS_4.shards());
+                "ALTER SYSTEM SET max_replication_slots = 50");
+        // Slot names are unique on a server, and the scripts create this one again.
+        database.dropSlot(TEMPLATE_SLOT);
+        jsonbOutbox = database;
+        jsonOutbox = database.create("json_outbox", SqlScripts.bundled().with("outbox.payload_type", "json"));
+        jsonbOutbox.addContenderObjects();
+        jsonOutbox.addContenderObjects();
+        relayDatabase = database.create(
+                "relay",
+                SqlScripts.bundled()
+                        .only("10_roles.sql", "15_event_rules.sql", "20_outbox.sql", "65_polling.sql")
+                        .with("outbox.polling", "on"));
         restart(stack.postgresProcess().orElseThrow());
         cluster = new BenchCluster(stack);
     }
@@ -64,7 +68,7 @@ final class Testbed {
     }
 
     BenchDatabase database() {
-        return database;
+        return jsonbOutbox;
     }
 
     ConnectRest connect() {
@@ -87,8 +91,14 @@ final class Testbed {
 
     /** Writes the backlog that a trial starts with, unless the previous drain had the same. */
     void prepare(Scenario scenario, int events) throws SQLException {
+        database = scenario == Scenario.DRAIN_4KB_JSON ? jsonOutbox : jsonbOutbox;
         List<Object> shape = List.of(
-                events, scenario.payloadBytes, scenario.rowsPerTransaction, scenario.shape.typePrefix(), scenario.kind);
+                database,
+                events,
+                scenario.payloadBytes,
+                scenario.rowsPerTransaction,
+                scenario.shape.typePrefix(),
+                scenario.kind);
         // Only a drain can reuse the backlog, because other scenarios write more events during the trial.
         if ((scenario.kind == Scenario.Kind.DRAIN || scenario.kind == Scenario.Kind.MEMORY)
                 && shape.equals(backlogShape)) {
@@ -122,7 +132,9 @@ final class Testbed {
         List<String> names = new ArrayList<>();
         for (int i = 0; i < scenario.connectors(); i++) {
             String name = copySlot();
-            config.put("slot.name", name).put("topic.prefix", "outbox" + i);
+            config.put("database.dbname", database.address().database())
+                    .put("slot.name", name)
+                    .put("topic.prefix", "outbox" + i);
             if (scenario.shards() > 1) {
                 config.put("publication.name", BenchDatabase.shardPublication(i, scenario.shards()));
             }
@@ -156,13 +168,6 @@ final class Testbed {
      */
     private Trial startRelay(Scenario scenario, int events) throws SQLException {
         if (relay == null) {
-            database.execute("CREATE DATABASE relay");
-            try (Connection connection = relayDatabase.address().connect()) {
-                SqlScripts.bundled()
-                        .only("10_roles.sql", "15_event_rules.sql", "20_outbox.sql", "65_polling.sql")
-                        .with("outbox.polling", "on")
-                        .applyTo(connection);
-            }
             database.execute("ALTER ROLE outbox_relay PASSWORD '" + stack.cdcPassword() + "'");
             PostgresAddress server = relayDatabase.address();
             relay = stack.startRelay(new PostgresAddress(

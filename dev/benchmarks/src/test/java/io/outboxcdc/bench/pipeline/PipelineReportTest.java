@@ -17,7 +17,7 @@ class PipelineReportTest {
 
     @Test
     void reportsMedianRangeAndRatioToTunedDebezium(@TempDir Path folder) throws IOException {
-        PipelineReport report = new PipelineReport(Plan.quick(Set.of(), Set.of(), 3));
+        PipelineReport report = new PipelineReport(new Plan(Set.of(), Set.of(), 3, 3, Map.of(), 30_000, 2, true));
         for (double rate : List.of(9000.0, 1000.0, 3000.0)) {
             report.add(Scenario.DRAIN_4KB_X1, "ours", Map.of(Figure.EVENTS_PER_SECOND, rate));
         }

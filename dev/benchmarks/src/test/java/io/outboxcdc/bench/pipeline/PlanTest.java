@@ -15,7 +15,7 @@ class PlanTest {
 
     @Test
     void eachContenderRunsFirstOnce() {
-        Plan plan = Plan.full(Set.of(), EnumSet.allOf(Publisher.class), 6);
+        Plan plan = plan(6, 6, Map.of());
 
         assertThat(IntStream.range(0, 6)
                         .mapToObj(round ->
@@ -25,23 +25,20 @@ class PlanTest {
 
     @Test
     void onlyFiguresWithATargetGetTheLaterRounds() {
-        Plan plan = Plan.full(Set.of(), EnumSet.allOf(Publisher.class), 3).withOtherRounds(1);
+        Plan plan = plan(3, 1, Map.of());
 
         assertThat(plan.order(Scenario.LATENCY, 0)).contains(Publisher.RELAY);
         assertThat(plan.order(Scenario.LATENCY, 1)).containsExactly(Publisher.STOCK_TUNED, Publisher.OURS);
         assertThat(plan.order(Scenario.LATENCY, 3)).isEmpty();
-        assertThat(plan.withMaxRounds(Map.of(Scenario.LATENCY, 1)).order(Scenario.LATENCY, 1))
+        assertThat(plan(3, 1, Map.of(Scenario.LATENCY, 1)).order(Scenario.LATENCY, 1))
                 .isEmpty();
         assertThat(plan.order(Scenario.LATENCY_10, 1)).isEmpty();
     }
 
     @Test
     void aContenderOutsideItsScenariosMeasuresNothing() {
-        assertThat(Plan.full(Set.of(Scenario.HELD), Set.of(Publisher.RELAY), 1).measuresAnything())
-                .isFalse();
-        assertThat(Plan.full(Set.of(Scenario.WRITER), Set.of(Publisher.RELAY), 1)
-                        .measuresAnything())
-                .isTrue();
+        assertThat(planOfRelay(Scenario.HELD).measuresAnything()).isFalse();
+        assertThat(planOfRelay(Scenario.WRITER).measuresAnything()).isTrue();
     }
 
     @ParameterizedTest
@@ -50,5 +47,13 @@ class PlanTest {
         assertThat(Orders.ofSize(scenario.payloadBytes))
                 .doesNotHaveDuplicates()
                 .allSatisfy(json -> assertThat(json).hasSize(scenario.payloadBytes));
+    }
+
+    private static Plan plan(int rounds, int otherRounds, Map<Scenario, Integer> maxRounds) {
+        return new Plan(Set.of(), EnumSet.allOf(Publisher.class), rounds, otherRounds, maxRounds, 1000, 1, false);
+    }
+
+    private static Plan planOfRelay(Scenario scenario) {
+        return new Plan(Set.of(scenario), Set.of(Publisher.RELAY), 1, 1, Map.of(), 1000, 1, false);
     }
 }

@@ -120,16 +120,16 @@ final class BenchPipelineCommand implements Callable<Integer> {
         Set<Scenario> selected = Objects.requireNonNullElse(scenarios, EnumSet.allOf(Scenario.class));
         Set<Publisher> publishers = Objects.requireNonNullElse(contenders, EnumSet.allOf(Publisher.class));
         maxRounds.values().forEach(limit -> checked("--max-rounds", limit));
-        Plan plan = (quick ? Plan.quick(selected, publishers, count) : Plan.full(selected, publishers, count))
-                .withMaxRounds(maxRounds)
-                .withOtherRounds(checked("--other-rounds", Objects.requireNonNullElse(otherRounds, count)));
+        int other = checked("--other-rounds", Objects.requireNonNullElse(otherRounds, count));
+        int events =
+                checked("--backlog", Objects.requireNonNullElse(backlog, quick ? 30_000 : 150_000), 100, 5_000_000);
+        int length = checked("--seconds", Objects.requireNonNullElse(seconds, quick ? 2 : 30), 1, 600);
+        Plan plan = new Plan(selected, publishers, count, other, Map.copyOf(maxRounds), events, length, quick);
         if (!plan.measuresAnything()) {
             throw new UsageError(
                     "--contender " + publishers + " takes no part in --scenario " + selected + "; omit one option.");
         }
-        return plan.withLengths(
-                checked("--backlog", Objects.requireNonNullElse(backlog, plan.backlog()), 100, 5_000_000),
-                checked("--seconds", Objects.requireNonNullElse(seconds, plan.seconds()), 1, 600));
+        return plan;
     }
 
     private int checked(String option, int count) {
