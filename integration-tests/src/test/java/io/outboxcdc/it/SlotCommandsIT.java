@@ -57,7 +57,7 @@ class SlotCommandsIT extends OnSharedPipeline {
 
         stopConnector();
         UUID lost = outbox.insert(OutboxRow.of("moved").key("lost"));
-        assertThat(refusal(advance)).contains("DELETE /connectors/outbox/offsets");
+        assertThat(refusal(advance)).contains("outboxctl stop --connector outbox --delete-offset");
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
 
         Outboxctl dryRun = run(advance).expect(0, SOON);
@@ -126,7 +126,7 @@ class SlotCommandsIT extends OnSharedPipeline {
         assertThat(one("SELECT count(*) FROM pg_replication_slots")).isEqualTo("0");
 
         String[] recreate = {"recreate", "outbox", "--accept-loss", "--server", server, "--confirm", "outbox"};
-        assertThat(refusal(recreate)).contains("DELETE /connectors/outbox/offsets");
+        assertThat(refusal(recreate)).contains("outboxctl stop --connector outbox --delete-offset");
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
         Outboxctl made = run(recreate).expect(0, SOON);
         assertThat(made.output()).contains("50_grants.sql");

@@ -91,8 +91,9 @@ class OperatorSlotIT extends EachPostgresVersion {
 
         assertThat(problems(new SlotOperation.Advance(end()), Optional.of(delivered)))
                 .contains("stores offset " + delivered)
-                .contains("DELETE /connectors/outbox/offsets");
-        assertThat(problems(RECREATE, Optional.of(delivered))).contains("DELETE /connectors/outbox/offsets");
+                .contains("outboxctl stop --connector outbox --delete-offset");
+        assertThat(problems(RECREATE, Optional.of(delivered)))
+                .contains("outboxctl stop --connector outbox --delete-offset");
         assertThat(problems(DROP, Optional.of(delivered)))
                 .as("a start fails loudly then")
                 .isEmpty();

@@ -2,6 +2,7 @@ package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.OffsetCheck;
 import io.outboxcdc.admin.internal.state.StoredOffset;
@@ -103,7 +104,7 @@ final class OffsetReview {
     }
 
     private static String forget(String connector) {
-        return "delete the offset while the connector is stopped: DELETE /connectors/" + connector + "/offsets";
+        return "delete the offset with " + CommandHints.deleteOffset(connector);
     }
 
     /**

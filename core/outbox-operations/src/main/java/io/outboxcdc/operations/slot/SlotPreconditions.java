@@ -118,8 +118,8 @@ public final class SlotPreconditions {
                         .map(offset -> "connector " + reader.name() + " has stored offset " + offset
                                 + ", and the WAL of this server ends at "
                                 + context.server().end()
-                                + ": it reads another server, or this one was restored. After a restore, run outboxctl slot recover, or delete the offset: DELETE"
-                                + " /connectors/" + reader.name() + "/offsets"));
+                                + ": it reads another server, or this one was restored. After a restore, run outboxctl slot recover, or delete the offset with "
+                                + CommandHints.deleteOffset(reader.name())));
     }
 
     private void slot(SlotOperation operation) {
@@ -197,7 +197,7 @@ public final class SlotPreconditions {
     private static String staleOffset(SlotContext context, Lsn offset, String why) {
         String connector = context.connector().map(Connector::name).orElse("");
         return "Kafka Connect stores offset " + offset + " for connector " + connector + ", " + why
-                + ": at its next start the connector would fail or silently skip events. Delete it while the connector is"
-                + " stopped: DELETE /connectors/" + connector + "/offsets";
+                + ": at its next start the connector would fail or silently skip events. Delete it with "
+                + CommandHints.deleteOffset(connector);
     }
 }

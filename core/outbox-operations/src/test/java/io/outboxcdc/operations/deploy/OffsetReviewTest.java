@@ -69,7 +69,7 @@ class OffsetReviewTest {
                         "[OFFSET_OF_ANOTHER_SLOT]",
                         "offset 0/3000",
                         "registered at 0/1000",
-                        "DELETE /connectors/orders");
+                        "outboxctl stop --connector orders --delete-offset");
         assertThat(problems("outbox", context("0/1000", "0/1000", "0/4000", "0/1000")))
                 .isEmpty();
         assertThat(problems("outbox", context("0/2000", "0/3000", "0/4000", "0/1000")))

@@ -46,6 +46,11 @@ public record CommandHints(Map<String, List<String>> options) {
                         new CommandHints(Map.of("--slot", List.of(slot.slot()), "--table", List.of(slot.table()))));
     }
 
+    /** The command that stops a connector and deletes its offset. */
+    public static String deleteOffset(String connector) {
+        return "outboxctl stop" + option("--connector", connector) + " --delete-offset";
+    }
+
     /** An option as a shell takes it, with a leading space. */
     public static String option(String name, String value) {
         return " " + name + " " + quoted(value);
