@@ -185,6 +185,14 @@
       </properties>
     </profile>
     <profile>
+      <id>faults</id>
+      <properties>
+        <skipITs>false</skipITs>
+        <it.groups>faults</it.groups>
+        <it.excluded.groups/>
+      </properties>
+    </profile>
+    <profile>
       <id>full</id>
       <properties>
         <kotlin.version>2.4.21</kotlin.version>

@@ -40,6 +40,7 @@ class ReleasedExamplesIT {
     }
 
     @ParameterizedTest
+    @Tag("ci")
     @ValueSource(
             strings = {
                 "smt-outbox-router",
@@ -59,6 +60,7 @@ class ReleasedExamplesIT {
     }
 
     @Test
+    @Tag("ci")
     void theCurrentExamplePassesItsTests(@TempDir Path example) throws Exception {
         assertPasses(example, "cp -R \"$SOURCE\"/examples/spring-boot-orders/{pom.xml,src} .; mvn verify");
     }
