@@ -84,7 +84,7 @@
     <failsafe.version>3.3.2</failsafe.version>
     <jspecify.version>1.0.1</jspecify.version>
 
-    <!-- Shows a Connect worker's metrics. Of the newer ones none resolved. -->
+    <!-- The Prometheus agent that exposes a Connect worker's JMX metrics. -->
     <jmx-exporter.version>1.0.1</jmx-exporter.version>
     <!-- The monitor: what it serves. -->
     <prometheus-metrics.version>1.10.0</prometheus-metrics.version>
@@ -1042,7 +1042,7 @@
         <postgres.versions>14,15,16,17,18,19</postgres.versions>
       </properties>
     </profile>
-    <!-- Two kinds of tests, and no others; they are in integration-tests, which takes skipITs back. -->
+    <!-- The next two profiles set skipITs. A module that has tests with their tag overrides it, and runs only those. -->
     <profile>
       <id>faults</id>
       <properties>
