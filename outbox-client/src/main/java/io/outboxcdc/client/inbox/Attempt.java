@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.function.BooleanSupplier;
 
 /**
  * Runs a handler, and distinguishes a failing message from a failing database. A lost connection is first attributed to
@@ -25,14 +24,11 @@ final class Attempt {
      */
     private static final String TEMPORARY_FILE = "pgsql_tmp";
 
-    private final MessageHandler handler;
-    private final BooleanSupplier isAborted;
+    private final InboxContext context;
     private @Nullable InboxMessage interrupted;
 
-    /** @param isAborted whether the consumer is shutting down and must leave further messages to its successor */
-    Attempt(MessageHandler handler, BooleanSupplier isAborted) {
-        this.handler = handler;
-        this.isAborted = isAborted;
+    Attempt(InboxContext context) {
+        this.context = context;
     }
 
     /**
@@ -44,9 +40,10 @@ final class Attempt {
      */
     @SuppressWarnings("try") // The try block never references its trace resource.
     void run(Connection connection, Connection handlersView, InboxMessage message) throws HandlerFailure, SQLException {
-        if (isAborted.getAsBoolean()) {
+        if (context.isAborted().getAsBoolean()) {
             throw new ShutdownException();
         }
+        MessageHandler handler = context.handler();
         try (MessageTrace ignored = handler instanceof MessageTrace.EnteredByHandler
                 ? MessageTrace.NONE
                 : MessageTrace.enter(message::header)) {

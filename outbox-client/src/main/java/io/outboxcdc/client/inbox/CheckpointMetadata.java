@@ -15,17 +15,11 @@ import java.util.zip.CRC32;
  * Stores a checkpoint in the metadata of a committed Kafka offset, where it survives a failover of the database. An operator's offset
  * reset replaces the metadata, and so is never mistaken for a loss.
  */
-final class CheckpointMetadata {
+record CheckpointMetadata(Inbox inbox) {
 
     private static final String RANGE =
             " (\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}) (\\d{1,18}) (\\d{1,18})";
     private static final Pattern BODY = Pattern.compile("(\\d{1,18})" + RANGE + "(?:" + RANGE + ")?");
-
-    private final Inbox inbox;
-
-    CheckpointMetadata(Inbox inbox) {
-        this.inbox = inbox;
-    }
 
     OffsetAndMetadata write(TopicPartition partition, OffsetAndMetadata offset, Checkpoint checkpoint) {
         String body = checkpoint.lowest() + text(checkpoint.current()) + text(checkpoint.previous());

@@ -14,14 +14,6 @@ final class Counters {
     final LongAdder databaseTroubles = new LongAdder();
     final LongAdder withoutId = new LongAdder();
 
-    /** Counts a failed attempt. {@code attempts} is the message's total, including this one. */
-    void failed(RetryPolicy retry, int attempts) {
-        failures.increment();
-        if (retry.parks(attempts)) {
-            parked.increment();
-        }
-    }
-
     InboxCounts counts() {
         return new InboxCounts(
                 handled.sum(),

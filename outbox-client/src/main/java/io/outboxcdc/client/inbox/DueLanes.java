@@ -1,10 +1,8 @@
 package io.outboxcdc.client.inbox;
 
-import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.Jdbc;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,9 +53,9 @@ final class DueLanes {
     private final String messageTable;
     private final long longestDelayMillis;
 
-    DueLanes(String consumer, RetryPolicy retry, TableName table) {
-        this.consumer = consumer;
-        this.messageTable = table.related("message").sql();
+    DueLanes(Inbox inbox, RetryPolicy retry) {
+        this.consumer = inbox.consumer();
+        this.messageTable = inbox.table().related("message").sql();
         this.longestDelayMillis = retry.longestDelayMillis();
     }
 
@@ -71,16 +69,8 @@ final class DueLanes {
     }
 
     private List<UUID> lockNew(Connection connection, UUID after, UUID upTo, int limit) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(LOCK_NEW.formatted(messageTable))) {
-            statement.setString(1, consumer);
-            statement.setObject(2, after);
-            statement.setObject(3, upTo);
-            statement.setString(4, consumer);
-            statement.setObject(5, upTo);
-            statement.setString(6, consumer);
-            statement.setInt(7, limit);
-            return lanes(statement);
-        }
+        return lanes(
+                connection, LOCK_NEW.formatted(messageTable), consumer, after, upTo, consumer, upTo, consumer, limit);
     }
 
     /**
@@ -97,22 +87,10 @@ final class DueLanes {
 
     private List<UUID> lockFailed(Connection connection, String comparison, long millis, int limit)
             throws SQLException {
-        try (PreparedStatement statement =
-                connection.prepareStatement(LOCK_FAILED.formatted(messageTable, comparison))) {
-            statement.setString(1, consumer);
-            statement.setLong(2, millis);
-            statement.setInt(3, limit);
-            return lanes(statement);
-        }
+        return lanes(connection, LOCK_FAILED.formatted(messageTable, comparison), consumer, millis, limit);
     }
 
-    private static List<UUID> lanes(PreparedStatement statement) throws SQLException {
-        List<UUID> lanes = new ArrayList<>();
-        try (ResultSet row = statement.executeQuery()) {
-            while (row.next()) {
-                lanes.add(row.getObject(1, UUID.class));
-            }
-        }
-        return lanes;
+    private static List<UUID> lanes(Connection connection, String query, Object... values) throws SQLException {
+        return Jdbc.list(connection, query, row -> row.getObject(1, UUID.class), values);
     }
 }

@@ -3,7 +3,6 @@ package io.outboxcdc.client.inbox;
 import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.Collection;
@@ -120,13 +119,10 @@ public final class Inbox {
         Set<String> claimed = new HashSet<>();
         List<Object> parameters = List.of(consumer, connection.createArrayOf("text", messageIds.toArray()));
         new RoundTrip()
-                .add(CLAIM_ALL.formatted(table.sql(), DURABLE_COMMIT), parameters, executed -> {
-                    try (ResultSet row = executed.getResultSet()) {
-                        while (row.next()) {
-                            claimed.add(requireUnchanged(row.getString(1), all));
-                        }
-                    }
-                })
+                .query(
+                        CLAIM_ALL.formatted(table.sql(), DURABLE_COMMIT),
+                        parameters,
+                        row -> claimed.add(requireUnchanged(row.getString(1), all)))
                 .then(following)
                 .run(connection);
         return claimed;

@@ -79,24 +79,13 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
         if (!started.compareAndSet(false, true)) {
             throw new IllegalStateException("A consumer can run only once. Build a new one.");
         }
-        RetryPolicy retry = settings.retry;
-        MessageStore store = new MessageStore(settings.inbox.consumer(), retry, settings.inbox.table());
+        MessageStore store = new MessageStore(settings.inbox, settings.retry);
+        InboxContext context = new InboxContext(
+                settings.dataSource, settings.inbox, settings.retry, store, settings.handler, counters, () -> aborted);
         boolean interrupted = false;
         try (DeadLetterSink deadLetterSink = DeadLetterSink.of(settings);
                 Workers workers = Workers.start(
-                        settings.workers,
-                        settings.inbox.consumer(),
-                        new InboxProcessor(
-                                settings.dataSource,
-                                settings.inbox.consumer(),
-                                store,
-                                retry,
-                                settings.handler,
-                                deadLetterSink,
-                                counters,
-                                () -> aborted),
-                        counters,
-                        () -> true);
+                        settings.workers, context, new InboxProcessor(context, deadLetterSink), () -> true);
                 // Declared last and so closed first, which releases the partitions while a worker is still finishing.
                 KafkaConsumer<byte[], byte[]> kafka = new KafkaConsumer<>(
                         ConsumerSettings.forConsumer(settings.kafka, settings.inbox.consumer()),
@@ -107,15 +96,7 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
                     kafka,
                     tracker,
                     new StartOffsets(kafka, settings.inbox, ConsumerSettings.startsAtEnd(settings.kafka)));
-            Intake intake = new Intake(
-                    settings.dataSource,
-                    settings.inbox,
-                    tracker,
-                    store,
-                    settings.handler,
-                    settings.storeFirst,
-                    counters,
-                    () -> aborted);
+            Intake intake = new Intake(context, tracker, settings.storeFirst);
             tracked.subscribe(settings.topics);
             consume(new Partitions(tracked, settings.inbox.consumer()), intake, workers);
             interrupted = intake.wasInterrupted();

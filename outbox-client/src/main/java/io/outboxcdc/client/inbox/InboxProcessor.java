@@ -11,8 +11,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import javax.sql.DataSource;
 
 /**
  * Handles the messages stored in {@code inbox_message}, each key's queue (lane) in {@code seq} order. One transaction
@@ -23,14 +21,10 @@ final class InboxProcessor {
     /** While new messages keep the workers busy, a query that found no retries is repeated only after this time. */
     private static final long RETRY_QUERY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final DataSource dataSource;
-    private final String consumer;
+    private final InboxContext context;
     private final MessageStore store;
-    private final RetryPolicy retry;
-    private final MessageHandler handler;
-    private final BooleanSupplier isAborted;
     private final DeadLetterSink deadLetterSink;
-    private final Counters counters;
+
     private final LaneScheduler newLanes;
     private final LaneScheduler failedLanes;
 
@@ -39,24 +33,11 @@ final class InboxProcessor {
 
     private volatile long nextRetryQuery = System.nanoTime();
 
-    InboxProcessor(
-            DataSource dataSource,
-            String consumer,
-            MessageStore store,
-            RetryPolicy retry,
-            MessageHandler handler,
-            DeadLetterSink deadLetterSink,
-            Counters counters,
-            BooleanSupplier isAborted) {
-        this.dataSource = dataSource;
-        this.consumer = consumer;
-        this.store = store;
-        this.retry = retry;
-        this.handler = handler;
-        this.isAborted = isAborted;
+    InboxProcessor(InboxContext context, DeadLetterSink deadLetterSink) {
+        this.context = context;
+        this.store = context.store();
         this.deadLetterSink = deadLetterSink;
-        this.counters = counters;
-        DueLanes due = new DueLanes(consumer, retry, store.table());
+        DueLanes due = new DueLanes(context.inbox(), context.retry());
         this.newLanes = new LaneScheduler(due::lockNew);
         this.failedLanes = new LaneScheduler((connection, after, limit) -> due.lockFailed(connection, limit));
     }
@@ -105,7 +86,7 @@ final class InboxProcessor {
                 } catch (HandlerFailure failure) {
                     search.narrow(tried, failure);
                     if (failure.isDisconnected()) {
-                        counters.databaseTroubles.increment();
+                        context.counters().databaseTroubles.increment();
                     }
                 }
             }
@@ -120,18 +101,15 @@ final class InboxProcessor {
     }
 
     private void recordCulprit(FailureSearch.Culprit culprit) throws SQLException {
-        try (Transaction transaction = Transaction.begin(dataSource)) {
+        try (Transaction transaction = Transaction.begin(context.dataSource())) {
             recordFailure(transaction.connection(), culprit.message(), culprit.reason());
             transaction.commit();
         }
     }
 
     private void recordFailure(Connection connection, StoredMessage stored, Throwable reason) throws SQLException {
-        int attempts = stored.attempts() + 1;
         if (store.fail(connection, stored, reason)) {
-            RetryPolicy policy = retry.forFailure(reason);
-            counters.failed(policy, attempts);
-            Failures.log(consumer, stored.message(), attempts, reason, policy.consequence(attempts));
+            context.failed(stored.message(), stored.attempts() + 1, reason);
         }
     }
 
@@ -139,8 +117,8 @@ final class InboxProcessor {
     private boolean handleBatch(FailureSearch search, List<StoredMessage> tried) throws SQLException, HandlerFailure {
         LaneScheduler lanes = search.lanes();
         LaneScheduler.BatchBounds bounds = search.bounds();
-        Attempt attempt = new Attempt(handler, isAborted);
-        try (Transaction transaction = Transaction.begin(dataSource)) {
+        Attempt attempt = new Attempt(context);
+        try (Transaction transaction = Transaction.begin(context.dataSource())) {
             Connection connection = transaction.connection();
             List<UUID> locked = lanes.lock(connection, bounds);
             List<StoredMessage> messages = locked.isEmpty()
@@ -152,7 +130,7 @@ final class InboxProcessor {
                 return false;
             }
             List<StoredMessage> deadLetters = messages.stream()
-                    .filter(stored -> retry.sendsDeadLetter(stored.attempts()))
+                    .filter(stored -> context.retry().sendsDeadLetter(stored.attempts()))
                     .toList();
             if (!deadLetters.isEmpty()) {
                 sendDeadLetters(transaction, deadLetters);
@@ -172,7 +150,7 @@ final class InboxProcessor {
             attempt.commit(transaction);
             lanes.ended(messages.size(), nanos);
         }
-        counters.handled.add(tried.size());
+        context.counters().handled.add(tried.size());
         return true;
     }
 
@@ -215,6 +193,6 @@ final class InboxProcessor {
         }
         store.remove(sent).run(transaction.connection());
         transaction.commit();
-        counters.deadLetters.add(sent.size());
+        context.counters().deadLetters.add(sent.size());
     }
 }

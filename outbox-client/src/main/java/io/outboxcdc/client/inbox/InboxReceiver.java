@@ -25,22 +25,16 @@ public final class InboxReceiver {
 
     private final Counters counters = new Counters();
     private final Records records = new Records(counters);
-    private final DataSource dataSource;
-    private final Inbox inbox;
-    private final MessageStore store;
-    private final MessageHandler handler;
+    private final InboxContext context;
     private final TrackingProxy.Receiver withoutOffsets;
     private final InboxProcessor processor;
     private volatile @Nullable Workers workers;
 
     private InboxReceiver(DataSource dataSource, Inbox inbox, RetryPolicy retry, MessageHandler handler) {
-        this.store = new MessageStore(inbox.consumer(), retry, inbox.table());
-        this.dataSource = dataSource;
-        this.inbox = inbox;
-        this.handler = handler;
+        this.context = new InboxContext(
+                dataSource, inbox, retry, new MessageStore(inbox, retry), handler, counters, () -> false);
         this.withoutOffsets = receiver(Claims.withoutOffsets(inbox));
-        this.processor = new InboxProcessor(
-                dataSource, inbox.consumer(), store, retry, handler, DeadLetterSink.NONE, counters, () -> false);
+        this.processor = new InboxProcessor(context, DeadLetterSink.NONE);
         processor.limitToOneMessagePerTransaction();
     }
 
@@ -92,13 +86,15 @@ public final class InboxReceiver {
             throw new IllegalArgumentException(
                     "The consumer has already subscribed. Attach it first, and subscribe with the returned consumer.");
         }
-        OffsetTracker tracker = new OffsetTracker(kafka, dataSource, inbox);
+        OffsetTracker tracker = new OffsetTracker(kafka, context.dataSource(), context.inbox());
         Workers running = workers;
         return TrackingProxy.of(
                 kafka,
                 tracker,
-                new StartOffsets(kafka, inbox, atEnd),
-                running == null ? receiver(tracker) : new PollStorage(intake(tracker, true), counters, running));
+                new StartOffsets(kafka, context.inbox(), atEnd),
+                running == null
+                        ? receiver(tracker)
+                        : new PollStorage(new Intake(context, tracker, true), counters, running));
     }
 
     /**
@@ -112,13 +108,9 @@ public final class InboxReceiver {
         if (number < 1 || workers != null) {
             throw new IllegalArgumentException("Start the workers only once, and at least one.");
         }
-        Workers started = Workers.start(number, inbox.consumer(), processor, counters, active);
+        Workers started = Workers.start(number, context, processor, active);
         workers = started;
         return () -> started.close(Duration.ofSeconds(30));
-    }
-
-    private Intake intake(Claims claims, boolean storeFirst) {
-        return new Intake(dataSource, inbox, claims, store, handler, storeFirst, counters, () -> false);
     }
 
     private TrackingProxy.Receiver receiver(Claims claims) {
@@ -127,7 +119,8 @@ public final class InboxReceiver {
         Map<TopicPartition, Intake> unfinished = new ConcurrentHashMap<>();
         return record -> {
             TopicPartition partition = new TopicPartition(record.topic(), record.partition());
-            Intake intake = Objects.requireNonNullElseGet(unfinished.remove(partition), () -> intake(claims, false));
+            Intake intake = Objects.requireNonNullElseGet(
+                    unfinished.remove(partition), () -> new Intake(context, claims, false));
             try {
                 intake.takeOne(records.messages(List.of(record)).get(0));
             } catch (SQLException e) {

@@ -2,7 +2,6 @@ package io.outboxcdc.client.inbox;
 
 import io.outboxcdc.sql.TableName;
 
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 import javax.sql.DataSource;
@@ -66,15 +65,7 @@ public final class InboxRetention {
      * @return false if there is no such claim
      */
     public boolean forget(String messageId) throws SQLException {
-        try (Transaction transaction = Transaction.begin(dataSource);
-                PreparedStatement statement =
-                        transaction.connection().prepareStatement(DELETE_ONE.formatted(table.sql()))) {
-            statement.setString(1, consumer);
-            statement.setString(2, messageId);
-            boolean forgotten = statement.executeUpdate() > 0;
-            transaction.commit();
-            return forgotten;
-        }
+        return Transaction.update(dataSource, DELETE_ONE.formatted(table.sql()), 0, consumer, messageId) > 0;
     }
 
     /**
@@ -84,19 +75,11 @@ public final class InboxRetention {
      * @throws SQLException if a batch fails or takes a minute; earlier batches stay deleted
      */
     public long forget() throws SQLException {
+        String delete = DELETE_EXPIRED.formatted(table.sql());
         long forgotten = 0;
         int deleted;
         do {
-            try (Transaction transaction = Transaction.begin(dataSource);
-                    PreparedStatement statement =
-                            transaction.connection().prepareStatement(DELETE_EXPIRED.formatted(table.sql()))) {
-                statement.setString(1, consumer);
-                statement.setLong(2, window.toMillis());
-                statement.setInt(3, BATCH);
-                statement.setQueryTimeout(BATCH_TIMEOUT_SECONDS);
-                deleted = statement.executeUpdate();
-                transaction.commit();
-            }
+            deleted = Transaction.update(dataSource, delete, BATCH_TIMEOUT_SECONDS, consumer, window.toMillis(), BATCH);
             forgotten += deleted;
         } while (deleted == BATCH);
         return forgotten;

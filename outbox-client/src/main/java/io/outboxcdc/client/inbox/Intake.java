@@ -10,8 +10,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
-import javax.sql.DataSource;
 
 /**
  * Claims and handles the messages of one poll in one transaction. If a handler throws, it rolls back and uses one
@@ -28,8 +26,7 @@ final class Intake {
      */
     private static final int MAX_PIPELINED_MESSAGES = 500;
 
-    private final DataSource dataSource;
-    private final Inbox inbox;
+    private final InboxContext context;
     private final Claims claims;
     private final MessageStore store;
     private final Attempt attempt;
@@ -55,22 +52,13 @@ final class Intake {
         }
     }
 
-    Intake(
-            DataSource dataSource,
-            Inbox inbox,
-            Claims claims,
-            MessageStore store,
-            MessageHandler handler,
-            boolean storeFirst,
-            Counters counters,
-            BooleanSupplier isAborted) {
-        this.dataSource = dataSource;
-        this.inbox = inbox;
+    Intake(InboxContext context, Claims claims, boolean storeFirst) {
+        this.context = context;
         this.claims = claims;
-        this.store = store;
-        this.attempt = new Attempt(handler, isAborted);
+        this.store = context.store();
+        this.attempt = new Attempt(context);
         this.storeFirst = storeFirst;
-        this.counters = counters;
+        this.counters = context.counters();
     }
 
     /**
@@ -88,7 +76,7 @@ final class Intake {
             if (!StorableIds.isUntranslatable(e)) {
                 throw e;
             }
-            return takeStorable(StorableIds.in(dataSource, messages));
+            return takeStorable(StorableIds.in(context.dataSource(), messages));
         }
     }
 
@@ -100,7 +88,8 @@ final class Intake {
             if (!StorableIds.isUntranslatable(e)) {
                 throw e;
             }
-            takeReconnecting(StorableIds.in(dataSource, List.of(message)).get(0));
+            takeReconnecting(
+                    StorableIds.in(context.dataSource(), List.of(message)).get(0));
         }
     }
 
@@ -184,7 +173,7 @@ final class Intake {
     private void storeFailed(InboxMessage message, HandlerFailure failure) throws SQLException {
         unstored = new UnstoredFailure(message.id(), failure);
         boolean claimed;
-        try (Transaction transaction = Transaction.begin(dataSource)) {
+        try (Transaction transaction = Transaction.begin(context.dataSource())) {
             claimed = !claim(transaction.connection(), List.of(message), new RoundTrip())
                     .isEmpty();
             if (claimed) {
@@ -199,17 +188,15 @@ final class Intake {
             counters.repeats.increment();
             return;
         }
-        RetryPolicy policy = store.retry().forFailure(failure.reason());
         counters.stored.increment();
-        counters.failed(policy, 1);
-        Failures.log(inbox.consumer(), message, 1, failure.reason(), policy.consequence(1));
+        context.failed(message, 1, failure.reason());
     }
 
     private boolean takeBatch(List<InboxMessage> messages) throws SQLException, HandlerFailure {
         List<InboxMessage> toStore = new ArrayList<>();
         int handled;
         int fresh;
-        try (Transaction transaction = Transaction.begin(dataSource)) {
+        try (Transaction transaction = Transaction.begin(context.dataSource())) {
             Connection connection = transaction.connection();
             Set<UUID> held = new HashSet<>();
             List<InboxMessage> claimed = storeFirst

@@ -1,7 +1,8 @@
 package io.outboxcdc.client.inbox;
 
-import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.Jdbc;
 
+import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -9,7 +10,6 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Timestamp;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -66,14 +66,14 @@ final class MessageStore {
             WHERE seq = ?""";
 
     private final String consumer;
-    private final TableName table;
+
     private final String messageTable;
     private final RetryPolicy retry;
 
-    MessageStore(String consumer, RetryPolicy retry, TableName table) {
-        this.consumer = consumer;
-        this.table = table;
-        this.messageTable = table.related("message").sql();
+    MessageStore(Inbox inbox, RetryPolicy retry) {
+        this.consumer = inbox.consumer();
+
+        this.messageTable = inbox.table().related("message").sql();
         this.retry = retry;
     }
 
@@ -84,13 +84,11 @@ final class MessageStore {
                 .distinct()
                 .map(UUID::toString)
                 .toArray(String[]::new);
-        return new RoundTrip().add(HELD_LANES.formatted(messageTable), List.of(lanes, consumer), executed -> {
-            try (ResultSet row = executed.getResultSet()) {
-                while (row.next()) {
-                    held.add(row.getObject(1, UUID.class));
-                }
-            }
-        });
+        return new RoundTrip()
+                .query(
+                        HELD_LANES.formatted(messageTable),
+                        List.of(lanes, consumer),
+                        row -> held.add(row.getObject(1, UUID.class)));
     }
 
     /** Appends messages to their lanes. A message that is already stored keeps its position. */
@@ -141,26 +139,27 @@ final class MessageStore {
 
     /** Reads the first messages of each lane with a {@code seq} below {@code end}, in order, up to the byte limit. */
     List<StoredMessage> first(Connection connection, List<UUID> lanes, int perLane, long end) throws SQLException {
-        List<StoredMessage> messages = new ArrayList<>();
-        try (PreparedStatement statement = connection.prepareStatement(READ.formatted(messageTable))) {
-            statement.setArray(1, connection.createArrayOf("uuid", lanes.toArray()));
-            statement.setLong(2, retry.longestDelayMillis());
-            statement.setString(3, consumer);
-            statement.setLong(4, end);
-            statement.setInt(5, perLane);
-            statement.setLong(6, MAX_BYTES);
-            try (ResultSet row = statement.executeQuery()) {
-                while (row.next()) {
-                    messages.add(new StoredMessage(
-                            row.getLong("seq"),
-                            row.getObject("lane", UUID.class),
-                            row.getInt("attempts"),
-                            row.getBoolean("due"),
-                            message(row)));
-                }
-            }
-        }
-        return messages;
+        Array ids = connection.createArrayOf("uuid", lanes.toArray());
+        String read = READ.formatted(messageTable);
+        return Jdbc.list(
+                connection,
+                read,
+                MessageStore::stored,
+                ids,
+                retry.longestDelayMillis(),
+                consumer,
+                end,
+                perLane,
+                MAX_BYTES);
+    }
+
+    private static StoredMessage stored(ResultSet row) throws SQLException {
+        return new StoredMessage(
+                row.getLong("seq"),
+                row.getObject("lane", UUID.class),
+                row.getInt("attempts"),
+                row.getBoolean("due"),
+                message(row));
     }
 
     static InboxMessage message(ResultSet row) throws SQLException {
@@ -190,14 +189,6 @@ final class MessageStore {
             statement.setLong(5, stored.seq());
             return executeWithError(StackTraces.full(reason), 3, statement) > 0;
         }
-    }
-
-    TableName table() {
-        return table;
-    }
-
-    RetryPolicy retry() {
-        return retry;
     }
 
     /**

@@ -1,9 +1,9 @@
 package io.outboxcdc.client.inbox;
 
+import io.outboxcdc.sql.internal.task.Jdbc;
 import org.apache.kafka.common.TopicPartition;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -92,7 +92,8 @@ final class OffsetTable {
 
     Snapshot read(Set<TopicPartition> partitions) throws SQLException {
         try (Transaction transaction = Transaction.begin(dataSource)) {
-            Access access = access(transaction.connection());
+            Access access = Jdbc.list(transaction.connection(), ACCESS, OffsetTable::access, table)
+                    .get(0);
             Snapshot snapshot = new Snapshot(
                     access, access == Access.GRANTED ? ranges(transaction.connection(), partitions) : Map.of());
             transaction.rollBack();
@@ -129,37 +130,25 @@ final class OffsetTable {
         }
     }
 
-    private Access access(Connection connection) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(ACCESS)) {
-            statement.setString(1, table);
-            try (ResultSet row = statement.executeQuery()) {
-                row.next();
-                if (row.getBoolean(1)) {
-                    // A standby's replication lag would look like lost commits.
-                    throw new SQLException("The database is a standby. Connect the consumer to the primary.");
-                }
-                if (!row.getBoolean(2)) {
-                    return Access.TABLE_MISSING;
-                }
-                return row.getBoolean(3) ? Access.GRANTED : Access.DENIED;
-            }
+    private static Access access(ResultSet row) throws SQLException {
+        if (row.getBoolean(1)) {
+            // A standby's replication lag would look like lost commits.
+            throw new SQLException("The database is a standby. Connect the consumer to the primary.");
         }
+        if (!row.getBoolean(2)) {
+            return Access.TABLE_MISSING;
+        }
+        return row.getBoolean(3) ? Access.GRANTED : Access.DENIED;
     }
 
     private Map<TopicPartition, List<OffsetRange>> ranges(Connection connection, Set<TopicPartition> partitions)
             throws SQLException {
         Map<TopicPartition, List<OffsetRange>> ranges = new HashMap<>();
-        RoundTrip.ResultReader reader = executed -> {
-            try (ResultSet row = executed.getResultSet()) {
-                while (row.next()) {
-                    ranges.computeIfAbsent(
-                                    new TopicPartition(row.getString(1), row.getInt(2)), key -> new ArrayList<>())
-                            .add(new OffsetRange(row.getObject(3, UUID.class), row.getLong(4), row.getLong(5)));
-                }
-            }
-        };
+        RoundTrip.RowReader reader = row -> ranges.computeIfAbsent(
+                        new TopicPartition(row.getString(1), row.getInt(2)), key -> new ArrayList<>())
+                .add(new OffsetRange(row.getObject(3, UUID.class), row.getLong(4), row.getLong(5)));
         new RoundTrip()
-                .add(READ.formatted(table), keysOf(List.copyOf(partitions)), reader)
+                .query(READ.formatted(table), keysOf(List.copyOf(partitions)), reader)
                 .run(connection);
         return ranges;
     }

@@ -14,15 +14,7 @@ import java.util.Set;
  * Polls, rewinds and commits a consumer's partitions on one thread. Rebalances happen only inside a poll, when all
  * records polled earlier are committed in the database.
  */
-final class Partitions {
-
-    private final Consumer<byte[], byte[]> kafka;
-    private final String consumer;
-
-    Partitions(Consumer<byte[], byte[]> kafka, String consumer) {
-        this.kafka = kafka;
-        this.consumer = consumer;
-    }
+record Partitions(Consumer<byte[], byte[]> kafka, String consumer) {
 
     /** If {@code waiting}, pauses all partitions but still polls, which keeps the consumer in its group. */
     ConsumerRecords<byte[], byte[]> poll(Duration timeout, boolean waiting) {

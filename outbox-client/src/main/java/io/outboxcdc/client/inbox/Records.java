@@ -12,18 +12,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** Converts Kafka records to inbox messages. */
-final class Records {
+record Records(Counters counters) {
 
     private static final String ID = "id";
 
     /** A PostgreSQL index entry is limited to 2,704 bytes, and also contains the consumer's name. */
     private static final int MAX_ID_BYTES = 1_000;
-
-    private final Counters counters;
-
-    Records(Counters counters) {
-        this.counters = counters;
-    }
 
     List<InboxMessage> messages(Iterable<ConsumerRecord<byte[], byte[]>> records) {
         List<InboxMessage> messages = new ArrayList<>();

@@ -1,7 +1,10 @@
 package io.outboxcdc.client.inbox;
 
+import io.outboxcdc.sql.internal.task.Jdbc;
+
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -18,6 +21,11 @@ final class RoundTrip {
         void read(Statement executed) throws SQLException;
     }
 
+    /** Consumes the current row. */
+    interface RowReader {
+        void read(ResultSet row) throws SQLException;
+    }
+
     private final List<String> statements = new ArrayList<>();
     private final List<Object> parameters = new ArrayList<>();
     private final List<ResultReader> readers = new ArrayList<>();
@@ -29,6 +37,16 @@ final class RoundTrip {
         return this;
     }
 
+    RoundTrip query(String sql, List<Object> values, RowReader reader) {
+        return add(sql, values, executed -> {
+            try (ResultSet row = executed.getResultSet()) {
+                while (row.next()) {
+                    reader.read(row);
+                }
+            }
+        });
+    }
+
     RoundTrip then(RoundTrip following) {
         statements.addAll(following.statements);
         parameters.addAll(following.parameters);
@@ -38,9 +56,7 @@ final class RoundTrip {
 
     void run(Connection connection) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(String.join("; ", statements))) {
-            for (int i = 0; i < parameters.size(); i++) {
-                statement.setObject(i + 1, parameters.get(i));
-            }
+            Jdbc.bind(statement, parameters.toArray());
             statement.execute();
             for (ResultReader reader : readers) {
                 reader.read(statement);

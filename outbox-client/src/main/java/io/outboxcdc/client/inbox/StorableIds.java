@@ -1,11 +1,11 @@
 package io.outboxcdc.client.inbox;
 
+import io.outboxcdc.sql.internal.task.Jdbc;
+
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.util.ArrayList;
@@ -49,13 +49,9 @@ final class StorableIds {
 
     private static boolean canStore(Connection connection, String text) throws SQLException {
         Savepoint before = connection.setSavepoint();
-        try (PreparedStatement statement = connection.prepareStatement("SELECT ?::text")) {
-            statement.setString(1, text);
-            boolean same;
-            try (ResultSet row = statement.executeQuery()) {
-                row.next();
-                same = text.equals(row.getString(1));
-            }
+        try {
+            boolean same = Jdbc.list(connection, "SELECT ?::text", row -> row.getString(1), text)
+                    .contains(text);
             connection.releaseSavepoint(before);
             return same;
         } catch (SQLException e) {

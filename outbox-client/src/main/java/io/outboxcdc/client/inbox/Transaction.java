@@ -1,6 +1,7 @@
 package io.outboxcdc.client.inbox;
 
 import io.outboxcdc.client.internal.CheckedCommit;
+import io.outboxcdc.sql.internal.task.Jdbc;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -70,6 +71,20 @@ final class Transaction implements AutoCloseable {
         } catch (SQLException | RuntimeException e) {
             connection.close();
             throw e;
+        }
+    }
+
+    /** Runs one statement in a transaction of its own, and returns the number of rows that it changed. A timeout of 0 is none. */
+    static int update(DataSource dataSource, String sql, int timeoutSeconds, Object... values) throws SQLException {
+        try (Transaction transaction = begin(dataSource);
+                PreparedStatement statement = transaction.connection.prepareStatement(sql)) {
+            Jdbc.bind(statement, values);
+            if (timeoutSeconds > 0) {
+                statement.setQueryTimeout(timeoutSeconds);
+            }
+            int updated = statement.executeUpdate();
+            transaction.commit();
+            return updated;
         }
     }
 

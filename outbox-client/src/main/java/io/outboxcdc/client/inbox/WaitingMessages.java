@@ -1,11 +1,10 @@
 package io.outboxcdc.client.inbox;
 
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.Jdbc;
 
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -61,51 +60,35 @@ public final class WaitingMessages {
 
     /** Returns up to {@code limit} failed messages, oldest first. */
     public List<Failed> failed(int limit) throws SQLException {
-        List<Failed> failed = new ArrayList<>();
-        try (Transaction transaction = Transaction.begin(dataSource);
-                PreparedStatement statement =
-                        transaction.connection().prepareStatement(FAILED.formatted(messageTable))) {
-            statement.setString(1, consumer);
-            statement.setInt(2, limit);
-            try (ResultSet row = statement.executeQuery()) {
-                while (row.next()) {
-                    failed.add(new Failed(
-                            MessageStore.message(row),
-                            row.getBoolean("parked"),
-                            row.getInt("attempts"),
-                            Optional.ofNullable(row.getString("last_error"))));
-                }
-            }
+        try (Transaction transaction = Transaction.begin(dataSource)) {
+            List<Failed> failed = Jdbc.list(
+                    transaction.connection(), FAILED.formatted(messageTable), WaitingMessages::read, consumer, limit);
             transaction.commit();
+            return failed;
         }
-        return failed;
     }
 
     /** Resets the attempts of a message and makes it due. Returns false if it is not stored. */
     public boolean retry(String messageId) throws SQLException {
-        return update(RETRY, messageId) == 1;
+        return update(RETRY, consumer, messageId) == 1;
     }
 
     /** Makes all parked messages due, and returns their number. */
     public int retryParked() throws SQLException {
-        return update(RETRY_PARKED);
+        return update(RETRY_PARKED, consumer);
     }
 
     /** Deletes a failed message without handling it, which releases its key. Returns false if it is not stored. */
     public boolean discard(String messageId) throws SQLException {
-        return update(DISCARD, messageId) == 1;
+        return update(DISCARD, consumer, messageId) == 1;
     }
 
-    private int update(String sql, String... more) throws SQLException {
-        try (Transaction transaction = Transaction.begin(dataSource);
-                PreparedStatement statement = transaction.connection().prepareStatement(sql.formatted(messageTable))) {
-            statement.setString(1, consumer);
-            for (int i = 0; i < more.length; i++) {
-                statement.setString(i + 2, more[i]);
-            }
-            int updated = statement.executeUpdate();
-            transaction.commit();
-            return updated;
-        }
+    private int update(String sql, Object... values) throws SQLException {
+        return Transaction.update(dataSource, sql.formatted(messageTable), 0, values);
+    }
+
+    private static Failed read(ResultSet row) throws SQLException {
+        Optional<String> error = Optional.ofNullable(row.getString("last_error"));
+        return new Failed(MessageStore.message(row), row.getBoolean("parked"), row.getInt("attempts"), error);
     }
 }

@@ -25,19 +25,18 @@ final class Workers implements AutoCloseable {
     private volatile boolean stopping;
     private volatile @Nullable Error fatalError;
 
-    private Workers(String consumer, InboxProcessor processor, Counters counters, BooleanSupplier active) {
+    private Workers(InboxContext context, InboxProcessor processor, BooleanSupplier active) {
         this.active = active;
-        this.consumer = consumer;
+        this.consumer = context.inbox().consumer();
         this.processor = processor;
-        this.counters = counters;
+        this.counters = context.counters();
     }
 
     /** The workers take no further message while {@code active} is false. */
-    static Workers start(
-            int number, String consumer, InboxProcessor processor, Counters counters, BooleanSupplier active) {
-        Workers workers = new Workers(consumer, processor, counters, active);
+    static Workers start(int number, InboxContext context, InboxProcessor processor, BooleanSupplier active) {
+        Workers workers = new Workers(context, processor, active);
         for (int i = 0; i < number; i++) {
-            Thread thread = new Thread(workers::work, "inbox-" + consumer + "-worker-" + i);
+            Thread thread = new Thread(workers::work, "inbox-" + workers.consumer + "-worker-" + i);
             thread.setDaemon(true);
             workers.threads.add(thread);
             thread.start();

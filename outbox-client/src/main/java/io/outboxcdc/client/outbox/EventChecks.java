@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * sql/15_event_rules.sql. It also rejects text that PostgreSQL cannot store, because the driver silently replaces an unpaired
  * surrogate with a question mark.
  */
-final class EventChecks {
+record EventChecks(int maxRecordBytes) {
 
     /** Kafka allows 249 characters, of which "outbox.event." takes 13. */
     private static final int TYPE_LENGTH = 236;
@@ -21,12 +21,6 @@ final class EventChecks {
     private static final Set<String> RESERVED_HEADERS = Set.of("id", "eventtype");
     private static final Set<String> RESERVED_PREFIXES = Set.of("outbox.", "__debezium.");
     private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
-
-    private final int maxRecordBytes;
-
-    EventChecks(int maxRecordBytes) {
-        this.maxRecordBytes = maxRecordBytes;
-    }
 
     /** Returns all of a row's problems; empty if it can be published. */
     List<String> problems(OutboxRow row) {

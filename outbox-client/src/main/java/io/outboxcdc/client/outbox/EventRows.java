@@ -10,21 +10,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Converts events to validated rows: generates ids, adds trace headers and serializes payloads. */
-final class EventRows {
+record EventRows(Supplier<UUID> ids, TraceContext trace, JsonWriter json, EventChecks checks) {
 
     private static final String TRACEPARENT = "traceparent";
-
-    private final Supplier<UUID> ids;
-    private final TraceContext trace;
-    private final JsonWriter json;
-    private final EventChecks checks;
-
-    EventRows(Supplier<UUID> ids, TraceContext trace, JsonWriter json, EventChecks checks) {
-        this.ids = ids;
-        this.trace = trace;
-        this.json = json;
-        this.checks = checks;
-    }
 
     List<OutboxRow> of(List<OutboxEvent> events) {
         List<OutboxRow> rows = new ArrayList<>(events.size());

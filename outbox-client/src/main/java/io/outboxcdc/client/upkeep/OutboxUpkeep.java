@@ -3,11 +3,11 @@ package io.outboxcdc.client.upkeep;
 import io.outboxcdc.client.upkeep.UpkeepStep.Kind;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.Poolers;
+import io.outboxcdc.sql.internal.task.Jdbc;
+import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -87,14 +87,14 @@ public final class OutboxUpkeep {
     }
 
     private void makePartitions() throws SQLException, InterruptedException {
+        String make = sql("SELECT made, range_from, range_to FROM %s()", "make_partitions");
+        RowMapper<UpkeepStep> made = row -> new UpkeepStep(
+                Kind.MADE,
+                row.getString("made"),
+                "from " + row.getString("range_from") + " to " + row.getString("range_to"));
         boolean more = true;
         while (more) {
-            more = LockRetry.untilItHasTheLock(() -> read(
-                    sql("SELECT made, range_from, range_to FROM %s()", "make_partitions"),
-                    row -> note(
-                            Kind.MADE,
-                            row.getString("made"),
-                            "from " + row.getString("range_from") + " to " + row.getString("range_to"))));
+            more = LockRetry.untilItHasTheLock(() -> noteEach(make, made));
         }
     }
 
@@ -129,12 +129,12 @@ public final class OutboxUpkeep {
         while (more) {
             more = sealOne();
         }
-        read(
+        noteEach(
                 sql("""
                 SELECT partition_name, kept_because FROM %s
                 WHERE kept_because IS NOT NULL AND sealed_lsn IS NULL AND dropped_at IS NULL ORDER BY range_to
                 """, "partition"),
-                row -> note(Kind.KEPT, row.getString("partition_name"), row.getString("kept_because")));
+                row -> new UpkeepStep(Kind.KEPT, row.getString("partition_name"), row.getString("kept_because")));
     }
 
     private record Closed(
@@ -201,24 +201,16 @@ public final class OutboxUpkeep {
     }
 
     private void keep(String partition, String reason) throws SQLException {
-        read(sql("SELECT %s(?::name, ?)", "note_kept"), row -> {}, partition, reason);
+        one(sql("SELECT %s(?::name, ?)", "note_kept"), row -> true, partition, reason);
     }
 
     private boolean dropPartitions() throws SQLException {
-        return read(
+        return noteEach(
                 sql("SELECT sealed, dropped, reason FROM %s()", "drop_partitions"),
-                row -> note(
+                row -> new UpkeepStep(
                         row.getBoolean("dropped") ? Kind.DROPPED : Kind.KEPT,
                         row.getString("sealed"),
                         row.getString("reason")));
-    }
-
-    private interface RowReader {
-        void read(ResultSet row) throws SQLException;
-    }
-
-    private interface RowMapper<T> {
-        T map(ResultSet row) throws SQLException;
     }
 
     /** Inserts the name of one of the outbox's supporting tables or functions. */
@@ -226,26 +218,13 @@ public final class OutboxUpkeep {
         return template.formatted(table.related(suffix).sql());
     }
 
-    private <T> T one(String query, RowMapper<T> mapper, String... parameters) throws SQLException {
-        List<T> rows = new ArrayList<>();
-        read(query, row -> rows.add(mapper.map(row)), parameters);
-        return rows.get(0);
+    private <T> T one(String query, RowMapper<T> mapper, Object... parameters) throws SQLException {
+        return Jdbc.list(connection, query, mapper, parameters).get(0);
     }
 
-    private boolean read(String query, RowReader reader, String... parameters) throws SQLException {
-        boolean any = false;
-        try (PreparedStatement statement = connection.prepareStatement(query)) {
-            for (int i = 0; i < parameters.length; i++) {
-                statement.setString(i + 1, parameters[i]);
-            }
-            try (ResultSet rows = statement.executeQuery()) {
-                while (rows.next()) {
-                    reader.read(rows);
-                    any = true;
-                }
-            }
-        }
-        return any;
+    /** Records a step for each row, and returns whether there was any. */
+    private boolean noteEach(String query, RowMapper<UpkeepStep> step) throws SQLException {
+        return steps.addAll(Jdbc.list(connection, query, step));
     }
 
     private void note(Kind kind, String object, String detail) {
