@@ -16,6 +16,7 @@ import io.outboxcdc.relay.serve.RelayMetric;
 import io.outboxcdc.relay.shard.RelayContext;
 import io.outboxcdc.relay.shard.Shards;
 import io.outboxcdc.service.ConfigurationException;
+import io.outboxcdc.service.Daemons;
 import io.outboxcdc.service.ReadOnlyServer;
 import org.apache.kafka.clients.admin.Admin;
 import org.slf4j.Logger;
@@ -26,7 +27,6 @@ import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,7 +34,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -47,7 +46,7 @@ public final class PollingRelay implements AutoCloseable {
     private static final int TICKS_PER_LEASE = 4;
     private static final Duration RECONNECT = Duration.ofSeconds(1);
 
-    private final Counts counts;
+    private final Counts counts = new Counts();
     private final Admin admin;
     private final Shards shards;
     private final ReadOnlyServer server;
@@ -56,26 +55,24 @@ public final class PollingRelay implements AutoCloseable {
     private final ScheduledExecutorService timers;
     private boolean closed;
 
-    private PollingRelay(Configuration configuration, OutboxLayout layout, Counts counts) throws IOException {
-        this.counts = counts;
+    private PollingRelay(Configuration configuration, OutboxLayout layout) throws IOException {
+
         this.admin = Admin.create(configuration.kafka().admin());
         Configuration.Topics topics = configuration.topics();
         RelayContext context = new RelayContext(
                 configuration,
                 layout,
                 new Topics(admin, topics.create(), topics.deadLetter(), topics.position()),
-                counts,
-                Clock.systemUTC());
+                counts);
         this.shards = new Shards(context, ManagementFactory.getRuntimeMXBean().getName() + " " + UUID.randomUUID());
         Configuration.Retention retention = configuration.retention();
         this.cleanUp = new CleanUp(
                 configuration.database(),
                 retention.keep(),
                 retention.batchRows(),
-                Long.parseLong(Objects.requireNonNull(configuration.router().get("max.record.bytes"))
-                        .strip()));
+                configuration.routerSettings().maxRecordBytes());
         this.listener = new NotificationListener(configuration.database(), RECONNECT, shards::wake);
-        this.timers = Executors.newScheduledThreadPool(3, work -> daemon(work, "relay-timer"));
+        this.timers = Executors.newScheduledThreadPool(3, Daemons.named("relay-timer"));
         try {
             this.server = ReadOnlyServer.start(
                     configuration.httpAddress(), configuration.httpPort(), new Pages(counts, shards::readinessProblem));
@@ -119,7 +116,7 @@ public final class PollingRelay implements AutoCloseable {
                             + " published, and block their shard. Use the pipeline's outbox_relay role.",
                     layout.role());
         }
-        PollingRelay relay = new PollingRelay(configuration, layout, new Counts());
+        PollingRelay relay = new PollingRelay(configuration, layout);
         relay.begin(configuration);
         return relay;
     }
@@ -153,7 +150,7 @@ public final class PollingRelay implements AutoCloseable {
         long interval = configuration.retention().interval().toMillis();
         var cleaning = timers.scheduleWithFixedDelay(this::deleteExpired, interval, interval, TimeUnit.MILLISECONDS);
         assert !ticking.isDone() && !measuring.isDone() && !cleaning.isDone();
-        daemon(listener, "relay-listener").start();
+        Daemons.named("relay-listener").newThread(listener).start();
     }
 
     /** The base URL of the metrics and health endpoints. */
@@ -197,11 +194,5 @@ public final class PollingRelay implements AutoCloseable {
         shards.close();
         admin.close(Duration.ofSeconds(1));
         server.close();
-    }
-
-    private static Thread daemon(Runnable work, String name) {
-        Thread thread = new Thread(work, name);
-        thread.setDaemon(true);
-        return thread;
     }
 }

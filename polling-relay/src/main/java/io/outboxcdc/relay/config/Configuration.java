@@ -37,9 +37,14 @@ public record Configuration(
         router = Map.copyOf(router);
     }
 
+    /** The parsed form of {@link #router}. */
+    public Settings routerSettings() {
+        return SettingsReader.read(router);
+    }
+
     /** How many aggregates may be held; empty unless {@code on.invalid.event} is {@code hold}. */
     public OptionalInt holdLimit() {
-        Settings settings = SettingsReader.read(router);
+        Settings settings = routerSettings();
         return settings.onInvalidEvent() == Choice.OnInvalidEvent.HOLD
                 ? OptionalInt.of(settings.maxHeldAggregates())
                 : OptionalInt.empty();

@@ -30,7 +30,7 @@ public final class ConfigurationReader {
     private static final String DEAD_LETTER = "dead.letter.topic";
 
     /** The default router options, which match the shipped connector configuration. */
-    private static final Map<String, String> ROUTER = Map.of(
+    static final Map<String, String> ROUTER = Map.of(
             "table.include.list",
             "public.outbox",
             "table.field.event.headers",
@@ -171,10 +171,6 @@ public final class ConfigurationReader {
                         number(RelayOption.CLEANUP_ROWS)),
                 text(RelayOption.HTTP_ADDRESS),
                 number(RelayOption.HTTP_PORT));
-    }
-
-    static Map<String, String> routerDefaults() {
-        return ROUTER;
     }
 
     private Map<String, String> router() {

@@ -5,19 +5,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 
 /** Deletes published rows after their retention period, in small transactions. Instances can run it concurrently. */
-public final class CleanUp {
-
-    private final Database database;
-    private final Duration retention;
-    private final int batchRows;
-    private final long largeRowBytes;
-
-    public CleanUp(Database database, Duration retention, int batchRows, long maxRecordBytes) {
-        this.database = database;
-        this.retention = retention;
-        this.batchRows = batchRows;
-        this.largeRowBytes = maxRecordBytes / 10 * 9;
-    }
+public record CleanUp(Database database, Duration retention, int batchRows, long maxRecordBytes) {
 
     /** Deletes one batch of expired rows, and returns their number. */
     public int run() throws SQLException {
@@ -43,6 +31,7 @@ public final class CleanUp {
      * copy of a payload that its dead letter omitted.
      */
     private String exceptEarlierLargeRows(Statements sql) throws SQLException {
+        long largeRowBytes = maxRecordBytes / 10 * 9;
         String since = "NULL";
         String bytes = String.valueOf(largeRowBytes);
         if (sql.has("shard", "letters_since")) {
@@ -66,10 +55,5 @@ public final class CleanUp {
                     + ", which lists rows to keep. Apply sql/65_polling.sql with outbox.polling=on.");
         }
         return " AND NOT EXISTS (SELECT FROM {outbox_" + suffix + "} WHERE event_id = event.id::text OFFSET 0)";
-    }
-
-    /** The batch size. After a full batch, more expired rows may remain. */
-    public int batchRows() {
-        return batchRows;
     }
 }

@@ -1,12 +1,10 @@
 package io.outboxcdc.relay.database;
 
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.Jdbc;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 
 /**
@@ -33,9 +31,7 @@ public final class IdleLock {
      * lock for hours, and every writer would pay for a useless NOTIFY.
      */
     public void setIdleTimeout(Duration timeout) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("SET idle_session_timeout = " + timeout.toMillis());
-        }
+        Jdbc.execute(connection, "SET idle_session_timeout = " + timeout.toMillis());
     }
 
     /** Whether the lock is held, so that writers notify. */
@@ -61,12 +57,7 @@ public final class IdleLock {
     }
 
     private boolean callLockFunction(String sql) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            statement.setString(1, table.relayLockKey());
-            statement.setInt(2, shard);
-            try (ResultSet row = statement.executeQuery()) {
-                return row.next() && row.getBoolean(1);
-            }
-        }
+        return Jdbc.list(connection, sql, row -> row.getBoolean(1), table.relayLockKey(), shard)
+                .contains(true);
     }
 }

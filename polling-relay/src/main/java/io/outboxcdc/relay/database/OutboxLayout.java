@@ -3,11 +3,10 @@ package io.outboxcdc.relay.database;
 import io.outboxcdc.relay.change.ColumnType;
 import io.outboxcdc.relay.change.OutboxColumn;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.Jdbc;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -71,12 +70,12 @@ public record OutboxLayout(
             return Optional.empty();
         }
         return Optional.of(new OutboxLayout(
-                text(connection, "SELECT current_database()::text").orElseThrow(),
+                text(connection, "SELECT current_database()::text"),
                 table,
                 countShards(connection, table),
                 columns,
                 isTakenOver(connection, table),
-                text(connection, "SELECT current_user::text").orElseThrow()));
+                text(connection, "SELECT current_user::text")));
     }
 
     /**
@@ -84,36 +83,28 @@ public record OutboxLayout(
      * sql/65_polling.sql}.
      */
     public static boolean isTakenOver(Connection connection, TableName table) throws SQLException {
-        return text(connection, """
-                        SELECT 'yes' FROM pg_attribute
-                        WHERE attrelid = %s::regclass AND attname = 'published_at' AND atthasdef""".formatted(table.literal())).isPresent();
+        String query =
+                "SELECT FROM pg_attribute WHERE attrelid = ?::regclass AND attname = 'published_at' AND atthasdef";
+        return new Statements(connection, table).exists(query, table.sql());
     }
 
     public static int countShards(Connection connection, TableName table) throws SQLException {
-        return Integer.parseInt(text(
-                        connection,
-                        "SELECT count(*)::text FROM " + table.related("shard").sql())
-                .orElseThrow());
+        return Integer.parseInt(new Statements(connection, table)
+                .run("SELECT count(*) FROM {outbox_shard}")
+                .get(0));
     }
 
     private static Map<String, String> types(Connection connection, TableName table) throws SQLException {
+        String query = """
+                SELECT a.attname, t.typname FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
+                WHERE a.attrelid = to_regclass(?) AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum""";
         Map<String, String> types = new LinkedHashMap<>();
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("""
-                        SELECT a.attname, t.typname FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
-                        WHERE a.attrelid = to_regclass(%s) AND a.attnum > 0 AND NOT a.attisdropped
-                        ORDER BY a.attnum""".formatted(table.literal()))) {
-            while (row.next()) {
-                types.put(row.getString(1), row.getString(2));
-            }
-        }
+        Jdbc.list(connection, query, row -> Map.entry(row.getString(1), row.getString(2)), table.sql())
+                .forEach(column -> types.put(column.getKey(), column.getValue()));
         return types;
     }
 
-    private static Optional<String> text(Connection connection, String query) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery(query)) {
-            return row.next() ? Optional.ofNullable(row.getString(1)) : Optional.empty();
-        }
+    private static String text(Connection connection, String query) throws SQLException {
+        return Jdbc.list(connection, query, row -> row.getString(1)).get(0);
     }
 }

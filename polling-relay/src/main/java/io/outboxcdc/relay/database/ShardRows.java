@@ -6,6 +6,7 @@ import io.outboxcdc.relay.core.AggregateKey;
 import io.outboxcdc.relay.core.BatchNote;
 import io.outboxcdc.relay.core.EventRow;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.Jdbc;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Array;
@@ -80,9 +81,7 @@ public final class ShardRows {
     private List<EventRow> query(String candidates, long fetchLimit, Object... parameters) throws SQLException {
         try (PreparedStatement read =
                 connection.prepareStatement(BatchQuery.sql(table, columns, candidates, fetchLimit))) {
-            for (int i = 0; i < parameters.length; i++) {
-                read.setObject(i + 1, parameters[i]);
-            }
+            Jdbc.bind(read, parameters);
             List<EventRow> events = new ArrayList<>();
             try (ResultSet row = read.executeQuery()) {
                 requireSameTypes(row.getMetaData());
@@ -100,58 +99,34 @@ public final class ShardRows {
      * @return the number of marked rows; 0 unless the batch directly follows the shard's last one
      */
     public int mark(BatchNote note) throws SQLException {
-        try (PreparedStatement mark =
-                connection.prepareStatement("""
+        String mark = """
                 WITH next AS (
                     UPDATE %s SET batch = ? WHERE shard = ? AND batch = ? RETURNING shard)
                 UPDATE %s SET published_at = clock_timestamp()
-                WHERE %s AND seq = ANY (?) AND EXISTS (SELECT FROM next)""".formatted(table.related("shard").sql(), table.sql(), ofShard))) {
-            mark.setLong(1, note.number());
-            mark.setInt(2, shard);
-            mark.setLong(3, note.number() - 1);
-            mark.setInt(4, shard);
-            mark.setArray(5, numbers(note.seqs()));
-            return mark.executeUpdate();
-        }
+                WHERE %s AND seq = ANY (?) AND EXISTS (SELECT FROM next)""".formatted(table.related("shard").sql(), table.sql(), ofShard);
+        return (int)
+                Jdbc.execute(connection, mark, note.number(), shard, note.number() - 1, shard, numbers(note.seqs()));
     }
 
     /** The ids of those events of a batch that are not marked, in the order of their seqs. */
     public List<String> unmarked(BatchNote note) throws SQLException {
-        try (PreparedStatement unmarked = connection.prepareStatement(
-                "SELECT id::text FROM %s WHERE %s AND seq = ANY (?) ORDER BY seq".formatted(table.sql(), ofShard))) {
-            unmarked.setInt(1, shard);
-            unmarked.setArray(2, numbers(note.seqs()));
-            List<String> ids = new ArrayList<>();
-            try (ResultSet row = unmarked.executeQuery()) {
-                while (row.next()) {
-                    ids.add(row.getString(1));
-                }
-            }
-            return ids;
-        }
+        String query =
+                "SELECT id::text FROM %s WHERE %s AND seq = ANY (?) ORDER BY seq".formatted(table.sql(), ofShard);
+        return Jdbc.list(connection, query, row -> row.getString(1), shard, numbers(note.seqs()));
     }
 
     /** Counts a failed publish attempt for each of these rows. */
     public void countAttempt(List<Long> seqs) throws SQLException {
-        try (PreparedStatement count = connection.prepareStatement(
-                "UPDATE %s SET attempts = attempts + 1 WHERE %s AND seq = ANY (?)".formatted(table.sql(), ofShard))) {
-            count.setInt(1, shard);
-            count.setArray(2, numbers(seqs));
-            count.executeUpdate();
-        }
+        String count =
+                "UPDATE %s SET attempts = attempts + 1 WHERE %s AND seq = ANY (?)".formatted(table.sql(), ofShard);
+        Jdbc.execute(connection, count, shard, numbers(seqs));
     }
 
     /** When the first unpublished event was written; empty when all are published. */
     public Optional<Instant> oldest() throws SQLException {
-        try (PreparedStatement oldest = connection.prepareStatement(
-                "SELECT created_at FROM %s WHERE %s ORDER BY seq LIMIT 1".formatted(table.sql(), ofShard))) {
-            oldest.setInt(1, shard);
-            try (ResultSet row = oldest.executeQuery()) {
-                return row.next()
-                        ? Optional.of(row.getObject(1, OffsetDateTime.class).toInstant())
-                        : Optional.empty();
-            }
-        }
+        String query = "SELECT created_at FROM %s WHERE %s ORDER BY seq LIMIT 1".formatted(table.sql(), ofShard);
+        return Jdbc.first(
+                connection, query, row -> row.getObject(1, OffsetDateTime.class).toInstant(), shard);
     }
 
     /**

@@ -57,7 +57,9 @@ public final class EventRecords {
         router.configure(routing);
         keys.configure(Map.of(), true);
         values.configure(Map.of(), false);
-        oversized = new OversizedRows(changes.tableName(), changes.columns(), options);
+        String keyColumn =
+                options.getOrDefault("table.field.event.key", "aggregate_id").strip();
+        oversized = new OversizedRows(changes.tableName(), changes.columns(), settings, keyColumn);
     }
 
     /** A value with more bytes than this makes its row a dead letter, and need not be fetched. */

@@ -2,6 +2,8 @@ package io.outboxcdc.relay.publish;
 
 import io.outboxcdc.relay.change.OutboxColumn;
 import io.outboxcdc.relay.core.EventRow;
+import io.outboxcdc.router.internal.smt.config.Choice;
+import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.json.JsonText;
 import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import io.outboxcdc.router.internal.smt.model.HeaderNames;
@@ -17,49 +19,35 @@ import java.util.List;
 import java.util.Map;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 
 /** Dead letters, in the router's format, for rows that the router never sees because they are too large to fetch. */
-final class OversizedRows {
+record OversizedRows(String table, List<OutboxColumn> columns, Settings router, String keyColumn) {
 
     /** Values up to this size are fetched, so that the router decides about everything near its limit. */
     private static final long MIN_FETCH_LIMIT = 4L * 1024 * 1024;
 
-    private final List<OutboxColumn> columns;
-    private final String table;
-    private final String topic;
-    private final String keyColumn;
-    private final long maxRecordBytes;
-    private final boolean fails;
-
-    OversizedRows(String table, List<OutboxColumn> columns, Map<String, String> router) {
-        this.table = table;
-        this.columns = columns;
-        this.topic = requireNonNull(router.get("dead.letter.topic")).strip();
-        this.keyColumn =
-                router.getOrDefault("table.field.event.key", "aggregate_id").strip();
-        this.maxRecordBytes =
-                Long.parseLong(requireNonNull(router.get("max.record.bytes")).strip());
-        this.fails = router.getOrDefault("on.invalid.event", "").strip().equalsIgnoreCase("fail");
-    }
-
     long fetchLimit() {
-        return Math.max(MIN_FETCH_LIMIT, 2 * maxRecordBytes);
+        return Math.max(MIN_FETCH_LIMIT, 2L * router.maxRecordBytes());
     }
 
     ProducerRecord<byte[], byte[]> deadLetter(EventRow row, Instant now) {
         DeadLetterReason reason = DeadLetterReason.RECORD_TOO_LARGE;
         Map.Entry<String, Long> largest = Collections.max(row.unfetched().entrySet(), Map.Entry.comparingByValue());
         String message = reason + ": row " + row.id() + " of table " + table + ", column " + largest.getKey()
-                + ": the value has " + largest.getValue() + " bytes and max.record.bytes is " + maxRecordBytes + ". "
+                + ": the value has " + largest.getValue() + " bytes and max.record.bytes is " + router.maxRecordBytes()
+                + ". "
                 + reason.remedy;
-        if (fails) {
+        if (router.onInvalidEvent() == Choice.OnInvalidEvent.FAIL) {
             throw new DataException(message);
         }
         Map<String, @Nullable Object> members = members(row);
         Object key = members.get(keyColumn);
         ProducerRecord<byte[], byte[]> letter = new ProducerRecord<>(
-                topic, null, now.toEpochMilli(), key == null ? null : bytes(key), bytes(JsonText.of(members)));
+                router.deadLetterTopic(),
+                null,
+                now.toEpochMilli(),
+                key == null ? null : bytes(key),
+                bytes(JsonText.of(members)));
         letter.headers()
                 .add(HeaderNames.ID, bytes(row.id()))
                 .add(HeaderNames.ERROR_REASON, bytes(reason))
@@ -69,7 +57,8 @@ final class OversizedRows {
     }
 
     private Map<String, @Nullable Object> members(EventRow row) {
-        long bytesPerColumn = Math.max(DeadLetterRecord.ALWAYS_KEPT_BYTES, maxRecordBytes / 2 / columns.size());
+        long bytesPerColumn =
+                Math.max(DeadLetterRecord.ALWAYS_KEPT_BYTES, router.maxRecordBytes() / 2 / columns.size());
         Map<String, @Nullable Object> members = new LinkedHashMap<>();
         for (int i = 0; i < columns.size(); i++) {
             String name = columns.get(i).name();

@@ -8,7 +8,8 @@ import io.outboxcdc.relay.publish.Topics;
 import io.outboxcdc.relay.serve.Counts;
 import io.outboxcdc.sql.TableName;
 
-import java.time.Clock;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Map;
 
 /**
@@ -16,8 +17,11 @@ import java.util.Map;
  *
  * @param layout the layout at startup; column types may have changed since
  */
-public record RelayContext(
-        Configuration configuration, OutboxLayout layout, Topics topics, Counts counts, Clock clock) {
+public record RelayContext(Configuration configuration, OutboxLayout layout, Topics topics, Counts counts) {
+
+    Connection connect() throws SQLException {
+        return configuration.database().connect();
+    }
 
     TableName table() {
         return layout.table();

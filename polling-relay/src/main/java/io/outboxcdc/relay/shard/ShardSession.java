@@ -107,7 +107,7 @@ final class ShardSession implements AutoCloseable {
      */
     static Optional<ShardSession> open(RelayContext context, Lease lease, BlockedAggregates blocked)
             throws SQLException {
-        Connection connection = context.configuration().database().connect();
+        Connection connection = context.connect();
         try {
             if (ShardTable.batch(connection, context.table(), lease).isEmpty()) {
                 connection.close();
@@ -178,7 +178,7 @@ final class ShardSession implements AutoCloseable {
      */
     int publishNext() throws SQLException {
         Configuration.Batches limit = context.configuration().batches();
-        Instant now = context.clock().instant();
+        Instant now = Instant.now();
         Set<AggregateKey> waiting = blocked.at(now);
         List<EventRow> next = rows.read(waiting, limit.mostRows(), limit.mostBytes(), records.fetchLimit());
         List<EventRow> free = holds.admit(next);
@@ -239,7 +239,7 @@ final class ShardSession implements AutoCloseable {
 
     /** The number of aggregates that are blocked by a failed event. */
     int blockedAggregates() {
-        return blocked.at(context.clock().instant()).size();
+        return blocked.at(Instant.now()).size();
     }
 
     private void count(Batch.Part part) {
@@ -254,7 +254,7 @@ final class ShardSession implements AutoCloseable {
         }
         rows.countAttempt(failures.keySet().stream().map(EventRow::seq).toList());
         context.counts().add(RelayMetric.FAILED_ATTEMPTS, failures.size());
-        Instant now = context.clock().instant();
+        Instant now = Instant.now();
         Map<String, Integer> countsByCause = new HashMap<>();
         failures.forEach((row, why) -> {
             AggregateKey aggregate = row.aggregate();

@@ -169,7 +169,7 @@ final class ShardWorker implements Runnable {
     private void release() {
         // Clears the interrupt flag, which would make connecting fail.
         boolean interrupted = Thread.interrupted();
-        try (Connection connection = context.configuration().database().connect()) {
+        try (Connection connection = context.connect()) {
             ShardTable.release(connection, context.table(), lease);
         } catch (SQLException e) {
             LOG.warn(

@@ -45,7 +45,7 @@ public final class Shards implements AutoCloseable {
     public Shards(RelayContext context, String instance) {
         this.context = context;
         this.instance = instance;
-        this.measured = context.clock().instant();
+        this.measured = Instant.now();
     }
 
     /**
@@ -57,8 +57,7 @@ public final class Shards implements AutoCloseable {
             Connection current = connection();
             context.configuration().database().requireAllRows(current);
             requireSameShards(current);
-            share(new ShardTable(
-                    current, context.table(), instance, context.configuration().lease()));
+            share(table(current));
             logPublisherChange(current);
             databaseProblem = "";
         } catch (RowSecurity.HiddenRowsException e) {
@@ -146,21 +145,19 @@ public final class Shards implements AutoCloseable {
      * seconds.
      */
     public void measure() {
-        try (Connection current = context.configuration().database().connect()) {
+        try (Connection current = context.connect()) {
             measure(current);
-            measured = context.clock().instant();
+            measured = Instant.now();
         } catch (SQLException | RuntimeException | OutOfMemoryError e) {
-            long unknown = Duration.between(measured, context.clock().instant()).toSeconds();
-            context.counts()
-                    .set(
-                            RelayMetric.LAG_SECONDS,
-                            Math.max(unknown, context.counts().get(RelayMetric.LAG_SECONDS)));
+            long unknown = Duration.between(measured, Instant.now()).toSeconds();
+            long last = context.counts().get(RelayMetric.LAG_SECONDS);
+            context.counts().set(RelayMetric.LAG_SECONDS, Math.max(unknown, last));
             LOG.warn("Failed to measure the lag: {}", e.toString());
         }
     }
 
     private void measure(Connection current) throws SQLException {
-        Instant now = context.clock().instant();
+        Instant now = Instant.now();
         long lag = 0;
         int blocked = 0;
         for (ShardWorker worker : workers.values()) {
@@ -185,10 +182,15 @@ public final class Shards implements AutoCloseable {
         }
     }
 
+    private ShardTable table(Connection current) {
+        return new ShardTable(
+                current, context.table(), instance, context.configuration().lease());
+    }
+
     private Connection connection() throws SQLException {
         Connection current = connection;
         if (current == null) {
-            current = context.configuration().database().connect();
+            current = context.connect();
             connection = current;
         }
         return current;
@@ -217,12 +219,7 @@ public final class Shards implements AutoCloseable {
             for (ShardWorker worker : workers.values()) {
                 worker.join(STOP);
             }
-            new ShardTable(
-                            connection(),
-                            context.table(),
-                            instance,
-                            context.configuration().lease())
-                    .leave();
+            table(connection()).leave();
         } catch (SQLException e) {
             LOG.warn("Failed to deregister; other instances take over when the lease expires: {}", e.toString());
         } catch (InterruptedException e) {

@@ -38,7 +38,7 @@ class ReferencePageTest {
         check(
                 "router",
                 "| Option | Default |\n| --- | --- |\n"
-                        + new TreeMap<>(ConfigurationReader.routerDefaults())
+                        + new TreeMap<>(ConfigurationReader.ROUTER)
                                 .entrySet().stream()
                                         .map(option -> "| `%s%s` | `%s` |\n"
                                                 .formatted(RelayOption.ROUTER, option.getKey(), option.getValue()))
