@@ -34,8 +34,7 @@ public final class ClassArchiveRecorder {
         }
         archives.clear();
         StackOptions options = StackOptions.of(runtime.home());
-        try (LocalStack stack =
-                LocalStack.start(options, runtime, JavaCommand.recording(runtime), StartupProgress.SILENT)) {
+        try (LocalStack stack = LocalStack.start(options, true, StartupProgress.SILENT)) {
             stack.connect().plugins();
             stack.connectProcess().stop();
             stack.kafkaProcess().stop();

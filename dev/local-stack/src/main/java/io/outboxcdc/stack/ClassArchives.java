@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Class data sharing (CDS) archives for the broker and the worker, which save a third of their startup CPU time. They
@@ -61,7 +60,7 @@ record ClassArchives(Path folder) {
     }
 
     boolean areComplete() {
-        return Stream.of(PARTS).flatMap(List::stream).map(this::file).allMatch(Files::exists);
+        return PARTS.stream().map(this::file).allMatch(Files::exists);
     }
 
     private Path file(String part) {

@@ -2,55 +2,39 @@ package io.outboxcdc.stack;
 
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 
-/** A distributed Connect worker with the shipped settings, adjusted for a stack on one machine. */
-final class ConnectWorker {
+/**
+ * A distributed Connect worker with the shipped settings, adjusted for a stack on one machine.
+ *
+ * @param number counted from 1
+ */
+record ConnectWorker(int number, StackContext stack) {
 
     static final String NAME = "Kafka Connect";
     static final String ARCHIVE = "connect";
-
-    private final int number;
-    private final Path folder;
-    private final RuntimeFolder runtime;
-    private final Ports ports;
-    private final JavaCommand java;
-    private final StackOptions options;
-    private final ConnectRest rest;
-
-    /** Workers are numbered from 1. */
-    ConnectWorker(
-            int number, Path workFolder, RuntimeFolder runtime, Ports ports, JavaCommand java, StackOptions options) {
-        this.number = number;
-        this.folder = number == 1 ? folder(workFolder) : workFolder.resolve("connect-" + number);
-        this.runtime = runtime;
-        this.ports = ports;
-        this.java = java;
-        this.options = options;
-        this.rest = new ConnectRest(url());
-    }
 
     static Path folder(Path workFolder) {
         return workFolder.resolve("connect");
     }
 
-    URI url() {
-        return URI.create("http://" + Ports.local(ports.connect().get(number - 1)));
-    }
-
     /** Prepares the worker's process, which gets {@code database} in the {@code OUTBOX_DB_*} variables. */
-    ChildProcess process(WorkFolder workFolder, Guardian guardian, PostgresAddress database, String bootstrapServers) {
+    StackWorker prepare(PostgresAddress database, String bootstrapServers) {
+        Path work = stack.workFolder().path();
+        Path folder = number == 1 ? folder(work) : work.resolve("connect-" + number);
+        URI url = URI.create("http://" + Ports.local(stack.ports().connect().get(number - 1)));
         Path properties = folder.resolve("worker.properties");
-        PropertiesFile.write(properties, settings(bootstrapServers));
-        List<String> command = new ArrayList<>(java.running(
-                "org.apache.kafka.connect.cli.ConnectDistributed",
-                ARCHIVE,
-                folder,
-                options.jvms().workerHeap(),
-                options.jvms().flags()));
+        PropertiesFile.write(properties, settings(folder, url, bootstrapServers));
+        JvmProfile jvms = stack.options().jvms();
+        List<String> command = stack.java()
+                .running(
+                        "org.apache.kafka.connect.cli.ConnectDistributed",
+                        ARCHIVE,
+                        folder,
+                        jvms.workerHeap(),
+                        jvms.flags());
         command.add(properties.toString());
         Map<String, String> environment = Map.of(
                 "OUTBOX_DB_HOST", database.host(),
@@ -59,26 +43,21 @@ final class ConnectWorker {
                 "OUTBOX_DB_USER", database.user(),
                 "OUTBOX_DB_PASSWORD", database.password());
         String name = number == 1 ? NAME : NAME + " " + number;
-        Path log = workFolder.log(folder.getFileName().toString());
-        Part part = new Part(name, () -> command, environment, folder, log, rest::isReady, "TERM", "KILL");
-        return new ChildProcess(part, guardian);
+        ConnectRest rest = new ConnectRest(url);
+        return new StackWorker(url, rest, stack.jvm(name, folder, command, environment, rest::isReady));
     }
 
-    StackWorker running(StackProcess process) {
-        return new StackWorker(url(), rest, process);
-    }
-
-    private Properties settings(String bootstrapServers) {
-        Properties settings = PropertiesFile.read(runtime.workerProperties());
+    private Properties settings(Path folder, URI url, String bootstrapServers) {
+        Properties settings = PropertiesFile.read(stack.runtime().workerProperties());
         settings.putAll(Map.of(
                 "bootstrap.servers",
                 bootstrapServers,
                 "listeners",
-                url().toString(),
+                url.toString(),
                 "rest.advertised.host.name",
                 "127.0.0.1",
                 "plugin.path",
-                runtime.plugins().toString(),
+                stack.runtime().plugins().toString(),
                 "config.providers.file.param.allowed.paths",
                 folder.toString()));
         settings.putAll(Map.of("offset.storage.partitions", "1", "status.storage.partitions", "1"));
@@ -91,7 +70,7 @@ final class ConnectWorker {
                 "heartbeat.interval.ms", "1000",
                 "rebalance.timeout.ms", "5000",
                 "scheduled.rebalance.max.delay.ms", "0"));
-        settings.putAll(options.settings().worker());
+        settings.putAll(stack.options().settings().worker());
         return settings;
     }
 }

@@ -1,8 +1,8 @@
 package io.outboxcdc.stack;
 
+import io.outboxcdc.admin.internal.jdbc.Sql;
+
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Optional;
 
@@ -37,13 +37,9 @@ public interface DeliverySign {
 
     private static DeliverySign of(PostgresAddress database, String slot, String column) {
         return () -> {
-            try (Connection connection = database.connect();
-                    PreparedStatement query = connection.prepareStatement(
-                            "SELECT " + column + "::text FROM pg_replication_slots WHERE slot_name = ? AND active")) {
-                query.setString(1, slot);
-                try (ResultSet row = query.executeQuery()) {
-                    return row.next() ? Optional.ofNullable(row.getString(1)) : Optional.empty();
-                }
+            try (Connection connection = database.connect()) {
+                String query = "SELECT " + column + "::text FROM pg_replication_slots WHERE slot_name = ? AND active";
+                return Sql.texts(connection, query, slot).stream().findFirst();
             } catch (SQLException e) {
                 throw new StackException("Cannot query PostgreSQL at %s: %s".formatted(database, e.getMessage()), e);
             }

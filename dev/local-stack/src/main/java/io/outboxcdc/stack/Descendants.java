@@ -1,7 +1,6 @@
 package io.outboxcdc.stack;
 
-import dev.failsafe.Failsafe;
-import dev.failsafe.RetryPolicy;
+import io.outboxcdc.admin.connect.Poll;
 
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +20,7 @@ record Descendants(List<ProcessHandle> handles) {
         Signals.freeze(List.of(process.pid()));
         Descendants children = of(process);
         process.destroyForcibly();
-        children.kill();
+        children.handles.forEach(ProcessHandle::destroyForcibly);
         process.onExit().join();
         return children.awaitEnd(atMost);
     }
@@ -30,22 +29,12 @@ record Descendants(List<ProcessHandle> handles) {
         return handles.stream().map(ProcessHandle::pid).toList();
     }
 
-    private void kill() {
-        handles.forEach(ProcessHandle::destroyForcibly);
-    }
-
     /**
      * Waits until all descendants have exited, and returns false on timeout. It polls, because
      * {@link ProcessHandle#onExit()} checks processes other than direct children only every few seconds.
      */
     boolean awaitEnd(Duration atMost) {
-        RetryPolicy<Boolean> untilGone = RetryPolicy.<Boolean>builder()
-                .handleResult(false)
-                .withDelay(POLL)
-                .withMaxRetries(-1)
-                .withMaxDuration(atMost)
-                .build();
-        return Failsafe.with(untilGone).get(() -> handles.stream().allMatch(Descendants::isGone));
+        return Poll.until(() -> handles.stream().allMatch(Descendants::isGone), atMost, POLL);
     }
 
     /** A zombie counts as exited, because it remains forever in a container whose PID 1 does not reap orphans. */

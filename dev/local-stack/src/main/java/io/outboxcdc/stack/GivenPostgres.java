@@ -1,17 +1,27 @@
 package io.outboxcdc.stack;
 
 import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.TableId;
 
 import java.net.UnknownHostException;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
+import java.util.Optional;
 
 /** Checks that an existing PostgreSQL server is suitable for an outbox connector. */
 final class GivenPostgres {
+
+    /** Has no row if the installed SQL records no deliveries, or the role may not change them. */
+    private static final String HAS_RECEIPT = """
+            SELECT array_agg(attname) @> '{receipt}' FROM pg_attribute
+            WHERE attrelid = to_regclass('public.outbox_slot') AND has_column_privilege(attrelid, attnum, 'UPDATE')
+            HAVING array_agg(attname) @> '{delivered_lsn}'""";
+
+    private static final String TAKE = """
+            WITH taken AS (UPDATE public.outbox_slot SET %s WHERE slot_name = ? AND delivered_at > registered_at RETURNING *)
+            INSERT INTO public.outbox_slot_log (action, slot_name, to_lsn, lost)
+            SELECT 'advance', slot_name, delivered_lsn, 'taken by a temporary Kafka cluster' FROM taken""";
 
     private GivenPostgres() {}
 
@@ -24,11 +34,8 @@ final class GivenPostgres {
     static void check(PostgresAddress address) {
         String walLevel;
         boolean publishedByRelay;
-        try (Connection connection = address.connect();
-                Statement statement = connection.createStatement();
-                ResultSet result = statement.executeQuery("SHOW wal_level")) {
-            result.next();
-            walLevel = result.getString(1);
+        try (Connection connection = address.connect()) {
+            walLevel = Sql.text(connection, "SHOW wal_level");
             publishedByRelay = new CatalogReader(connection).isOfRelay(TableId.parse("outbox"));
         } catch (SQLException e) {
             String hint =
@@ -59,18 +66,16 @@ final class GivenPostgres {
      * @throws StackException if the slot already exists in the database
      */
     static void checkNoSlotIsTaken(PostgresAddress address, String slot) {
-        try (Connection connection = address.connect();
-                PreparedStatement query = connection.prepareStatement(
-                        "SELECT FROM pg_replication_slots WHERE slot_name = ? AND database = current_database()")) {
-            query.setString(1, slot);
-            try (ResultSet found = query.executeQuery()) {
-                if (found.next()) {
-                    throw new StackException(
-                            ("The slot '%s' already exists in %s. Its pending events would go to this command's temporary Kafka,"
-                                            + " and your connector would never see them. Use a database without a pipeline, or pass --take-slot if"
-                                            + " you do not need them.")
-                                    .formatted(slot, address));
-                }
+        try (Connection connection = address.connect()) {
+            if (Sql.isTrue(
+                    connection,
+                    "SELECT database = current_database() FROM pg_replication_slots WHERE slot_name = ?",
+                    slot)) {
+                throw new StackException(
+                        ("The slot '%s' already exists in %s. Its pending events would go to this command's temporary Kafka,"
+                                        + " and your connector would never see them. Use a database without a pipeline, or pass --take-slot if"
+                                        + " you do not need them.")
+                                .formatted(slot, address));
             }
         } catch (SQLException e) {
             throw new StackException("Cannot query PostgreSQL at %s: %s".formatted(address, firstLine(e)), e);
@@ -79,21 +84,13 @@ final class GivenPostgres {
 
     /** Records that the slot continues on a new Kafka cluster without its earlier events, which the task would otherwise refuse. */
     static void takeSlot(PostgresAddress address, String slot) {
-        try (Connection connection = address.connect();
-                PreparedStatement columns = connection.prepareStatement("""
-                        SELECT array_agg(attname) @> '{receipt}' FROM pg_attribute
-                        WHERE attrelid = to_regclass('public.outbox_slot') AND has_column_privilege(attrelid, attnum, 'UPDATE')
-                        HAVING array_agg(attname) @> '{delivered_lsn}'""");
-                ResultSet recorded = columns.executeQuery()) {
-            if (recorded.next()) {
-                try (PreparedStatement take = connection.prepareStatement(
-                        """
-                        WITH taken AS (UPDATE public.outbox_slot SET %s WHERE slot_name = ? AND delivered_at > registered_at RETURNING *)
-                        INSERT INTO public.outbox_slot_log (action, slot_name, to_lsn, lost)
-                        SELECT 'advance', slot_name, delivered_lsn, 'taken by a temporary Kafka cluster' FROM taken""".formatted(recorded.getBoolean(1) ? "receipt = NULL" : "delivered_lsn = delivered_lsn"))) {
-                    take.setString(1, slot);
-                    take.execute();
-                }
+        try (Connection connection = address.connect()) {
+            Optional<Boolean> hasReceipt = Sql.first(connection, HAS_RECEIPT, row -> row.getBoolean(1));
+            if (hasReceipt.isPresent()) {
+                Sql.execute(
+                        connection,
+                        TAKE.formatted(hasReceipt.get() ? "receipt = NULL" : "delivered_lsn = delivered_lsn"),
+                        slot);
             }
         } catch (SQLException e) {
             throw new StackException("Cannot take the slot '%s' in %s: %s".formatted(slot, address, firstLine(e)), e);

@@ -78,10 +78,7 @@ final class Guardian implements AutoCloseable {
                 workFolder.temporary() ? workFolder.path().toString() : "",
                 postgresData.toString()));
         try {
-            shell = new ProcessBuilder(command)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
+            shell = SilentProcess.start(command);
         } catch (IOException e) {
             throw new StackException("No shell could be started: " + e.getMessage(), e);
         }

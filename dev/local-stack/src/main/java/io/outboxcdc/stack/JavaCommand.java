@@ -19,25 +19,14 @@ record JavaCommand(Map<String, String> classPaths, ClassArchives archives, boole
     private static final String LOG = String.valueOf(JavaCommand.class.getResource("child-log4j2.properties"))
             .replace(",", "%2C");
 
-    static JavaCommand usual(RuntimeFolder runtime) {
-        return of(runtime, false);
-    }
-
-    static JavaCommand recording(RuntimeFolder runtime) {
-        return of(runtime, true);
-    }
-
     /**
      * The command that runs {@code mainClass} with the class archive named {@code archive}. Temporary files go into
      * {@code folder}, because a killed JVM does not delete the native libraries that it unpacked.
      */
     List<String> running(String mainClass, String archive, Path folder, String heap, List<String> flags) {
-        List<String> command = new ArrayList<>(plain(folder, heap, flags));
+        List<String> command = plain(folder, heap, flags);
         command.addAll(recording ? archives.flagsToRecord(archive) : archives.flagsToUse(archive));
-        command.add("-Dlog4j2.configurationFile=" + LOG);
-        command.add("-cp");
-        command.add(classPaths.get(archive));
-        command.add(mainClass);
+        command.addAll(List.of("-Dlog4j2.configurationFile=" + LOG, "-cp", classPaths.get(archive), mainClass));
         return command;
     }
 
@@ -53,7 +42,7 @@ record JavaCommand(Map<String, String> classPaths, ClassArchives archives, boole
         return command;
     }
 
-    private static JavaCommand of(RuntimeFolder runtime, boolean recording) {
+    static JavaCommand of(RuntimeFolder runtime, boolean recording) {
         Map<String, String> classPaths = Map.of(
                 KafkaBroker.ARCHIVE, classPath(runtime.kafka()), ConnectWorker.ARCHIVE, classPath(runtime.connect()));
         return new JavaCommand(classPaths, ClassArchives.of(runtime), recording);

@@ -6,7 +6,6 @@ import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.Uuid;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,48 +14,25 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A Kafka node in KRaft's combined mode: a broker that is also a member of the stack's controller quorum. */
-final class KafkaBroker {
+/**
+ * A Kafka node in KRaft's combined mode: a broker that is also a member of the stack's controller quorum.
+ *
+ * @param workersAddress where workers and relays connect
+ */
+record KafkaBroker(int node, StackContext stack, String clusterId, String workersAddress) {
 
     static final String NAME = "Kafka";
     static final String ARCHIVE = "kafka";
     private static final int PROBE_MS = 5_000;
 
-    private final int node;
-    private final Path folder;
-    private final Ports ports;
-    private final StackSize size;
-    private final JavaCommand java;
-    private final JvmProfile jvms;
-    private final PartSettings overrides;
-    private final String clusterId;
-    private final String workersAddress;
-
-    private KafkaBroker(
-            int node,
-            Path workFolder,
-            Ports ports,
-            JavaCommand java,
-            StackOptions options,
-            String clusterId,
-            DelayingProxy proxy) {
-        this.node = node;
-        this.folder = node == 1 ? folder(workFolder) : workFolder.resolve("kafka-" + node);
-        this.ports = ports;
-        this.size = options.size();
-        this.java = java;
-        this.jvms = options.jvms();
-        this.overrides = options.settings();
-        this.clusterId = clusterId;
-        workersAddress = overrides.proxied() ? Ports.local(proxy.forward(proxiedPort())) : address();
-    }
-
     /** All brokers of a stack. */
-    static List<KafkaBroker> all(
-            Path workFolder, Ports ports, JavaCommand java, StackOptions options, DelayingProxy proxy) {
+    static List<KafkaBroker> all(StackContext stack, DelayingProxy proxy) {
         String clusterId = Uuid.randomUuid().toString();
-        return IntStream.rangeClosed(1, options.size().brokers())
-                .mapToObj(node -> new KafkaBroker(node, workFolder, ports, java, options, clusterId, proxy))
+        List<Integer> ports = stack.options().settings().proxied()
+                ? stack.ports().kafkaProxied().stream().map(proxy::forward).toList()
+                : stack.ports().kafka();
+        return IntStream.rangeClosed(1, ports.size())
+                .mapToObj(node -> new KafkaBroker(node, stack, clusterId, Ports.local(ports.get(node - 1))))
                 .toList();
     }
 
@@ -64,20 +40,22 @@ final class KafkaBroker {
         return workFolder.resolve("kafka");
     }
 
-    ChildProcess process(WorkFolder workFolder, Guardian guardian) {
+    ChildProcess process() {
+        Path work = stack.workFolder().path();
+        Path folder = node == 1 ? folder(work) : work.resolve("kafka-" + node);
         Path properties = folder.resolve("broker.properties");
-        PropertiesFile.write(properties, settings());
-        List<String> command = new ArrayList<>(
-                java.running("io.outboxcdc.broker.BrokerMain", ARCHIVE, folder, jvms.brokerHeap(), jvms.flags()));
+        PropertiesFile.write(properties, settings(folder));
+        JvmProfile jvms = stack.options().jvms();
+        List<String> command = stack.java()
+                .running("io.outboxcdc.broker.BrokerMain", ARCHIVE, folder, jvms.brokerHeap(), jvms.flags());
         command.add(properties.toString());
         command.add(clusterId);
-        String name = node == 1 ? NAME : NAME + " " + node;
-        Path log = workFolder.log(folder.getFileName().toString());
-        Part part = new Part(name, () -> command, Map.of(), folder, log, this::isReady, "TERM", "KILL");
-        return new ChildProcess(part, guardian);
+        return stack.jvm(node == 1 ? NAME : NAME + " " + node, folder, command, Map.of(), this::isReady);
     }
 
-    private Properties settings() {
+    private Properties settings(Path folder) {
+        StackSize size = stack.options().size();
+        PartSettings overrides = stack.options().settings();
         Properties settings = new Properties();
         settings.putAll(Map.of(
                 "process.roles",
@@ -124,7 +102,8 @@ final class KafkaBroker {
         if (overrides.proxied()) {
             Map.of(
                             "listeners",
-                            "PROXIED://" + Ports.local(proxiedPort()),
+                            "PROXIED://"
+                                    + Ports.local(stack.ports().kafkaProxied().get(node - 1)),
                             "advertised.listeners",
                             "PROXIED://" + workersAddress,
                             "listener.security.protocol.map",
@@ -135,29 +114,20 @@ final class KafkaBroker {
         return settings;
     }
 
-    /** Where workers and relays connect. */
-    String workersAddress() {
-        return workersAddress;
-    }
-
-    private int proxiedPort() {
-        return ports.kafkaProxied().get(node - 1);
-    }
-
     private String address() {
         return Ports.local(port());
     }
 
     private int port() {
-        return ports.kafka().get(node - 1);
+        return stack.ports().kafka().get(node - 1);
     }
 
     private String controller(int voter) {
-        return Ports.local(ports.kafkaControllers().get(voter - 1));
+        return Ports.local(stack.ports().kafkaControllers().get(voter - 1));
     }
 
     private boolean isReady() {
-        Map<String, Object> client = new HashMap<>(overrides.brokerClient());
+        Map<String, Object> client = new HashMap<>(stack.options().settings().brokerClient());
         client.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, address());
         client.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, PROBE_MS);
         client.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, PROBE_MS);

@@ -4,6 +4,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,14 +25,12 @@ public final class LocalStack implements AutoCloseable {
 
     private static final int ATTEMPTS = 3;
 
-    private final StackOptions options;
-    private final WorkFolder workFolder;
-    private final Guardian guardian;
+    private final StackContext context;
     private final PostgresAddress postgres;
     private final PostgresAddress connectorLogin;
     private final Optional<PostgresServer> server;
     private final Optional<ChildProcess> postgresProcess;
-    private final String bootstrapServers;
+
     private final DelayingProxy proxy = new DelayingProxy();
     private final String proxiedBootstrapServers;
     private final List<ChildProcess> brokers;
@@ -40,41 +39,33 @@ public final class LocalStack implements AutoCloseable {
     private final Startup startup;
     private boolean down;
 
-    private LocalStack(
-            StackOptions options,
-            RuntimeFolder runtime,
-            JavaCommand java,
-            Ports ports,
-            WorkFolder workFolder,
-            Guardian guardian,
-            StartupProgress progress) {
+    private LocalStack(StackContext context, StartupProgress progress) {
+        this.context = context;
         this.startup = new Startup(progress);
-        Path path = workFolder.path();
-        this.options = options;
-        this.workFolder = workFolder;
-        this.guardian = guardian;
+        StackOptions options = context.options();
         server = options.givenPostgres().isPresent()
                 ? Optional.empty()
-                : Optional.of(new PostgresServer(runtime, path, ports.postgres(), guardian));
-        postgresProcess = server.map(own -> own.process(workFolder.log("postgres")));
+                : Optional.of(new PostgresServer(
+                        context.runtime(), workFolder(), context.ports().postgres(), context.guardian()));
+        postgresProcess = server.map(own -> own.process(context.workFolder().log("postgres")));
         postgres = server.map(PostgresServer::address)
                 .orElseGet(() -> options.givenPostgres().orElseThrow());
         connectorLogin = server.isEmpty()
                 ? postgres
                 : new PostgresAddress(
-                        postgres.host(), postgres.port(), postgres.database(), CDC_USER, Secrets.random());
+                        postgres.host(),
+                        postgres.port(),
+                        postgres.database(),
+                        CDC_USER,
+                        UUID.randomUUID().toString());
 
-        bootstrapServers = ports.bootstrapServers();
-        List<KafkaBroker> nodes = KafkaBroker.all(path, ports, java, options, proxy);
+        List<KafkaBroker> nodes = KafkaBroker.all(context, proxy);
         proxiedBootstrapServers =
                 nodes.stream().map(KafkaBroker::workersAddress).collect(Collectors.joining(","));
-        brokers = nodes.stream()
-                .map(broker -> broker.process(workFolder, guardian))
-                .toList();
+        brokers = nodes.stream().map(KafkaBroker::process).toList();
         workers = IntStream.rangeClosed(1, options.size().workers())
-                .mapToObj(number -> new ConnectWorker(number, path, runtime, ports, java, options))
-                .map(worker -> worker.running(
-                        worker.process(workFolder, guardian, proxied(connectorLogin), proxiedBootstrapServers)))
+                .mapToObj(number -> new ConnectWorker(number, context))
+                .map(worker -> worker.prepare(proxied(connectorLogin), proxiedBootstrapServers))
                 .toList();
     }
 
@@ -84,11 +75,13 @@ public final class LocalStack implements AutoCloseable {
      * @throws StackException if a component fails to start; nothing is then left running
      */
     public static LocalStack start(StackOptions options, StartupProgress progress) {
-        RuntimeFolder runtime = RuntimeFolder.in(options.home());
-        return start(options, runtime, JavaCommand.usual(runtime), progress);
+        return start(options, false, progress);
     }
 
-    static LocalStack start(StackOptions options, RuntimeFolder runtime, JavaCommand java, StartupProgress progress) {
+    /** If {@code recording}, the JVMs write their class archives instead of loading them. */
+    static LocalStack start(StackOptions options, boolean recording, StartupProgress progress) {
+        RuntimeFolder runtime = RuntimeFolder.in(options.home());
+        JavaCommand java = JavaCommand.of(runtime, recording);
         options.givenPostgres().ifPresent(GivenPostgres::check);
         for (int attempt = 1; ; attempt++) {
             try {
@@ -110,7 +103,7 @@ public final class LocalStack implements AutoCloseable {
         Guardian guardian = new Guardian(folder, PostgresServer.dataFolder(folder.path()));
         LocalStack stack;
         try {
-            stack = new LocalStack(options, runtime, java, ports, folder, guardian, progress);
+            stack = new LocalStack(new StackContext(options, runtime, java, ports, folder, guardian), progress);
         } catch (RuntimeException e) {
             folder.discard();
             guardian.close();
@@ -150,7 +143,7 @@ public final class LocalStack implements AutoCloseable {
 
     /** The {@code bootstrap.servers} for Kafka clients. */
     public String bootstrapServers() {
-        return bootstrapServers;
+        return context.ports().bootstrapServers();
     }
 
     /** The proxy of {@link StackOptions#withProxy()}. It closes with the stack. */
@@ -164,7 +157,7 @@ public final class LocalStack implements AutoCloseable {
     }
 
     private PostgresAddress proxied(PostgresAddress database) {
-        return options.settings().proxied() && server.isPresent() ? proxy.forward(database) : database;
+        return context.options().settings().proxied() && server.isPresent() ? proxy.forward(database) : database;
     }
 
     /** The URL of the first worker's REST API. */
@@ -204,15 +197,14 @@ public final class LocalStack implements AutoCloseable {
 
     /** Starts a polling relay for an outbox that is prepared for it. The relay is killed when the stack closes. */
     public StackProcess startRelay(PostgresAddress database) {
-        ChildProcess relay = new ChildProcess(
-                RelayPart.of(options, workFolder, proxied(database), proxiedBootstrapServers), guardian);
+        ChildProcess relay = RelayPart.of(context, proxied(database), proxiedBootstrapServers);
         relay.start();
         return relay;
     }
 
     /** The folder with data and logs. */
     public Path workFolder() {
-        return workFolder.path();
+        return context.workFolder().path();
     }
 
     /** Stops all components, and deletes the work folder if it is temporary. Idempotent. */
@@ -248,6 +240,8 @@ public final class LocalStack implements AutoCloseable {
             return;
         }
         down = true;
+        Guardian guardian = context.guardian();
+        WorkFolder workFolder = context.workFolder();
         guardian.refuseLaunches();
         startup.cancel();
         if (workFolder.temporary() && server.isPresent()) {

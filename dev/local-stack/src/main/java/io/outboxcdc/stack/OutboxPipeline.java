@@ -1,10 +1,11 @@
 package io.outboxcdc.stack;
 
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.sql.SqlScriptException;
+import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.sql.Finding;
 import io.outboxcdc.stack.sql.Finding.Code;
 import io.outboxcdc.stack.sql.OutboxPreflight;
-import io.outboxcdc.stack.sql.OutboxSql;
-import io.outboxcdc.stack.sql.OutboxSqlException;
 import io.outboxcdc.stack.sql.OutboxTarget;
 
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
@@ -139,14 +139,14 @@ public final class OutboxPipeline implements AutoCloseable {
         String place = database.host() + ":" + database.port() + "/" + database.database();
         try (Connection connection = database.connect()) {
             if (applySql) {
-                OutboxSql.inFolder(home.resolve(SQL_FOLDER)).applyTo(connection);
+                SqlScripts.inFolder(home.resolve(SQL_FOLDER)).applyTo(connection);
             }
             List<Finding> findings =
                     OutboxPreflight.check(connection, OutboxTarget.standard().withRole(connectorsRole));
             if (!findings.isEmpty()) {
                 throw new StackException(describe(place, findings));
             }
-        } catch (OutboxSqlException e) {
+        } catch (SqlScriptException e) {
             String hint = e.sqlState().filter(INSUFFICIENT_PRIVILEGE::equals).isPresent()
                     ? ". For the required privileges, see \"Without a superuser\" in sql/README.md."
                     : "";
@@ -157,9 +157,7 @@ public final class OutboxPipeline implements AutoCloseable {
     }
 
     private static String describe(String place, List<Finding> findings) {
-        Set<Code> codes = EnumSet.noneOf(Code.class);
-        findings.forEach(finding -> codes.add(finding.code()));
-        if (codes.containsAll(NOTHING_APPLIED)) {
+        if (findings.stream().map(Finding::code).toList().containsAll(NOTHING_APPLIED)) {
             return "The database " + place
                     + " has no table public.outbox, no publication and no slot 'outbox'. Apply the scripts as described in"
                     + " sql/README.md, or pass --apply-sql.";
@@ -169,9 +167,8 @@ public final class OutboxPipeline implements AutoCloseable {
     }
 
     private static void setConnectorPassword(LocalStack stack) {
-        try (Connection connection = stack.postgres().connect();
-                Statement statement = connection.createStatement()) {
-            statement.execute("ALTER ROLE " + LocalStack.CDC_USER + " PASSWORD '" + stack.cdcPassword() + "'");
+        try (Connection connection = stack.postgres().connect()) {
+            Sql.execute(connection, "ALTER ROLE " + LocalStack.CDC_USER + " PASSWORD '" + stack.cdcPassword() + "'");
         } catch (SQLException e) {
             throw new StackException(
                     "The role " + LocalStack.CDC_USER + " cannot be given a password: " + e.getMessage(), e);

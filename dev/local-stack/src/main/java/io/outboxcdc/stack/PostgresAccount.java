@@ -7,10 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The operating system account for PostgreSQL's programs, which refuse to run as root. */
 enum PostgresAccount {
@@ -53,14 +53,7 @@ enum PostgresAccount {
 
     private boolean works() {
         try {
-            return new ProcessBuilder(running(List.of("sh", "-c", "[ \"$(id -u)\" -ne 0 ]")))
-                            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                            .redirectError(ProcessBuilder.Redirect.DISCARD)
-                            .start()
-                            .onExit()
-                            .join()
-                            .exitValue()
-                    == 0;
+            return SilentProcess.run(running(List.of("sh", "-c", "[ \"$(id -u)\" -ne 0 ]"))) == 0;
         } catch (IOException e) {
             return false;
         }
@@ -68,12 +61,8 @@ enum PostgresAccount {
 
     /** The command that runs {@code command} as this account. */
     List<String> running(List<String> command) {
-        List<String> prefixed = new ArrayList<>();
-        if (!prefix.isEmpty()) {
-            prefixed.addAll(List.of(prefix.split(" ", -1)));
-        }
-        prefixed.addAll(command);
-        return prefixed;
+        return Stream.concat(Stream.of(prefix.split(" ", -1)).filter(word -> !word.isEmpty()), command.stream())
+                .toList();
     }
 
     /** Whether the account accesses files as another user, and so cannot enter root's private folders. */

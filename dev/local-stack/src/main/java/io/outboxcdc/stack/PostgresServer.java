@@ -1,7 +1,6 @@
 package io.outboxcdc.stack;
 
 import org.apache.commons.io.FileUtils;
-import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,6 +10,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** The embedded PostgreSQL server: its data directory, settings and process. */
@@ -26,13 +26,14 @@ final class PostgresServer {
     private final Path cache;
     private final Guardian guardian;
     private final PostgresAddress address;
-    private volatile @Nullable PostgresPrograms programs;
+    private volatile List<String> command = List.of();
 
     PostgresServer(RuntimeFolder runtime, Path workFolder, int port, Guardian guardian) {
         this.folder = folder(workFolder);
         this.cache = runtime.postgres();
         this.guardian = guardian;
-        this.address = new PostgresAddress("127.0.0.1", port, "postgres", SUPERUSER, Secrets.random());
+        this.address = new PostgresAddress(
+                "127.0.0.1", port, "postgres", SUPERUSER, UUID.randomUUID().toString());
     }
 
     static Path folder(Path workFolder) {
@@ -49,14 +50,17 @@ final class PostgresServer {
 
     /** Unpacks the programs if necessary, and creates the data directory with the superuser's password. */
     void initialise() {
-        PostgresPrograms found = PostgresPrograms.find(cache, folder.resolve("programs"));
-        programs = found;
+        PostgresAccount account = PostgresAccount.find();
+        Path ownCopy = folder.resolve("programs");
+        // The cache may be inside a folder that only root can enter, such as root's home.
+        PostgresBinaries binaries = PostgresBinaries.unpacked(account.isOtherUser() ? ownCopy : cache, ownCopy);
         Path data = folder.resolve("data");
+        command = account.running(List.of(binaries.program("postgres"), "-D", data.toString()));
         Path passwordFile = data.resolveSibling("data.password");
         try {
-            found.account().createOwnFolder(folder);
+            account.createOwnFolder(folder);
             Files.writeString(passwordFile, address.password());
-            runInitdb(found, data, passwordFile);
+            runInitdb(account, binaries.program("initdb"), data, passwordFile);
             Files.writeString(data.resolve("postgresql.conf"), settings(), StandardOpenOption.APPEND);
         } catch (IOException e) {
             throw new StackException("Cannot create the PostgreSQL data directory: " + e.getMessage(), e);
@@ -72,12 +76,8 @@ final class PostgresServer {
     }
 
     private List<String> command() {
-        PostgresPrograms found = programs;
-        if (found == null) {
-            throw new StackException(NAME + " has no data folder yet.");
-        }
         killOrphanedBackends();
-        return found.command("postgres", "-D", folder.resolve("data").toString());
+        return command;
     }
 
     /** A busy backend does not notice that its postmaster was killed, and a new server refuses to start while it runs. */
@@ -98,17 +98,17 @@ final class PostgresServer {
         }
     }
 
-    private void runInitdb(PostgresPrograms found, Path data, Path passwordFile) {
+    private void runInitdb(PostgresAccount account, String program, Path data, Path passwordFile) {
         Path log = folder.resolve("initdb.log");
-        ProcessBuilder initdb = new ProcessBuilder(found.command(
-                        "initdb",
+        ProcessBuilder initdb = new ProcessBuilder(account.running(List.of(
+                        program,
                         "--pgdata=" + data,
                         "--username=" + SUPERUSER,
                         "--pwfile=" + passwordFile,
                         "--auth=scram-sha-256",
                         "--encoding=UTF8",
                         "--locale=C",
-                        "--no-sync"))
+                        "--no-sync")))
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());

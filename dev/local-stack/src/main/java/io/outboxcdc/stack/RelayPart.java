@@ -1,11 +1,10 @@
 package io.outboxcdc.stack;
 
+import io.outboxcdc.admin.internal.jdbc.Sql;
+
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -15,8 +14,8 @@ final class RelayPart {
 
     private RelayPart() {}
 
-    static Part of(StackOptions options, WorkFolder workFolder, PostgresAddress database, String bootstrapServers) {
-        Path folder = workFolder.path().resolve("relay");
+    static ChildProcess of(StackContext stack, PostgresAddress database, String bootstrapServers) {
+        Path folder = stack.workFolder().path().resolve("relay");
         Path file = folder.resolve("relay.properties");
         Properties settings = new Properties();
         settings.putAll(Map.of(
@@ -31,27 +30,16 @@ final class RelayPart {
                 "http.port",
                 "0"));
         PropertiesFile.write(file, settings);
-        List<String> command = new ArrayList<>(JavaCommand.plain(
-                folder, options.jvms().workerHeap(), options.jvms().flags()));
-        command.addAll(List.of(
-                "-cp", RuntimeFolder.in(options.home()).relayClassPath(), "io.outboxcdc.relay.Main", file.toString()));
-        return new Part(
-                "Polling relay",
-                () -> command,
-                Map.of("RELAY_PASSWORD", database.password()),
-                folder,
-                workFolder.log("relay"),
-                () -> ownsAllShards(database),
-                "TERM",
-                "KILL");
+        JvmProfile jvms = stack.options().jvms();
+        List<String> command = JavaCommand.plain(folder, jvms.workerHeap(), jvms.flags());
+        command.addAll(List.of("-cp", stack.runtime().relayClassPath(), "io.outboxcdc.relay.Main", file.toString()));
+        Map<String, String> environment = Map.of("RELAY_PASSWORD", database.password());
+        return stack.jvm("Polling relay", folder, command, environment, () -> ownsAllShards(database));
     }
 
     private static boolean ownsAllShards(PostgresAddress database) {
-        try (Connection connection = database.connect();
-                Statement statement = connection.createStatement();
-                ResultSet row =
-                        statement.executeQuery("SELECT bool_and((leased_until > now()) IS TRUE) FROM outbox_shard")) {
-            return row.next() && row.getBoolean(1);
+        try (Connection connection = database.connect()) {
+            return Sql.isTrue(connection, "SELECT bool_and((leased_until > now()) IS TRUE) FROM outbox_shard");
         } catch (SQLException e) {
             return false;
         }

@@ -27,12 +27,7 @@ public final class SharedMemory {
             if (lines.size() > LINE) {
                 List<String> keyAndId =
                         SPACE.splitAsStream(lines.get(LINE).strip()).toList();
-                new ProcessBuilder("ipcrm", "-m", keyAndId.get(keyAndId.size() - 1))
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start()
-                        .onExit()
-                        .join();
+                SilentProcess.run(List.of("ipcrm", "-m", keyAndId.get(keyAndId.size() - 1)));
             }
         } catch (IOException e) {
             // Without ipcrm, a segment of 56 bytes leaks, which is harmless.

@@ -1,7 +1,6 @@
 package io.outboxcdc.stack;
 
-import dev.failsafe.Failsafe;
-import dev.failsafe.RetryPolicy;
+import io.outboxcdc.admin.connect.Poll;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -20,13 +19,7 @@ final class Signals {
     /** Sends SIGSTOP, and waits until all the processes are suspended. */
     static void freeze(Collection<Long> pids) {
         send("STOP", pids);
-        RetryPolicy<Boolean> untilStopped = RetryPolicy.<Boolean>builder()
-                .handleResult(false)
-                .withDelay(POLL)
-                .withMaxRetries(-1)
-                .withMaxDuration(STOP_TIMEOUT)
-                .build();
-        Failsafe.with(untilStopped).get(() -> pids.stream().allMatch(Signals::isStopped));
+        Poll.until(() -> pids.stream().allMatch(Signals::isStopped), STOP_TIMEOUT, POLL);
     }
 
     private static boolean isStopped(long pid) {
@@ -46,11 +39,7 @@ final class Signals {
                 new ArrayList<>(List.of("sh", "-c", "for pid; do kill -s \"$0\" \"$pid\"; done; exit 0", signal));
         pids.forEach(pid -> command.add(pid.toString()));
         try {
-            Process shell = new ProcessBuilder(command)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            shell.onExit().join();
+            SilentProcess.run(command);
         } catch (IOException e) {
             throw new StackException("SIG" + signal + " could not be sent: " + e.getMessage(), e);
         }

@@ -15,13 +15,18 @@ public final class Poll {
 
     /** Returns whether {@code question} became true in time. An exception from it ends the wait. */
     public static boolean until(BooleanSupplier question, Duration atMost) {
-        if (atMost.compareTo(PAUSE) <= 0) {
+        return until(question, atMost, PAUSE);
+    }
+
+    /** The same with another pause between the questions. */
+    public static boolean until(BooleanSupplier question, Duration atMost, Duration pause) {
+        if (atMost.compareTo(pause) <= 0) {
             return question.getAsBoolean();
         }
         return Failsafe.with(RetryPolicy.<Boolean>builder()
                         .handleResult(false)
                         .abortOn(Exception.class)
-                        .withDelay(PAUSE)
+                        .withDelay(pause)
                         .withMaxRetries(-1)
                         .withMaxDuration(atMost)
                         .build())

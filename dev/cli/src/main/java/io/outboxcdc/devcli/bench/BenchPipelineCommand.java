@@ -106,10 +106,7 @@ final class BenchPipelineCommand implements Callable<Integer> {
         PipelineReport report = PipelineBenchmark.run(
                 plan,
                 workFolder == null ? stack : stack.withWorkFolder(workFolder),
-                step -> {
-                    err.println("  " + step);
-                    err.flush();
-                },
+                step -> err.println("  " + step),
                 partial -> json.write(partial::writeJson));
         command.commandLine().getOut().append(report.text()).flush();
         return 0;

@@ -20,7 +20,6 @@ import java.io.PrintWriter;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Compares our router with Debezium's. */
@@ -64,10 +63,7 @@ final class BenchRouterCommand implements Callable<Integer> {
     }
 
     private List<CaseResult> run(Effort effort, PrintWriter err) {
-        RouterComparison comparison = new RouterComparison(effort, step -> {
-            err.println("  " + step);
-            err.flush();
-        });
+        RouterComparison comparison = new RouterComparison(effort, step -> err.println("  " + step));
         try {
             return comparison.run(cases == null ? List.of(RouterCase.values()) : cases);
         } catch (BenchmarkException e) {
@@ -82,10 +78,8 @@ final class BenchRouterCommand implements Callable<Integer> {
             return Stream.of(RouterCase.values())
                     .filter(work -> work.label.equals(label))
                     .findFirst()
-                    .orElseThrow(() -> new TypeConversionException("'" + label + "' is not one of "
-                            + Stream.of(RouterCase.values())
-                                    .map(work -> work.label)
-                                    .collect(Collectors.joining(", "))));
+                    .orElseThrow(() -> new TypeConversionException(
+                            "'" + label + "' is not one of " + String.join(", ", new CaseLabels())));
         }
     }
 

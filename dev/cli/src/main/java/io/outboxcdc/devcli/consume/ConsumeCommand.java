@@ -11,7 +11,7 @@ import io.outboxcdc.cli.console.Invocation;
 import io.outboxcdc.client.inbox.InboxConsumer;
 import io.outboxcdc.client.inbox.InboxConsumerBuilder;
 import io.outboxcdc.client.inbox.InboxCounts;
-import io.outboxcdc.stack.sql.OutboxSqlException;
+import io.outboxcdc.sql.SqlScriptException;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Command;
@@ -87,7 +87,7 @@ public final class ConsumeCommand implements Callable<Integer> {
     private static void prepare(DatabaseAddress address) {
         try (Connection connection = address.connect()) {
             CustomerCounts.prepare(connection, () -> Invocation.home().resolve("sql"));
-        } catch (SQLException | OutboxSqlException e) {
+        } catch (SQLException | SqlScriptException e) {
             throw new CommandFailure("the consumer cannot use the database " + address + ": " + e.getMessage(), e);
         }
     }
@@ -141,7 +141,6 @@ public final class ConsumeCommand implements Callable<Integer> {
                     now.handled(),
                     now.repeats(),
                     CustomerCounts.orders(connection));
-            out.flush();
             return now;
         } catch (SQLException e) {
             // The consumer reports the outage and retries.

@@ -4,7 +4,7 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.client.inbox.InboxMessage;
 import io.outboxcdc.client.inbox.MessageHandler;
 import io.outboxcdc.devcli.demo.OrderTransaction;
-import io.outboxcdc.stack.sql.OutboxSql;
+import io.outboxcdc.sql.SqlScripts;
 
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -27,7 +27,7 @@ public final class CustomerCounts implements MessageHandler {
     /** Creates the inbox, from the folder {@code sql/}, and the table if they are missing. */
     public static void prepare(Connection connection, Supplier<Path> scripts) throws SQLException {
         if (!Sql.isTrue(connection, "SELECT to_regclass('public.inbox') IS NOT NULL")) {
-            OutboxSql.inFolder(scripts.get()).only(INBOX_SCRIPT).applyTo(connection);
+            SqlScripts.inFolder(scripts.get()).only(INBOX_SCRIPT).applyTo(connection);
         }
         if (!Sql.isTrue(connection, "SELECT has_table_privilege('public.inbox', 'INSERT')")) {
             throw new SQLException("the role has no access to the inbox. Grant it inbox_consumer.");

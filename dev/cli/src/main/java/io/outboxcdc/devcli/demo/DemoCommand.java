@@ -3,8 +3,8 @@ package io.outboxcdc.devcli.demo;
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.Interruption;
-import io.outboxcdc.devcli.local.ConsoleProgress;
-import io.outboxcdc.devcli.local.PipelineStart;
+import io.outboxcdc.cli.console.Invocation;
+import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.devcli.local.StackArguments;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
@@ -13,7 +13,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import java.io.PrintWriter;
@@ -81,19 +80,12 @@ public final class DemoCommand implements Callable<Integer> {
                 events == null ? OptionalLong.empty() : OptionalLong.of(events),
                 rate != null ? rate : exit && !faults ? AS_FAST_AS_IT_GOES : READABLE_RATE,
                 out);
-        Consumer<String> told = sentence -> {
-            err.println(sentence);
-            err.flush();
-        };
+        Consumer<String> told = err::println;
         boolean clean;
         try {
             clean = kafka.areGivenByFlag() ? onRunningPipeline(run, told) : onOwnPipeline(run, told);
         } catch (SQLException e) {
             throw new CommandFailure("cannot create or drop the demo's tables: " + e.getMessage(), e);
-        } catch (OrderWriters.WriterFailure e) {
-            throw new CommandFailure("an order could not be written: " + e.getMessage(), e);
-        } catch (DemoRun.NoDeliveryException e) {
-            throw new CommandFailure(String.valueOf(e.getMessage()), e);
         }
         out.println(run.verdictLine());
         if (faults) {
@@ -105,19 +97,19 @@ public final class DemoCommand implements Callable<Integer> {
     private boolean onOwnPipeline(DemoRun run, Consumer<String> told) throws InterruptedException, SQLException {
         PrintWriter err = command.commandLine().getErr();
         // Check the privileges before anything starts.
-        PipelineStart.options(arguments).givenPostgres().ifPresent(given -> check(given, false));
+        arguments.stackOptions(Invocation.home()).givenPostgres().ifPresent(given -> check(given, false));
         boolean clean;
-        try (OutboxPipeline pipeline = PipelineStart.start(arguments, new ConsoleProgress(err))) {
+        try (OutboxPipeline pipeline = arguments.startPipeline(err)) {
             interruption.endsInOrder();
             // With --exit there is no time to open the monitor.
             try (DemoMonitor monitor =
-                    exit ? DemoMonitor.NONE : DemoMonitor.after(run, pipeline.stack(), arguments.monitorPort(), err)) {
+                    exit ? null : new DemoMonitor(run, pipeline.stack(), arguments.monitorPort(), err)) {
                 clean = faults
                         ? run.withFaults(pipeline.stack(), told, interruption::await)
                         : run.on(DemoPipeline.own(pipeline.stack(), told), exit, interruption::await);
             }
         }
-        PipelineStart.warnAboutSlot(arguments, err);
+        arguments.warnAboutSlot(err);
         return clean;
     }
 
@@ -136,22 +128,19 @@ public final class DemoCommand implements Callable<Integer> {
 
     private void checkArguments() {
         if (events != null && events < 1) {
-            throw usage("--events is " + events + "; give a number of at least 1.");
+            throw new UsageError("--events is " + events + "; give a number of at least 1.");
         }
         if (faults && (events != null || kafka.areGivenByFlag() || arguments.usesGivenDatabase())) {
-            throw usage(
+            throw new UsageError(
                     "--faults breaks only a pipeline that it starts itself. Omit --events, --jdbc-url and --bootstrap-servers.");
         }
         if (exit && events == null && !faults) {
-            throw usage("--exit needs --events N: it ends the demo when N events have arrived.");
+            throw new UsageError("--exit needs --events N: it ends the demo when N events have arrived.");
         }
         if (rate != null && !(rate > 0 && rate <= AS_FAST_AS_IT_GOES)) {
-            throw usage("--rate is " + rate + "; give a number above 0 and up to " + (long) AS_FAST_AS_IT_GOES + ".");
+            throw new UsageError(
+                    "--rate is " + rate + "; give a number above 0 and up to " + (long) AS_FAST_AS_IT_GOES + ".");
         }
-    }
-
-    private ParameterException usage(String message) {
-        return new ParameterException(command.commandLine(), message);
     }
 
     /** The launcher script replaces itself with the JVM, so the process started when the command did. */

@@ -37,15 +37,6 @@ public final class DemoRun {
         boolean await(Duration atMost) throws InterruptedException;
     }
 
-    /** No event has arrived. The message says what to check. */
-    public static final class NoDeliveryException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        NoDeliveryException(String message) {
-            super(message);
-        }
-    }
-
     /** The time limit for reading the records that are already in Kafka. */
     private static final Duration READING = Duration.ofSeconds(30);
 
@@ -88,7 +79,7 @@ public final class DemoRun {
      * Runs until all events have arrived, delivery stalls or the user stops it. Returns whether the verdict is clean.
      *
      * @param exit whether to return once all events have arrived
-     * @throws NoDeliveryException if an existing pipeline delivers nothing for a minute
+     * @throws CommandFailure if an existing pipeline delivers nothing for a minute
      */
     public boolean on(DemoPipeline pipeline, boolean exit, EndRequest end) throws InterruptedException, SQLException {
         lastArrivalNanos.set(System.nanoTime());
@@ -172,7 +163,7 @@ public final class DemoRun {
             long outstanding = ledger.outstanding();
             boolean silent = watch.isSilent(outstanding, lastArrivalNanos.get(), System.nanoTime());
             if (silent && pipeline.shared() && !hasSeenAnEvent()) {
-                throw new NoDeliveryException("%d events were written, and none has arrived within %d s. %s"
+                throw new CommandFailure("%d events were written, and none has arrived within %d s. %s"
                         .formatted(outstanding, DeliveryWatch.PATIENCE.toSeconds(), StallDiagnosis.on(pipeline)));
             }
             watch.tell(outstanding);

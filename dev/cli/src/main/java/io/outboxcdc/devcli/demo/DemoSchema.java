@@ -53,10 +53,8 @@ public final class DemoSchema implements AutoCloseable {
 
     /** Creates any missing tables, and prevents their removal while the connection is open. */
     static void enter(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("SELECT pg_advisory_lock_shared(" + LOCK + ")");
-            statement.execute(CREATE);
-        }
+        Sql.execute(connection, "SELECT pg_advisory_lock_shared(" + LOCK + ")");
+        Sql.execute(connection, CREATE);
     }
 
     /** Why the demo cannot use a database. Empty if it can, or if the database is unreachable, which its next user reports. */
@@ -95,9 +93,8 @@ public final class DemoSchema implements AutoCloseable {
     @Override
     public void close() throws SQLException {
         user.close();
-        try (Connection connection = database.connect();
-                Statement statement = connection.createStatement()) {
-            statement.execute(DROP_IF_UNUSED);
+        try (Connection connection = database.connect()) {
+            Sql.execute(connection, DROP_IF_UNUSED);
         } catch (SQLException e) {
             if (!LOCK_NOT_AVAILABLE.equals(e.getSQLState())) {
                 throw e;

@@ -119,6 +119,5 @@ record FaultTour(LocalStack stack, Ledger ledger, PrintWriter out) {
 
     private void say(String line) {
         out.println(line);
-        out.flush();
     }
 }

@@ -1,11 +1,11 @@
 package io.outboxcdc.devcli.demo;
 
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.client.ledger.Aggregate;
 import io.outboxcdc.client.outbox.Outbox;
 import io.outboxcdc.client.outbox.OutboxEvent;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -52,57 +52,43 @@ public final class OrderTransaction {
     /** A customer places an order: two events, of two aggregates. */
     void placeOrder(String customerId) throws SQLException {
         appendCustomerEvent(customerId, ORDER_ADDED);
-        try (PreparedStatement insert = connection.prepareStatement("""
+        changeOrder("""
                 INSERT INTO outbox_demo.orders (customer_id, status, version) VALUES (?, 'PLACED', 1)
-                RETURNING id, status, version""")) {
-            insert.setString(1, customerId);
-            appendOrderEvent(insert);
-        }
+                RETURNING id, status, version""", customerId);
     }
 
     /** Advances the oldest open order: one event. False if no order is open. */
     boolean advanceOrder() throws SQLException {
-        try (PreparedStatement update = connection.prepareStatement("""
+        return changeOrder("""
                 UPDATE outbox_demo.orders SET version = version + 1,
                     status = CASE status WHEN 'PLACED' THEN 'PAID' WHEN 'PAID' THEN 'PACKED' ELSE 'SHIPPED' END
                 WHERE id = (SELECT id FROM outbox_demo.orders WHERE status <> 'SHIPPED' ORDER BY id LIMIT 1 FOR UPDATE)
-                RETURNING id, status, version""")) {
-            return appendOrderEvent(update);
-        }
+                RETURNING id, status, version""");
     }
 
     private void appendCustomerEvent(String customerId, String eventType) throws SQLException {
-        try (PreparedStatement update = connection.prepareStatement("""
-                UPDATE outbox_demo.customer SET version = version + 1 WHERE id = ?
-                RETURNING version""")) {
-            update.setString(1, customerId);
-            try (ResultSet row = update.executeQuery()) {
-                row.next();
-                append(new Aggregate("customer", customerId), row, eventType);
-            }
-        }
+        String update = "UPDATE outbox_demo.customer SET version = version + 1 WHERE id = ? RETURNING version";
+        append(new Aggregate("customer", customerId), Sql.number(connection, update, customerId), eventType);
     }
 
-    private boolean appendOrderEvent(PreparedStatement change) throws SQLException {
-        try (ResultSet row = change.executeQuery()) {
-            if (!row.next()) {
-                return false;
-            }
-            append(
-                    new Aggregate("order", "O" + row.getLong("id")),
-                    row,
-                    switch (row.getString("status")) {
-                        case "PLACED" -> "OrderPlaced";
-                        case "PAID" -> "OrderPaid";
-                        case "PACKED" -> "OrderPacked";
-                        default -> "OrderShipped";
-                    });
-            return true;
-        }
+    /** Appends the event of the order that the statement returns. False if it returns none. */
+    private boolean changeOrder(String sql, Object... values) throws SQLException {
+        int before = appended.size();
+        Sql.forEach(connection, sql, this::appendOrderEvent, values);
+        return appended.size() > before;
     }
 
-    private void append(Aggregate aggregate, ResultSet row, String eventType) throws SQLException {
-        long version = row.getLong("version");
+    private void appendOrderEvent(ResultSet order) throws SQLException {
+        String eventType = switch (order.getString("status")) {
+            case "PLACED" -> "OrderPlaced";
+            case "PAID" -> "OrderPaid";
+            case "PACKED" -> "OrderPacked";
+            default -> "OrderShipped";
+        };
+        append(new Aggregate("order", "O" + order.getLong("id")), order.getLong("version"), eventType);
+    }
+
+    private void append(Aggregate aggregate, long version, String eventType) throws SQLException {
         UUID event = OUTBOX.append(
                 connection,
                 OutboxEvent.of(aggregate.type(), aggregate.id())

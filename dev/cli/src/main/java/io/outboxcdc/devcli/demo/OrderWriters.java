@@ -4,6 +4,7 @@ import dev.failsafe.Failsafe;
 import dev.failsafe.FailsafeException;
 import dev.failsafe.RateLimiter;
 import dev.failsafe.RetryPolicy;
+import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.client.ledger.Ledger;
 import io.outboxcdc.stack.PostgresAddress;
 
@@ -24,15 +25,6 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Concurrent writers that contend for the same rows. About one transaction in twelve rolls back. The ledger records both outcomes. */
 public final class OrderWriters implements AutoCloseable {
-
-    /** A transaction failed for another reason than being rolled back on purpose. */
-    public static final class WriterFailure extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        WriterFailure(Throwable cause) {
-            super(cause.getMessage(), cause);
-        }
-    }
 
     private static final int WRITERS = 4;
     private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
@@ -95,7 +87,7 @@ public final class OrderWriters implements AutoCloseable {
      * Waits until all events are committed.
      *
      * @return false when that took longer than the given time
-     * @throws WriterFailure when a writer failed
+     * @throws CommandFailure when a writer failed
      */
     public boolean await(Duration atMost) throws InterruptedException {
         try {
@@ -105,7 +97,8 @@ public final class OrderWriters implements AutoCloseable {
         } catch (TimeoutException e) {
             return false;
         } catch (ExecutionException e) {
-            throw new WriterFailure(Objects.requireNonNullElse(e.getCause(), e));
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            throw new CommandFailure("an order could not be written: " + cause.getMessage(), cause);
         }
     }
 

@@ -15,12 +15,11 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 /** Runs the slot monitor of a local pipeline in this process, from an ordinary configuration file. */
 public final class LocalMonitor {
@@ -28,7 +27,6 @@ public final class LocalMonitor {
     private static final String ROLE = "outbox_monitor";
     private static final String PASSWORD = "OUTBOX_MONITOR_PASSWORD";
     private static final String TOKEN = "OUTBOX_MONITOR_TOKEN";
-    private static final int PASSWORD_BYTES = 16;
 
     private LocalMonitor() {}
 
@@ -41,11 +39,9 @@ public final class LocalMonitor {
             // A browser does not send the fragment, so the token reaches no log.
             told.println("MONITOR_PAGE=" + monitor.url() + "#token=" + token);
             told.println("MONITOR_URL=" + monitor.url());
-            told.flush();
             return Optional.of(monitor);
         } catch (IOException e) {
             err.println("The slot monitor failed to start: " + e.getMessage());
-            err.flush();
             return Optional.empty();
         }
     }
@@ -112,8 +108,6 @@ public final class LocalMonitor {
     }
 
     private static String secret() {
-        byte[] random = new byte[PASSWORD_BYTES];
-        new SecureRandom().nextBytes(random);
-        return HexFormat.of().formatHex(random);
+        return UUID.randomUUID().toString().replace("-", "");
     }
 }

@@ -1,8 +1,10 @@
 package io.outboxcdc.devcli.local;
 
 import io.outboxcdc.cli.arguments.DatabaseArgument;
+import io.outboxcdc.cli.console.Invocation;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.stack.GivenDatabaseConsent;
+import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.StackOptions;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +13,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -76,6 +79,21 @@ public final class StackArguments {
     /** Whether the stack uses an existing database instead of an embedded one. */
     public boolean usesGivenDatabase() {
         return jdbcUrl != null;
+    }
+
+    /** Starts the pipeline that these options ask for, and prints its progress. */
+    public OutboxPipeline startPipeline(PrintWriter err) {
+        return OutboxPipeline.start(stackOptions(Invocation.home()), consent(), new ConsoleProgress(err));
+    }
+
+    /** Warns that the slot retains WAL after the pipeline stops. */
+    public void warnAboutSlot(PrintWriter err) {
+        if (usesGivenDatabase()) {
+            err.println(
+                    "The slot 'outbox' stays in your database and retains WAL until a connector reads it. To remove it:"
+                            + " SELECT pg_drop_replication_slot('outbox'); DELETE FROM public.outbox_slot WHERE slot_name ="
+                            + " 'outbox';");
+        }
     }
 
     public GivenDatabaseConsent consent() {

@@ -7,13 +7,7 @@ import java.io.PrintWriter;
 import java.util.List;
 
 /** Prints a local pipeline's alerts to the terminal. */
-final class TerminalReceiver implements Receiver {
-
-    private final PrintWriter err;
-
-    TerminalReceiver(PrintWriter err) {
-        this.err = err;
-    }
+record TerminalReceiver(PrintWriter err) implements Receiver {
 
     @Override
     public String name() {
@@ -23,6 +17,5 @@ final class TerminalReceiver implements Receiver {
     @Override
     public void send(String group, List<Alert> alerts) {
         Alert.withoutRepeats(alerts).forEach(alert -> err.println(alert.line()));
-        err.flush();
     }
 }

@@ -6,19 +6,12 @@ import io.outboxcdc.stack.StackProcess;
 import java.io.PrintWriter;
 import java.util.Map;
 
-/** Restarts the components of a local pipeline that have exited, as a service manager would. Not thread-safe. */
-final class ComponentSupervisor {
-
-    private final Map<String, StackProcess> parts;
-    private final PrintWriter out;
-    private final PrintWriter err;
-
-    /** @param parts in dependency order, by the name under which their process ids are printed */
-    ComponentSupervisor(Map<String, StackProcess> parts, PrintWriter out, PrintWriter err) {
-        this.parts = parts;
-        this.out = out;
-        this.err = err;
-    }
+/**
+ * Restarts the components of a local pipeline that have exited, as a service manager would. Not thread-safe.
+ *
+ * @param parts in dependency order, by the name under which their process ids are printed
+ */
+record ComponentSupervisor(Map<String, StackProcess> parts, PrintWriter out, PrintWriter err) {
 
     /**
      * Restarts exited components, unless interrupted. One whose dependency has also exited is retried by the next call.
@@ -34,7 +27,6 @@ final class ComponentSupervisor {
             return;
         }
         err.println(part.name() + ", process " + part.pid() + ", has exited. Restarting it.");
-        err.flush();
         try {
             part.start();
         } catch (StackException e) {
@@ -45,11 +37,9 @@ final class ComponentSupervisor {
             // a new one.
             part.kill();
             err.println(part.name() + " failed to start because a component it depends on has also exited.");
-            err.flush();
             return;
         }
         out.println(name + "=" + part.pid());
-        out.flush();
     }
 
     private boolean allBeforeRun(StackProcess part) {

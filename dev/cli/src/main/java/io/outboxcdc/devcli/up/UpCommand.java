@@ -1,9 +1,7 @@
 package io.outboxcdc.devcli.up;
 
 import io.outboxcdc.cli.console.Interruption;
-import io.outboxcdc.devcli.local.ConsoleProgress;
 import io.outboxcdc.devcli.local.LocalMonitor;
-import io.outboxcdc.devcli.local.PipelineStart;
 import io.outboxcdc.devcli.local.StackArguments;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.stack.LocalStack;
@@ -18,7 +16,6 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /** Keeps a local pipeline running and prints its addresses. */
@@ -48,7 +45,7 @@ public final class UpCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         PrintWriter out = command.commandLine().getOut();
         PrintWriter err = command.commandLine().getErr();
-        try (OutboxPipeline pipeline = PipelineStart.start(arguments, new ConsoleProgress(err))) {
+        try (OutboxPipeline pipeline = arguments.startPipeline(err)) {
             interruption.endsInOrder();
             LocalStack stack = pipeline.stack();
             // Quoted, so that a shell takes the line as it is: the URL has an ampersand.
@@ -57,24 +54,20 @@ public final class UpCommand implements Callable<Integer> {
             out.println("CONNECT_URL=" + stack.connectUrl());
             Map<String, StackProcess> parts = parts(stack);
             parts.forEach((name, part) -> out.println(name + "=" + part.pid()));
-            out.flush();
             // Audit only the embedded database. An existing one outlives the local Kafka, so the next audit would
             // report its events as missing.
             boolean audit = stack.postgresProcess().isPresent();
-            Optional<SlotMonitor> monitor = LocalMonitor.start(stack, arguments.monitorPort(), audit, out, err);
-            try {
+            // The monitor stops before the pipeline and its folder are removed.
+            try (SlotMonitor monitor = LocalMonitor.start(stack, arguments.monitorPort(), audit, out, err)
+                    .orElse(null)) {
                 err.println("The pipeline runs; logs are in " + stack.workFolder() + ". Press Ctrl-C to stop it.");
-                err.flush();
                 ComponentSupervisor watch = new ComponentSupervisor(parts, out, err);
                 while (!interruption.await(POLL_INTERVAL)) {
                     interruption.breakingOff(watch::look);
                 }
-            } finally {
-                // The monitor stops before the pipeline and its folder are removed.
-                monitor.ifPresent(SlotMonitor::close);
             }
         }
-        PipelineStart.warnAboutSlot(arguments, err);
+        arguments.warnAboutSlot(err);
         return 0;
     }
 
