@@ -11,6 +11,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
@@ -80,7 +81,7 @@ public final class InboxAutoConfiguration {
             OutboxProperties properties,
             ListableBeanFactory beans,
             Environment environment) {
-        ListenerSettings settings = new ListenerSettings(environment, beans);
+        ListenerSettings settings = new ListenerSettings(Binder.get(environment), beans);
         RecordHandlers handlers = new RecordHandlers(
                 settings.unique(converter, RecordMessageConverter.class).orElseGet(() -> new PayloadConverter(mapper)),
                 // Resolve the interceptor and the filter lazily, because they may depend on the listener bean that is

@@ -69,7 +69,7 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
         String group = String.valueOf(effective.get(ConsumerConfig.GROUP_ID_CONFIG));
         AtomicReference<ContainerRules> built = new AtomicReference<>();
         ConcurrentMessageListenerContainer<byte[], byte[]> container =
-                createAttached(endpoint, groups.receiver(group), () -> Objects.requireNonNull(built.get()));
+                createAttached(endpoint, groups.named(group).receiver(), () -> Objects.requireNonNull(built.get()));
         ContainerProperties properties = container.getContainerProperties();
         Object listener = Objects.requireNonNull(properties.getMessageListener());
         if (listener instanceof BatchMessageListener) {
@@ -77,7 +77,9 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
         }
 
         RecordDecoder decoder = new RecordDecoder(applicationConsumers, effective, declaresPayloadType(endpoint));
-        groups.register(group, new InboxEndpoint(container, handlers.create(endpoint, listener, group), decoder));
+        groups.named(group)
+                .dispatcher()
+                .add(new InboxEndpoint(container, handlers.create(endpoint, listener, group), decoder));
         properties.setMessageListener(new Receiving(listener));
         DefaultErrorHandler errorHandler = neverSkipping();
         container.setCommonErrorHandler(errorHandler);

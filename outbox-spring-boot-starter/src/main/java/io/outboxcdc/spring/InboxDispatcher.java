@@ -32,7 +32,7 @@ final class InboxDispatcher implements MessageHandler, MessageTrace.EnteredByHan
         this.observations = observations;
     }
 
-    void add(InboxEndpoint endpoint) {
+    synchronized void add(InboxEndpoint endpoint) {
         Assert.state(
                 endpoints.stream().allMatch(other -> Collections.disjoint(other.topics(), endpoint.topics())),
                 () -> "Two listeners of group '" + group + "' share a topic of " + endpoint.topics()

@@ -57,12 +57,8 @@ final class InboxGroups implements DisposableBean {
         this.scheduler = new ScheduledThreadPoolExecutor(0, threads);
     }
 
-    synchronized InboxReceiver receiver(String name) {
-        return groups.computeIfAbsent(name, this::create).receiver();
-    }
-
-    synchronized void register(String name, InboxEndpoint endpoint) {
-        groups.computeIfAbsent(name, this::create).dispatcher().add(endpoint);
+    synchronized Group named(String name) {
+        return groups.computeIfAbsent(name, this::create);
     }
 
     List<Group> all() {

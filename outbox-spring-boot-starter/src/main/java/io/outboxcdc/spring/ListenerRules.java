@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Rejects, at startup, listeners whose effect could not share a transaction with the claim or be retried from the table. */
-final class ListenerRules {
+record ListenerRules(TransactionRules transactions, boolean batchByDefault) {
 
     static final Map<String, String> REQUIRED = Map.of(
             ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed", ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, "false");
@@ -40,14 +40,6 @@ final class ListenerRules {
     static final String NO_BATCH = "remove batch, because each message has its own transaction";
 
     private static final Log LOG = LogFactory.getLog(ListenerRules.class);
-
-    private final TransactionRules transactions;
-    private final boolean batchByDefault;
-
-    ListenerRules(TransactionRules transactions, boolean batchByDefault) {
-        this.transactions = transactions;
-        this.batchByDefault = batchByDefault;
-    }
 
     void check(KafkaListenerEndpoint endpoint, Map<String, Object> config) {
         if (endpoint.getMainListenerId() != null) {

@@ -6,7 +6,6 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.core.env.Environment;
 import org.springframework.kafka.config.ContainerCustomizer;
 import org.springframework.kafka.listener.AfterRollbackProcessor;
 import org.springframework.kafka.listener.BatchInterceptor;
@@ -22,7 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Applies the application's listener configuration to the inbox's factory, and reports what does not apply. */
-final class ListenerSettings {
+record ListenerSettings(Binder binder, ListableBeanFactory beans) {
 
     private static final Log LOG = LogFactory.getLog(ListenerSettings.class);
     private static final String PREFIX = "spring.kafka.listener";
@@ -34,14 +33,6 @@ final class ListenerSettings {
             ConsumerAwareRebalanceListener.class,
             BatchInterceptor.class,
             KafkaAwareTransactionManager.class);
-
-    private final Binder binder;
-    private final ListableBeanFactory beans;
-
-    ListenerSettings(Environment environment, ListableBeanFactory beans) {
-        this.binder = Binder.get(environment);
-        this.beans = beans;
-    }
 
     boolean batchByDefault() {
         return "batch"

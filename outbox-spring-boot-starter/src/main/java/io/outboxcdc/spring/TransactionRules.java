@@ -13,7 +13,6 @@ import org.springframework.transaction.annotation.TransactionManagementConfigure
 import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
 import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttribute;
-import org.springframework.transaction.interceptor.TransactionAttributeSource;
 
 import java.util.Collection;
 import java.util.Map;
@@ -21,25 +20,17 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** Compares a listener's {@code @Transactional}, Spring's or Jakarta's, with the transaction of the claim. */
-final class TransactionRules {
+record TransactionRules(ListableBeanFactory beans, PlatformTransactionManager inboxManager) {
 
     private static final Map<Integer, String> SUSPENDING = Map.of(
             TransactionDefinition.PROPAGATION_REQUIRES_NEW, "REQUIRES_NEW",
             TransactionDefinition.PROPAGATION_NOT_SUPPORTED, "NOT_SUPPORTED",
             TransactionDefinition.PROPAGATION_NEVER, "NEVER");
 
-    private final TransactionAttributeSource attributes = new AnnotationTransactionAttributeSource(false);
-    private final ListableBeanFactory beans;
-    private final PlatformTransactionManager inboxManager;
-
-    TransactionRules(ListableBeanFactory beans, PlatformTransactionManager inboxManager) {
-        this.beans = beans;
-        this.inboxManager = inboxManager;
-    }
-
     /** Adds settings with which an effect can be applied twice to {@code unsafe}, and those without effect to {@code ignored}. */
     void check(ListenerMethod method, Collection<String> unsafe, Collection<String> ignored) {
-        TransactionAttribute attribute = attributes.getTransactionAttribute(method.method(), method.beanClass());
+        TransactionAttribute attribute = new AnnotationTransactionAttributeSource(false)
+                .getTransactionAttribute(method.method(), method.beanClass());
         if (attribute == null) {
             return;
         }
