@@ -24,7 +24,7 @@ final class InboxActuatorEndpoint {
         for (InboxGroups.Group group : groups.get()) {
             StoredMessages stored = group.stored();
             stored.refresh();
-            StoredMessages.Counts counts = stored.counts();
+            StoredMessages.Counts counts = stored.counts().orElseThrow();
             consumers.put(
                     group.name(),
                     Map.of("waiting", counts.waiting(), "parked", counts.parked(), "messages", stored.list()));

@@ -31,6 +31,7 @@ final class InboxGroups implements DisposableBean {
 
     private static final Duration RETRY_POLL = Duration.ofMillis(500);
     private static final long LATEST_FIRST_RUN_MILLIS = 60_000;
+    private static final long LATEST_FIRST_COUNT_MILLIS = 1_000;
     private static final long SHUTDOWN_SECONDS = 30;
 
     private final DataSource dataSource;
@@ -74,7 +75,7 @@ final class InboxGroups implements DisposableBean {
         if (properties.workers() > 0) {
             workers.add(receiver.startWorkers(properties.workers(), dispatcher::isActive));
         } else {
-            schedule(dispatcher, RETRY_POLL, subject + "retry stored messages.", () -> {
+            schedule(RETRY_POLL, LATEST_FIRST_RUN_MILLIS, subject + "retry stored messages.", () -> {
                 boolean more = true;
                 while (more && dispatcher.isActive()) {
                     more = receiver.retryDue();
@@ -83,33 +84,43 @@ final class InboxGroups implements DisposableBean {
         }
         OutboxProperties.Retention retention = properties.retention();
         if (retention.enabled()) {
-            schedule(
-                    dispatcher,
-                    retention.interval(),
-                    subject
-                            + "delete old claims. That needs the inbox's owner role; outbox.inbox.retention.enabled=false turns it off.",
-                    InboxRetention.of(transactions, name, retention.window(), table)::forget);
+            InboxRetention claims = InboxRetention.of(transactions, name, retention.window(), table);
+            String failure = subject
+                    + "delete old claims. That needs the inbox's owner role; outbox.inbox.retention.enabled=false turns it off.";
+            schedule(retention.interval(), LATEST_FIRST_RUN_MILLIS, failure, () -> {
+                if (dispatcher.isActive()) {
+                    claims.forget();
+                }
+            });
         }
         Group group = new Group(name, dispatcher, receiver, new StoredMessages(dataSource, name, table));
-        schedule(dispatcher, properties.metricsInterval(), subject + "count stored messages.", group.stored()::refresh);
+        schedule(
+                properties.metricsInterval(),
+                LATEST_FIRST_COUNT_MILLIS,
+                subject + "count stored messages.",
+                () -> count(group));
         observers.forEach(observer -> observer.observe(group));
         return group;
     }
 
+    /** Also counts while the listeners are stopped, because other instances store messages too. A failure is then not worth a warning. */
+    private static void count(Group group) {
+        try {
+            group.stored().refresh();
+        } catch (RuntimeException e) {
+            if (group.dispatcher().isActive()) {
+                throw e;
+            }
+        }
+    }
+
     @SuppressWarnings("FutureReturnValueIgnored") // InboxTask reports its own failures.
-    private void schedule(InboxDispatcher dispatcher, Duration interval, String failureText, InboxTask.Work work) {
+    private void schedule(Duration interval, long latestFirstMillis, String failureText, InboxTask.Work work) {
         // A thread per task, so that a slow listener delays nothing else.
         scheduler.setCorePoolSize(scheduler.getCorePoolSize() + 1);
-        InboxTask task = new InboxTask(failureText, () -> {
-            if (dispatcher.isActive()) {
-                work.run();
-            }
-        });
+        long millis = interval.toMillis();
         scheduler.scheduleWithFixedDelay(
-                task,
-                Math.min(interval.toMillis(), LATEST_FIRST_RUN_MILLIS),
-                interval.toMillis(),
-                TimeUnit.MILLISECONDS);
+                new InboxTask(failureText, work), Math.min(millis, latestFirstMillis), millis, TimeUnit.MILLISECONDS);
     }
 
     @Override

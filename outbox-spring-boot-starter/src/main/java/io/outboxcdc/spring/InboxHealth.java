@@ -57,12 +57,12 @@ final class InboxHealth implements FactoryBean<Object> {
         Status worst = Status.UP;
         Map<String, Object> details = new TreeMap<>();
         for (InboxGroups.Group group : groups.get()) {
-            StoredMessages.Counts counts = group.stored().counts();
-            Map<String, Object> detail = new TreeMap<>(Map.of("waiting", counts.waiting(), "parked", counts.parked()));
-            Optional<String> problem = problem(group);
-            problem.ifPresent(text -> detail.put("error", text));
-            Status unlessDown = counts.parked() > 0 ? Status.DEGRADED : Status.UP;
-            worst = Collections.max(List.of(worst, problem.isPresent() ? Status.DOWN : unlessDown));
+            Map<String, Object> detail = new TreeMap<>();
+            group.stored()
+                    .counts()
+                    .ifPresent(counts -> detail.putAll(Map.of("waiting", counts.waiting(), "parked", counts.parked())));
+            problem(group).ifPresent(text -> detail.put("error", text));
+            worst = Collections.max(List.of(worst, status(group)));
             details.put(group.name(), detail);
         }
         Object builder = type("Health").getMethod("status", String.class).invoke(null, worst.name());
@@ -74,10 +74,16 @@ final class InboxHealth implements FactoryBean<Object> {
         if (group.dispatcher().hasFailed()) {
             return Optional.of("A listener has stopped because of an error.");
         }
-        // The counts are refreshed only while a listener runs.
-        return group.stored().isReadable() || !group.dispatcher().isActive()
-                ? Optional.empty()
-                : Optional.of("The inbox cannot be read.");
+        return group.stored().isReadable() ? Optional.empty() : Optional.of("The inbox cannot be read.");
+    }
+
+    /** An instance whose listeners are stopped does not need the inbox, so it is not down without it. */
+    private static Status status(InboxGroups.Group group) {
+        if (group.dispatcher().hasFailed()
+                || (!group.stored().isReadable() && group.dispatcher().isActive())) {
+            return Status.DOWN;
+        }
+        return group.stored().counts().filter(counts -> counts.parked() > 0).isPresent() ? Status.DEGRADED : Status.UP;
     }
 
     private static Class<?> type(String name) {

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /** Registers the meters of one consumer group. */
@@ -18,7 +19,7 @@ final class InboxMetrics {
             "skipped", group -> group.dispatcher().skipped.sum(),
             "filtered", group -> group.dispatcher().filtered.sum());
 
-    private static final Map<String, ToLongFunction<StoredMessages.Counts>> GAUGES =
+    private static final Map<String, Function<StoredMessages.Counts, Long>> GAUGES =
             Map.of("waiting", StoredMessages.Counts::waiting, "parked", StoredMessages.Counts::parked);
 
     private InboxMetrics() {}
@@ -30,7 +31,7 @@ final class InboxMetrics {
                 .register(registry));
         GAUGES.forEach((name, count) -> Gauge.builder(
                         "outbox.inbox." + name,
-                        () -> count.applyAsLong(group.stored().counts()))
+                        () -> group.stored().counts().map(count).orElse(null))
                 .tag("consumer", group.name())
                 .register(registry));
     }

@@ -6,6 +6,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import javax.sql.DataSource;
 
 /** Reads one group's rows of {@code inbox_message}. The counts are refreshed in the background, so no scrape or probe waits for the database. */
@@ -29,7 +30,7 @@ final class StoredMessages {
     private final JdbcTemplate jdbc;
     private final String group;
     private final String table;
-    private volatile Counts counts = new Counts(0, 0);
+    private volatile @Nullable Counts counts;
     private volatile boolean readable = true;
 
     StoredMessages(DataSource dataSource, String group, TableName inbox) {
@@ -39,9 +40,9 @@ final class StoredMessages {
         jdbc.setQueryTimeout(QUERY_TIMEOUT_SECONDS);
     }
 
-    /** The result of the last successful {@link #refresh}. */
-    Counts counts() {
-        return counts;
+    /** The result of the last successful {@link #refresh}; empty before the first. */
+    Optional<Counts> counts() {
+        return Optional.ofNullable(counts);
     }
 
     /** Whether the last {@link #refresh} succeeded. */

@@ -11,6 +11,7 @@ import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Stream;
 import javax.management.JMException;
 import javax.management.ObjectName;
 
@@ -47,6 +48,32 @@ class ActuatorIT extends ListenerFixture {
     }
 
     @Test
+    void anInstanceWhoseListenersNeverStartedCountsWhatOthersParked() throws Exception {
+        startExposed(Orders.class);
+        place("key", "item");
+        eventually(() -> assertThat(parked()).hasSize(1));
+        context.close();
+
+        startExposed(Orders.class, "spring.kafka.listener.auto-startup=false");
+
+        awaitStatus("DEGRADED");
+        assertThat(read("Health", "health", "$.components.inbox.details.*"))
+                .isEqualTo(List.of(Map.of("parked", 1L, "waiting", 0L)));
+        database.execute("DELETE FROM inbox_message");
+        awaitStatus("UP");
+    }
+
+    @Test
+    void aStoppedInstanceThatCannotReadTheInboxShowsNoCountsAndIsNotDown() throws Exception {
+        startExposed(Orders.class, "spring.kafka.listener.auto-startup=false", "outbox.sql.init=never");
+
+        eventually(() -> assertThat((List<?>) read("Health", "health", "$.components.inbox.details.*.error"))
+                .hasSize(1));
+        assertThat(read("Health", "health", "$..parked")).isEqualTo(List.of());
+        assertThat(read("Health", "health", "$.components.inbox.status")).isEqualTo("UP");
+    }
+
+    @Test
     void anUnreadableInboxOrAFailedListenerIsDown() {
         startExposed(Orders.class);
 
@@ -68,12 +95,12 @@ class ActuatorIT extends ListenerFixture {
         assertThat(read("Inbox", "consumers", "$.consumers")).isEqualTo(Map.of());
     }
 
-    private void startExposed(Class<?> listener) {
-        start(
-                listener,
+    private void startExposed(Class<?> listener, String... more) {
+        Stream<String> exposed = Stream.of(
                 "spring.jmx.enabled=true",
                 "management.endpoints.jmx.exposure.include=health,inbox",
                 "outbox.inbox.metrics-interval=100ms");
+        start(listener, Stream.concat(exposed, Stream.of(more)).toArray(String[]::new));
     }
 
     private void awaitStatus(String status) {
