@@ -2,9 +2,9 @@ package io.outboxcdc.it;
 
 import com.github.dockerjava.api.model.ExposedPort;
 import io.debezium.testing.testcontainers.DebeziumContainer;
+import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.PostgresAddress;
-import io.outboxcdc.stack.sql.OutboxSql;
 import org.testcontainers.containers.Network;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.kafka.KafkaContainer;
@@ -72,7 +72,7 @@ final class ContainerEnvironment implements PipelineEnvironment {
     private void prepareDatabase() throws Exception {
         try (Connection connection = postgres().connect();
                 Statement statement = connection.createStatement()) {
-            OutboxSql.inFolder(TestHome.path().resolve("sql")).applyTo(connection);
+            SqlScripts.inFolder(TestHome.path().resolve("sql")).applyTo(connection);
             statement.execute("ALTER ROLE outbox_cdc PASSWORD '" + CDC_PASSWORD + "'");
         }
     }

@@ -6,9 +6,9 @@ import io.outboxcdc.devcli.demo.CommitClock;
 import io.outboxcdc.devcli.demo.DemoSchema;
 import io.outboxcdc.devcli.demo.EventReader;
 import io.outboxcdc.devcli.demo.OrderWriters;
+import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.OutboxPipeline;
-import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -122,7 +122,7 @@ class RelayHandOverIT {
         for (String name : names) {
             Files.copy(TestHome.path().resolve("sql").resolve(name), scripts.resolve(name));
         }
-        OutboxSql sql = OutboxSql.inFolder(scripts);
+        SqlScripts sql = SqlScripts.inFolder(scripts);
         try (Connection connection = pipeline.stack().postgres().connect()) {
             (List.of(names).contains("65_polling.sql") ? sql.with("outbox.polling", "on") : sql).applyTo(connection);
         }

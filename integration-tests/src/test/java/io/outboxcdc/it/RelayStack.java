@@ -1,10 +1,10 @@
 package io.outboxcdc.it;
 
+import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.StackSize;
 import io.outboxcdc.stack.StartupProgress;
-import io.outboxcdc.stack.sql.OutboxSql;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ public final class RelayStack implements SqlDatabase, AutoCloseable {
             for (String script : SCRIPTS) {
                 Files.copy(TestHome.path().resolve("sql").resolve(script), scripts.resolve(script));
             }
-            OutboxSql.inFolder(scripts).with("outbox.polling", "on").applyTo(connection);
+            SqlScripts.inFolder(scripts).with("outbox.polling", "on").applyTo(connection);
             letRelayLogIn(stack.postgres());
             return new RelayStack(stack, folder);
         } catch (IOException | SQLException | RuntimeException e) {
@@ -58,7 +58,7 @@ public final class RelayStack implements SqlDatabase, AutoCloseable {
     /** Gives an outbox with a slot what the relay needs. New events are the connector's until {@link #letRelayPublish}. */
     static void addTo(PostgresAddress database) throws SQLException {
         try (Connection connection = database.connect()) {
-            OutboxSql.inFolder(TestHome.path().resolve("sql"))
+            SqlScripts.inFolder(TestHome.path().resolve("sql"))
                     .with("outbox.polling", "on")
                     .applyTo(connection);
         }

@@ -2,9 +2,9 @@ package io.outboxcdc.it;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.client.inbox.Inbox;
+import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.StartupProgress;
-import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -296,7 +296,7 @@ class ReleaseUpgradeIT {
 
     private static void applySql(Path home) throws SQLException {
         try (Connection connection = stack.postgres().connect()) {
-            OutboxSql.inFolder(home.resolve("sql"))
+            SqlScripts.inFolder(home.resolve("sql"))
                     .with("outbox.polling", "on")
                     .with("outbox.table_free", "on")
                     .applyTo(connection);

@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.cloudevents.CloudEvent;
 import io.cloudevents.kafka.KafkaMessageFactory;
+import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.ConfigCheck;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackException;
-import io.outboxcdc.stack.sql.OutboxSql;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +44,7 @@ class RouterOnAWorkerIT extends OnSharedPipeline {
     @BeforeAll
     static void start() throws SQLException {
         try (Connection connection = pipeline.stack().postgres().connect()) {
-            OutboxSql.inFolder(TestHome.path().resolve("sql"))
+            SqlScripts.inFolder(TestHome.path().resolve("sql"))
                     .with("outbox.table_free", "on")
                     .applyTo(connection);
         }

@@ -1,9 +1,9 @@
 package io.outboxcdc.it;
 
+import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.PostgresAddress;
-import io.outboxcdc.stack.sql.OutboxSql;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -53,7 +53,7 @@ final class StackReset {
         removeTopics(stack.bootstrapServers());
         try (Connection connection = stack.postgres().connect();
                 Statement statement = connection.createStatement()) {
-            OutboxSql.inFolder(TestHome.path().resolve("sql")).applyTo(connection);
+            SqlScripts.inFolder(TestHome.path().resolve("sql")).applyTo(connection);
             statement.execute("ALTER ROLE %s PASSWORD '%s'".formatted(LocalStack.CDC_USER, stack.cdcPassword()));
         }
     }

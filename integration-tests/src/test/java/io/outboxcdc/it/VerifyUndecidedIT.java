@@ -3,8 +3,8 @@ package io.outboxcdc.it;
 import io.outboxcdc.it.sql.BaseBackup;
 import io.outboxcdc.it.sql.PostgresVersion;
 import io.outboxcdc.it.sql.TestServer;
+import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.OutboxPipeline;
-import io.outboxcdc.stack.sql.OutboxSql;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -172,7 +172,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
         String unread;
         try (TestServer primary = TestServer.start(PostgresVersion.PG18, folder.resolve("primary"))) {
             try (Connection connection = primary.connect()) {
-                OutboxSql.inFolder(TestHome.path().resolve("sql")).applyTo(connection);
+                SqlScripts.inFolder(TestHome.path().resolve("sql")).applyTo(connection);
             }
             unread = new OutboxTable(primary.address())
                     .insert(OutboxRow.of("unread"))

@@ -4,7 +4,6 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.sql.SqlScriptException;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.sql.Finding;
-import io.outboxcdc.stack.sql.Finding.Code;
 import io.outboxcdc.stack.sql.OutboxPreflight;
 import io.outboxcdc.stack.sql.OutboxTarget;
 
@@ -28,14 +27,15 @@ import java.util.stream.Collectors;
  *
  * <p>As thread-safe as {@link LocalStack}, but start and close it from one thread.
  */
+@SuppressWarnings("deprecation") // The local stack runs exactly the configuration that OutboxPreflight assumes.
 public final class OutboxPipeline implements AutoCloseable {
 
     /** The connector's name in the worker's REST API. */
     public static final String CONNECTOR = "outbox";
 
     /** Together, these findings mean that the scripts were never applied, which is reported as one error. */
-    private static final Set<Code> NOTHING_APPLIED =
-            EnumSet.of(Code.TABLE_MISSING, Code.PUBLICATION_MISSING, Code.SLOT_MISSING);
+    private static final Set<Finding.Code> NOTHING_APPLIED =
+            EnumSet.of(Finding.Code.TABLE_MISSING, Finding.Code.PUBLICATION_MISSING, Finding.Code.SLOT_MISSING);
 
     /** SQLSTATE, see PostgreSQL's documentation, appendix A. */
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
@@ -134,7 +134,6 @@ public final class OutboxPipeline implements AutoCloseable {
         }
     }
 
-    @SuppressWarnings("deprecation") // The local stack runs exactly the configuration that the facade assumes.
     private static void prepare(PostgresAddress database, String connectorsRole, Path home, boolean applySql) {
         String place = database.host() + ":" + database.port() + "/" + database.database();
         try (Connection connection = database.connect()) {

@@ -8,8 +8,8 @@ import io.outboxcdc.it.RequiresProgram;
 import io.outboxcdc.it.ReservedPorts;
 import io.outboxcdc.it.TestHome;
 import io.outboxcdc.it.TestMonitors;
+import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.PostgresAddress;
-import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -112,7 +112,7 @@ class FailoverFindingsIT {
 
     private static void install(DatabaseCluster cluster) throws SQLException {
         try (Connection connection = cluster.address().connect()) {
-            OutboxSql.inFolder(TestHome.path().resolve("sql")).applyTo(connection);
+            SqlScripts.inFolder(TestHome.path().resolve("sql")).applyTo(connection);
         }
     }
 

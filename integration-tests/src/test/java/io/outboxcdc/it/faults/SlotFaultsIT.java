@@ -2,8 +2,8 @@ package io.outboxcdc.it.faults;
 
 import io.outboxcdc.it.DocumentedSql;
 import io.outboxcdc.it.TestHome;
+import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.OutboxPipeline;
-import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -172,7 +172,7 @@ class SlotFaultsIT extends PipelineTrials {
         Path only = Files.createTempDirectory(folder, "script");
         Files.copy(SCRIPTS.resolve(script), only.resolve(script));
         try (Connection connection = stack.stack().postgres().connect()) {
-            OutboxSql.inFolder(only).applyTo(connection);
+            SqlScripts.inFolder(only).applyTo(connection);
         }
     }
 }

@@ -11,7 +11,7 @@ import io.outboxcdc.admin.internal.state.SlotFacts;
 import io.outboxcdc.admin.internal.state.Thresholds;
 import io.outboxcdc.it.Shell;
 import io.outboxcdc.it.TestMonitors;
-import io.outboxcdc.stack.sql.OutboxSql;
+import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -126,7 +126,7 @@ class BetweenSamplesIT {
 
     private static void apply(TestServer server) throws Exception {
         try (Connection connection = server.connect()) {
-            OutboxSql.inFolder(TestDatabase.SCRIPTS).applyTo(connection);
+            SqlScripts.inFolder(TestDatabase.SCRIPTS).applyTo(connection);
         }
     }
 

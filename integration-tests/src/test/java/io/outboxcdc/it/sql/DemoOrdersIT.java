@@ -4,7 +4,7 @@ import io.outboxcdc.client.ledger.Ledger;
 import io.outboxcdc.devcli.demo.CommitClock;
 import io.outboxcdc.devcli.demo.DemoSchema;
 import io.outboxcdc.devcli.demo.OrderWriters;
-import io.outboxcdc.stack.sql.OutboxSql;
+import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +25,7 @@ class DemoOrdersIT {
     void everyRunWithRoomForAnOrderPlacesOne(@TempDir Path folder) throws Exception {
         try (TestServer server = TestServer.start(PostgresVersion.PG18, folder.resolve("data"));
                 Connection connection = server.connect()) {
-            OutboxSql.inFolder(TestDatabase.SCRIPTS).applyTo(connection);
+            SqlScripts.inFolder(TestDatabase.SCRIPTS).applyTo(connection);
             try (DemoSchema schema = DemoSchema.create(server.address())) {
                 for (int run = 0; run < RUNS; run++) {
                     int events = 1 + run % 3;

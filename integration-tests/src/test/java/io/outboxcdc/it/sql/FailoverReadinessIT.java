@@ -12,7 +12,7 @@ import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.operations.slot.SlotOperation;
 import io.outboxcdc.operations.slot.SlotPreconditions;
-import io.outboxcdc.stack.sql.OutboxSql;
+import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +46,7 @@ class FailoverReadinessIT {
         try (TestServer primary = TestServer.start(version, folder.resolve("primary"))) {
             primary.run("SELECT pg_create_physical_replication_slot('standby', true)");
             try (Connection connection = primary.connect()) {
-                OutboxSql.inFolder(TestDatabase.SCRIPTS).applyTo(connection);
+                SqlScripts.inFolder(TestDatabase.SCRIPTS).applyTo(connection);
             }
             Path data = copyOf(primary);
             String standbyUrl = "jdbc:postgresql://localhost:1/postgres";
@@ -91,7 +91,7 @@ class FailoverReadinessIT {
     void beforeVersion17ThereAreNoCopies() throws Exception {
         try (TestServer primary = TestServer.start(PostgresVersion.PG16, folder.resolve("primary"))) {
             try (Connection connection = primary.connect()) {
-                OutboxSql.inFolder(TestDatabase.SCRIPTS).applyTo(connection);
+                SqlScripts.inFolder(TestDatabase.SCRIPTS).applyTo(connection);
             }
 
             assertThat(problems(primary, "")).singleElement().asString().contains("the server is PostgreSQL 16");

@@ -1,6 +1,6 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.stack.sql.OutboxSql;
+import io.outboxcdc.sql.SqlScripts;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -163,9 +163,9 @@ class LeastPrivilegeIT extends EachPostgresVersion {
         }
 
         try (Connection installer = database.connect("installer")) {
-            assertThat(OutboxSql.inFolder(TestDatabase.SCRIPTS).applyTo(installer))
+            assertThat(SqlScripts.inFolder(TestDatabase.SCRIPTS).applyTo(installer))
                     .hasSameSizeAs(ScriptFolder.all());
-            assertThat(OutboxSql.inFolder(TestDatabase.SCRIPTS).applyTo(installer))
+            assertThat(SqlScripts.inFolder(TestDatabase.SCRIPTS).applyTo(installer))
                     .hasSameSizeAs(ScriptFolder.all());
         }
 
@@ -180,7 +180,7 @@ class LeastPrivilegeIT extends EachPostgresVersion {
                 "CREATE ROLE installer LOGIN CREATEROLE", "ALTER DATABASE " + database.name() + " OWNER TO installer");
 
         try (Connection installer = database.connect("installer")) {
-            assertThatThrownBy(() -> OutboxSql.inFolder(TestDatabase.SCRIPTS).applyTo(installer))
+            assertThatThrownBy(() -> SqlScripts.inFolder(TestDatabase.SCRIPTS).applyTo(installer))
                     .hasMessageContaining("role installer lacks privileges")
                     .hasMessageContaining("ALTER ROLE outbox_cdc REPLICATION");
         }

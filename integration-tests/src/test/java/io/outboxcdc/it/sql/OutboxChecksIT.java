@@ -1,6 +1,6 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.stack.sql.OutboxSql;
+import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.postgresql.util.PSQLException;
@@ -123,7 +123,7 @@ class OutboxChecksIT extends EachPostgresVersion {
     /** The router adds up key, value, names and values of headers, and ten bytes for each header. */
     @Test
     void theSizeIsNeverLessThanWhatTheRouterCounts() throws SQLException {
-        database.apply(OutboxSql.inFolder(TestDatabase.SCRIPTS).with("outbox.max_record_bytes", "1000"));
+        database.apply(SqlScripts.inFolder(TestDatabase.SCRIPTS).with("outbox.max_record_bytes", "1000"));
         int key = 1;
         int payload = 1003;
         int idAndType = bytes("id") + 36 + 10 + bytes("eventType") + bytes("Größe") + 10;

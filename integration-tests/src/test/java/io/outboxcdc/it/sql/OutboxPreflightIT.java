@@ -1,7 +1,6 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.stack.sql.Finding;
-import io.outboxcdc.stack.sql.Finding.Code;
 import io.outboxcdc.stack.sql.OutboxPreflight;
 import io.outboxcdc.stack.sql.OutboxSql;
 import io.outboxcdc.stack.sql.OutboxTarget;
@@ -45,13 +44,13 @@ class OutboxPreflightIT extends EachPostgresVersion {
 
         assertThat(codes(database, TARGET))
                 .containsExactly(
-                        Code.WAL_LEVEL_NOT_LOGICAL,
-                        Code.NO_FREE_WAL_SENDER,
-                        Code.TABLE_MISSING,
-                        Code.PUBLICATION_MISSING,
-                        Code.SLOT_MISSING,
-                        Code.NO_FREE_SLOT,
-                        Code.ROLE_MISSING);
+                        Finding.Code.WAL_LEVEL_NOT_LOGICAL,
+                        Finding.Code.NO_FREE_WAL_SENDER,
+                        Finding.Code.TABLE_MISSING,
+                        Finding.Code.PUBLICATION_MISSING,
+                        Finding.Code.SLOT_MISSING,
+                        Finding.Code.NO_FREE_SLOT,
+                        Finding.Code.ROLE_MISSING);
     }
 
     @Test
@@ -67,11 +66,11 @@ class OutboxPreflightIT extends EachPostgresVersion {
         assertThat(findings)
                 .extracting(Finding::code)
                 .containsExactly(
-                        Code.TABLE_NOT_LOGGED,
-                        Code.COLUMN_TYPE,
-                        Code.COLUMN_MISSING,
-                        Code.COLUMN_TYPE,
-                        Code.PUBLICATION_WITHOUT_TABLE);
+                        Finding.Code.TABLE_NOT_LOGGED,
+                        Finding.Code.COLUMN_TYPE,
+                        Finding.Code.COLUMN_MISSING,
+                        Finding.Code.COLUMN_TYPE,
+                        Finding.Code.PUBLICATION_WITHOUT_TABLE);
         assertThat(findings)
                 .extracting(Finding::found)
                 .asString()
@@ -81,12 +80,16 @@ class OutboxPreflightIT extends EachPostgresVersion {
     @Test
     void anOutboxIsTheRelaysFromTheCutOn() throws SQLException {
         database.apply();
-        database.apply(OutboxSql.inFolder(TestDatabase.SCRIPTS).with("outbox.polling", "on"));
+        try (Connection connection = database.connect()) {
+            OutboxSql.inFolder(TestDatabase.SCRIPTS)
+                    .with("outbox.polling", "on")
+                    .applyTo(connection);
+        }
         assertThat(codes(database, TARGET)).isEmpty();
 
         database.run("ALTER TABLE outbox ALTER COLUMN published_at DROP DEFAULT");
 
-        assertThat(codes(database, TARGET)).containsExactly(Code.TABLE_OF_RELAY);
+        assertThat(codes(database, TARGET)).containsExactly(Finding.Code.TABLE_OF_RELAY);
     }
 
     @Test
@@ -100,9 +103,9 @@ class OutboxPreflightIT extends EachPostgresVersion {
 
         assertThat(codes(database, TARGET))
                 .containsExactly(
-                        Code.PUBLICATION_WITHOUT_INSERTS,
-                        Code.PUBLICATION_BEYOND_INSERTS,
-                        Code.PUBLICATION_NOT_VIA_ROOT);
+                        Finding.Code.PUBLICATION_WITHOUT_INSERTS,
+                        Finding.Code.PUBLICATION_BEYOND_INSERTS,
+                        Finding.Code.PUBLICATION_NOT_VIA_ROOT);
     }
 
     @Test
@@ -125,7 +128,7 @@ class OutboxPreflightIT extends EachPostgresVersion {
         database.run("ALTER PUBLICATION outbox SET TABLE outbox (id, aggregate_type, aggregate_id, payload)");
 
         assertThat(check(database, TARGET)).singleElement().satisfies(finding -> {
-            assertThat(finding.code()).isEqualTo(Code.PUBLICATION_WITHOUT_COLUMN);
+            assertThat(finding.code()).isEqualTo(Finding.Code.PUBLICATION_WITHOUT_COLUMN);
             assertThat(finding.found()).contains("event_type, headers");
         });
     }
@@ -138,9 +141,10 @@ class OutboxPreflightIT extends EachPostgresVersion {
                 "SELECT pg_create_logical_replication_slot('elsewhere', 'test_decoding')",
                 "SELECT pg_create_physical_replication_slot('physical')");
 
-        assertThat(codes(database, TARGET.withSlot("elsewhere"))).containsExactly(Code.SLOT_PLUGIN, Code.SLOT_DATABASE);
-        assertThat(codes(database, TARGET.withSlot("physical"))).containsExactly(Code.SLOT_PLUGIN);
-        assertThat(codes(database, TARGET.withSlot("nowhere"))).containsExactly(Code.SLOT_MISSING);
+        assertThat(codes(database, TARGET.withSlot("elsewhere")))
+                .containsExactly(Finding.Code.SLOT_PLUGIN, Finding.Code.SLOT_DATABASE);
+        assertThat(codes(database, TARGET.withSlot("physical"))).containsExactly(Finding.Code.SLOT_PLUGIN);
+        assertThat(codes(database, TARGET.withSlot("nowhere"))).containsExactly(Finding.Code.SLOT_MISSING);
     }
 
     @Test
@@ -152,7 +156,7 @@ class OutboxPreflightIT extends EachPostgresVersion {
                         TestDatabase.outboxStream(replication).start()) {
             assertThat(stream.isClosed()).isFalse();
             assertThat(check(database, TARGET)).singleElement().satisfies(finding -> {
-                assertThat(finding.code()).isEqualTo(Code.SLOT_ACTIVE);
+                assertThat(finding.code()).isEqualTo(Finding.Code.SLOT_ACTIVE);
                 assertThat(finding.found())
                         .matches("slot outbox is in use by pid \\d+, role outbox_cdc, application .*");
             });
@@ -166,7 +170,7 @@ class OutboxPreflightIT extends EachPostgresVersion {
         database.apply();
         database.loseSlot();
 
-        assertThat(codes(database, TARGET)).containsExactly(Code.SLOT_LOST);
+        assertThat(codes(database, TARGET)).containsExactly(Finding.Code.SLOT_LOST);
         assertThat(catchThrowable(database::apply)).hasMessageContaining("it is lost: the server has removed WAL");
     }
 
@@ -175,11 +179,12 @@ class OutboxPreflightIT extends EachPostgresVersion {
         database.apply();
         database.run("ALTER ROLE outbox_cdc NOREPLICATION NOLOGIN");
 
-        assertThat(codes(database, TARGET)).containsExactly(Code.ROLE_WITHOUT_LOGIN, Code.ROLE_WITHOUT_REPLICATION);
+        assertThat(codes(database, TARGET))
+                .containsExactly(Finding.Code.ROLE_WITHOUT_LOGIN, Finding.Code.ROLE_WITHOUT_REPLICATION);
         assertThat(codes(database, TARGET.withRole("postgres"))).isEmpty();
 
         database.run("CREATE ROLE rds_replication", "GRANT rds_replication TO outbox_cdc");
-        assertThat(codes(database, TARGET)).containsExactly(Code.ROLE_WITHOUT_LOGIN);
+        assertThat(codes(database, TARGET)).containsExactly(Finding.Code.ROLE_WITHOUT_LOGIN);
     }
 
     private static List<Finding> check(TestDatabase database, OutboxTarget target) throws SQLException {
@@ -188,7 +193,7 @@ class OutboxPreflightIT extends EachPostgresVersion {
         }
     }
 
-    private static List<Code> codes(TestDatabase database, OutboxTarget target) throws SQLException {
+    private static List<Finding.Code> codes(TestDatabase database, OutboxTarget target) throws SQLException {
         return check(database, target).stream().map(Finding::code).toList();
     }
 }

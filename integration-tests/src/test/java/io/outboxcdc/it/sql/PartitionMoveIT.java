@@ -2,7 +2,7 @@ package io.outboxcdc.it.sql;
 
 import io.outboxcdc.client.upkeep.UpkeepStep.Kind;
 import io.outboxcdc.it.DocumentedSql;
-import io.outboxcdc.stack.sql.OutboxSql;
+import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -189,7 +189,7 @@ class PartitionMoveIT extends EachPostgresVersion {
     /** It would not find what it has not published yet. */
     @Test
     void anOutboxThatTheRelayPublishesIsNotMoved() throws Exception {
-        database.apply(OutboxSql.inFolder(TestDatabase.SCRIPTS).with("outbox.polling", "on"));
+        database.apply(SqlScripts.inFolder(TestDatabase.SCRIPTS).with("outbox.polling", "on"));
         database.run("ALTER TABLE outbox ALTER COLUMN published_at DROP DEFAULT");
 
         assertThatThrownBy(this::prepare).hasMessageContaining("the polling relay publishes public.outbox");

@@ -1,7 +1,7 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.client.upkeep.UpkeepStep;
-import io.outboxcdc.stack.sql.OutboxSql;
+import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -221,7 +221,7 @@ class PlainRetentionIT extends EachPostgresVersion {
     @Test
     void anOutboxThatWasOutOfItsPublicationBetweenTwoRoundsIsToldFromOneWithOtherColumns() throws Exception {
         upkeep.round();
-        database.apply(OutboxSql.inFolder(TestDatabase.SCRIPTS).with("outbox.publish_created_at", "on"));
+        database.apply(SqlScripts.inFolder(TestDatabase.SCRIPTS).with("outbox.publish_created_at", "on"));
         upkeep.round();
         assertThat(database.one("SELECT owes_events FROM outbox_slot")).isEqualTo("f");
 

@@ -1,8 +1,8 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.relay.database.IdleLock;
+import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
-import io.outboxcdc.stack.sql.OutboxSql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -197,7 +197,7 @@ class PollingSqlIT extends EachPostgresVersion {
 
     @Test
     void aRowThatBreaksTheCheckCanBeMarkedByTheRelayAndByNobodyElse(@TempDir Path folder) throws Exception {
-        OutboxSql scripts = withoutSlot(folder);
+        SqlScripts scripts = withoutSlot(folder);
         scripts.applyTo(database.connect());
         database.run(
                 "ALTER TABLE outbox DROP CONSTRAINT outbox_event_legal",
@@ -213,7 +213,7 @@ class PollingSqlIT extends EachPostgresVersion {
     /** Else a row that breaks the new limit keeps its shard from going on. */
     @Test
     void theRelayMarksEveryRowAlsoAfterTheLimitsWereChanged(@TempDir Path folder) throws Exception {
-        OutboxSql scripts = withoutSlot(folder);
+        SqlScripts scripts = withoutSlot(folder);
         scripts.applyTo(database.connect());
         database.run(Events.insertWith("payload", "to_jsonb(repeat('x', 5000))"));
 
@@ -269,7 +269,7 @@ class PollingSqlIT extends EachPostgresVersion {
 
     @Test
     void theNumberOfShardsIsKept(@TempDir Path folder) throws Exception {
-        OutboxSql scripts = withoutSlot(folder);
+        SqlScripts scripts = withoutSlot(folder);
         scripts.with("outbox.polling_shards", "7").applyTo(database.connect());
         scripts.applyTo(database.connect());
 
@@ -349,7 +349,7 @@ class PollingSqlIT extends EachPostgresVersion {
 
     @Test
     void callingCanBeSwitchedOff(@TempDir Path folder) throws Exception {
-        OutboxSql scripts = withoutSlot(folder);
+        SqlScripts scripts = withoutSlot(folder);
         scripts.applyTo(database.connect());
         assertThat(database.query("SELECT tgname FROM pg_trigger")).contains("outbox_wake_relays");
 
@@ -361,7 +361,7 @@ class PollingSqlIT extends EachPostgresVersion {
     @Test
     void aWriterThatCommitsInTwoPhasesNeedsCallingSwitchedOff(@TempDir Path folder) throws Exception {
         String[] write = {"BEGIN", Events.INSERT, "PREPARE TRANSACTION 'order'"};
-        OutboxSql scripts = withoutSlot(folder);
+        SqlScripts scripts = withoutSlot(folder);
         scripts.applyTo(database.connect());
         int shard = Integer.parseInt(database.one("SELECT outbox_shard_of('7', 4)"));
         try (Connection relay = database.connect()) {
@@ -397,12 +397,12 @@ class PollingSqlIT extends EachPostgresVersion {
         assertThatThrownBy(() -> database.apply(polling())).hasMessageContaining("column seq is integer");
     }
 
-    private static OutboxSql polling() {
-        return OutboxSql.inFolder(TestDatabase.SCRIPTS).with("outbox.polling", "on");
+    private static SqlScripts polling() {
+        return SqlScripts.inFolder(TestDatabase.SCRIPTS).with("outbox.polling", "on");
     }
 
     /** What sql/README.md says to apply where there is no logical replication. */
-    private static OutboxSql withoutSlot(Path folder) throws IOException {
+    private static SqlScripts withoutSlot(Path folder) throws IOException {
         return ScriptFolder.only(folder, "10_roles.sql", "15_event_rules.sql", "20_outbox.sql", "65_polling.sql")
                 .with("outbox.polling", "on");
     }

@@ -1,6 +1,6 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.stack.sql.OutboxSql;
+import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -78,7 +78,7 @@ class PublicationIT extends EachPostgresVersion {
                     .hasMessageContaining("outbox.publish_created_at = on");
         }
         database.run(Events.INSERT);
-        database.apply(OutboxSql.inFolder(TestDatabase.SCRIPTS).with("outbox.publish_created_at", "on"));
+        database.apply(SqlScripts.inFolder(TestDatabase.SCRIPTS).with("outbox.publish_created_at", "on"));
         database.run(Events.INSERT, "ALTER TABLE outbox DROP COLUMN tenant", Events.INSERT);
         database.apply();
         database.run(Events.INSERT, "DROP SCHEMA shop CASCADE");
@@ -177,7 +177,7 @@ class PublicationIT extends EachPostgresVersion {
 
     @Test
     void createdAtIsPublishedOnRequestAndTakenOutAgain() throws SQLException {
-        OutboxSql withCreatedAt = OutboxSql.inFolder(TestDatabase.SCRIPTS).with("outbox.publish_created_at", "on");
+        SqlScripts withCreatedAt = SqlScripts.inFolder(TestDatabase.SCRIPTS).with("outbox.publish_created_at", "on");
 
         database.apply(withCreatedAt);
         assertThat(columns()).isEqualTo("all");
@@ -311,7 +311,7 @@ class PublicationIT extends EachPostgresVersion {
 
     private List<String> noticesOfThePublicationScript(String role) throws SQLException {
         try (Connection connection = database.connect(role)) {
-            return OutboxSql.inFolder(TestDatabase.SCRIPTS)
+            return SqlScripts.inFolder(TestDatabase.SCRIPTS)
                     .only("30_publication.sql")
                     .applyTo(connection)
                     .get(0)

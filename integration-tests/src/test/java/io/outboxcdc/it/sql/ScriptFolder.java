@@ -1,6 +1,6 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.stack.sql.OutboxSql;
+import io.outboxcdc.sql.SqlScripts;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,10 +25,10 @@ public final class ScriptFolder {
         }
     }
 
-    public static OutboxSql only(Path emptyFolder, String... scripts) throws IOException {
+    public static SqlScripts only(Path emptyFolder, String... scripts) throws IOException {
         for (String script : scripts) {
             Files.copy(TestDatabase.SCRIPTS.resolve(script), emptyFolder.resolve(script));
         }
-        return OutboxSql.inFolder(emptyFolder);
+        return SqlScripts.inFolder(emptyFolder);
     }
 }

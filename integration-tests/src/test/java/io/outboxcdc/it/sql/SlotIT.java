@@ -2,8 +2,8 @@ package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.DocumentedSql;
-import io.outboxcdc.stack.sql.AppliedScript;
-import io.outboxcdc.stack.sql.OutboxSql;
+import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.sql.SqlScripts.Applied;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,7 +41,7 @@ class SlotIT extends EachPostgresVersion {
         assumeThat(version.isAtLeast(17)).as("failover slots").isTrue();
 
         database.apply();
-        database.apply(OutboxSql.inFolder(TestDatabase.SCRIPTS)
+        database.apply(SqlScripts.inFolder(TestDatabase.SCRIPTS)
                 .with("outbox.slot_name", "plain")
                 .with("outbox.slot_failover", "off"));
 
@@ -70,7 +70,7 @@ class SlotIT extends EachPostgresVersion {
 
         database.run(
                 "REVOKE INSERT ON outbox FROM outbox_writer", "DELETE FROM outbox_slot WHERE slot_name = 'outbox'");
-        List<AppliedScript> made = database.apply(ScriptFolder.only(slot, "40_slot.sql"));
+        List<Applied> made = database.apply(ScriptFolder.only(slot, "40_slot.sql"));
         assertThatThrownBy(() -> database.runAs("shop", Events.INSERT)).hasMessageContaining("permission denied");
         database.run(DocumentedSql.of("how-to/recover-a-slot.md", "Without outboxctl")
                 .get(0));
@@ -113,7 +113,7 @@ class SlotIT extends EachPostgresVersion {
                 Statement statement = writer.createStatement()) {
             writer.setAutoCommit(false);
             statement.execute("CREATE TABLE business ()");
-            CompletableFuture<List<AppliedScript>> applied = CompletableFuture.supplyAsync(this::applyQuietly);
+            CompletableFuture<List<Applied>> applied = CompletableFuture.supplyAsync(this::applyQuietly);
             Awaitility.await()
                     .atMost(Duration.ofMinutes(3))
                     .until(() -> database.query(SLOTS).contains("outbox"));
@@ -123,15 +123,15 @@ class SlotIT extends EachPostgresVersion {
 
             assertThat(applied.get(3, TimeUnit.MINUTES))
                     .filteredOn(script -> script.name().equals("40_slot.sql"))
-                    .flatExtracting(AppliedScript::notices)
+                    .flatExtracting(Applied::notices)
                     .anySatisfy(
                             notice -> assertThat(notice.toString()).contains("waits for the open transactions of pid"));
         }
     }
 
-    private List<AppliedScript> applyQuietly() {
+    private List<Applied> applyQuietly() {
         try (Connection installer = database.connect()) {
-            return OutboxSql.inFolder(TestDatabase.SCRIPTS).applyTo(installer);
+            return SqlScripts.inFolder(TestDatabase.SCRIPTS).applyTo(installer);
         } catch (SQLException e) {
             throw new AssertionError(e);
         }
@@ -141,7 +141,7 @@ class SlotIT extends EachPostgresVersion {
     @Test
     void itIsCreatedWhileOtherSessionsRunDdl() throws Exception {
         database.apply();
-        OutboxSql script = OutboxSql.inFolder(TestDatabase.SCRIPTS).only("40_slot.sql");
+        SqlScripts script = SqlScripts.inFolder(TestDatabase.SCRIPTS).only("40_slot.sql");
         FutureTask<?> creation = new FutureTask<>(() -> database.apply(script.with("outbox.slot_name", "busy")));
         try (Connection one = database.connect();
                 Connection other = database.connect()) {

@@ -1,8 +1,8 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.it.RequiresProgram;
-import io.outboxcdc.stack.sql.AppliedScript;
-import io.outboxcdc.stack.sql.OutboxSql;
+import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.sql.SqlScripts.Applied;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Test;
 
@@ -40,13 +40,13 @@ class SqlScriptsIT extends EachPostgresVersion {
 
     @Test
     void applyingThemAgainChangesNothing() throws SQLException {
-        List<AppliedScript> first = database.apply();
+        List<Applied> first = database.apply();
         List<String> state = database.query(STATE);
 
-        List<AppliedScript> second = database.apply();
+        List<Applied> second = database.apply();
 
         assertThat(first)
-                .extracting(AppliedScript::name)
+                .extracting(Applied::name)
                 .containsExactlyElementsOf(ScriptFolder.all())
                 .startsWith("10_roles.sql")
                 .containsSubsequence("20_outbox.sql", "30_publication.sql", "40_slot.sql", "50_grants.sql");
@@ -90,7 +90,7 @@ class SqlScriptsIT extends EachPostgresVersion {
             database.run("CREATE OPERATOR public." + operator + ", function = public.same)");
         }
 
-        database.apply(OutboxSql.inFolder(TestDatabase.SCRIPTS).with("outbox.polling", "on"));
+        database.apply(SqlScripts.inFolder(TestDatabase.SCRIPTS).with("outbox.polling", "on"));
         database.run(Events.INSERT, "CALL outbox_maintain()");
 
         assertThat(database.insertsInSlot()).isEqualTo(1);
@@ -112,7 +112,7 @@ class SqlScriptsIT extends EachPostgresVersion {
                     + " VALUES ('billing', 'm1', gen_random_uuid(), 't', 0, 0, now(), '{}', '{}')");
             setting.execute("SET lock_timeout = '200ms'");
 
-            List<AppliedScript> again = OutboxSql.inFolder(TestDatabase.SCRIPTS).applyTo(installer);
+            List<Applied> again = SqlScripts.inFolder(TestDatabase.SCRIPTS).applyTo(installer);
 
             assertThat(again).hasSameSizeAs(ScriptFolder.all());
             writer.commit();
@@ -186,8 +186,8 @@ class SqlScriptsIT extends EachPostgresVersion {
         }
     }
 
-    private static OutboxSql scriptsWith(String setting, String value) {
-        return OutboxSql.inFolder(TestDatabase.SCRIPTS).with(setting, value);
+    private static SqlScripts scriptsWith(String setting, String value) {
+        return SqlScripts.inFolder(TestDatabase.SCRIPTS).with(setting, value);
     }
 
     private List<String> psqlCommand(Path script) {

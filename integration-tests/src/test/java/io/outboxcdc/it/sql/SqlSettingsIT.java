@@ -1,7 +1,7 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.stack.sql.OutboxSql;
-import io.outboxcdc.stack.sql.OutboxSqlException;
+import io.outboxcdc.sql.SqlScriptException;
+import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -106,7 +106,7 @@ class SqlSettingsIT {
     @Tag("smoke")
     void aWrongSettingIsAnErrorThatSaysWhatIsAccepted(String setting) {
         assertThatThrownBy(() -> database.apply(scriptsWith(setting, "Non sense")))
-                .isInstanceOfSatisfying(OutboxSqlException.class, e -> {
+                .isInstanceOfSatisfying(SqlScriptException.class, e -> {
                     assertThat(e.sqlState()).contains("22023");
                     assertThat(e.script()).isPresent();
                 })
@@ -116,7 +116,7 @@ class SqlSettingsIT {
 
     @Test
     void aConnectionWithATransactionOfItsOwnIsRefused() throws SQLException {
-        OutboxSql sql = OutboxSql.inFolder(TestDatabase.SCRIPTS);
+        SqlScripts sql = SqlScripts.inFolder(TestDatabase.SCRIPTS);
         try (Connection connection = database.connect()) {
             connection.setAutoCommit(false);
 
@@ -132,7 +132,7 @@ class SqlSettingsIT {
                 + " headers text, created_at timestamptz)");
 
         assertThatThrownBy(database::apply)
-                .isInstanceOf(OutboxSqlException.class)
+                .isInstanceOf(SqlScriptException.class)
                 .hasMessageContaining("20_outbox.sql")
                 .hasMessageContaining("UNLOGGED")
                 .hasMessageContaining("column id is bigint, not uuid")
@@ -163,15 +163,15 @@ class SqlSettingsIT {
         Files.writeString(folder.resolve("1_first.sql"), "CREATE TABLE first ();");
         Files.writeString(folder.resolve("2_second.sql"), "CREATE TABLE second ();\n\n-- now\nSELECT\n  1 +;\n");
 
-        assertThatThrownBy(() -> database.apply(OutboxSql.inFolder(folder)))
+        assertThatThrownBy(() -> database.apply(SqlScripts.inFolder(folder)))
                 .isInstanceOfSatisfying(
-                        OutboxSqlException.class, e -> assertThat(e.script()).contains("2_second.sql"))
+                        SqlScriptException.class, e -> assertThat(e.script()).contains("2_second.sql"))
                 .hasMessageStartingWith("Script 2_second.sql, line 5: syntax error");
         assertThat(database.one("SELECT to_regclass('second')")).isEqualTo("null");
         assertThat(database.one("SELECT to_regclass('first')")).isEqualTo("first");
     }
 
-    private static OutboxSql scriptsWith(String setting, String value) {
-        return OutboxSql.inFolder(TestDatabase.SCRIPTS).with(setting, value);
+    private static SqlScripts scriptsWith(String setting, String value) {
+        return SqlScripts.inFolder(TestDatabase.SCRIPTS).with(setting, value);
     }
 }

@@ -1,6 +1,6 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.stack.sql.OutboxSql;
+import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +19,7 @@ class TableFreeIT extends EachPostgresVersion {
     private static final String EMIT = "SELECT outbox_emit('Order', '7', 'OrderPlaced', '{\"total\": 1.10}')";
 
     private void apply() throws SQLException {
-        database.apply(OutboxSql.inFolder(TestDatabase.SCRIPTS).with("outbox.table_free", "on"));
+        database.apply(SqlScripts.inFolder(TestDatabase.SCRIPTS).with("outbox.table_free", "on"));
         database.run("CREATE ROLE shop LOGIN", "GRANT outbox_writer TO shop", "CREATE ROLE stranger LOGIN");
     }
 
@@ -59,7 +59,7 @@ class TableFreeIT extends EachPostgresVersion {
         apply();
         List<String> first = database.query(state);
 
-        database.apply(OutboxSql.inFolder(TestDatabase.SCRIPTS).with("outbox.table_free", "on"));
+        database.apply(SqlScripts.inFolder(TestDatabase.SCRIPTS).with("outbox.table_free", "on"));
         assertThat(database.query(state)).isEqualTo(first).hasSize(3);
         database.apply();
         assertThat(database.query(state)).isEqualTo(first);
@@ -127,7 +127,7 @@ class TableFreeIT extends EachPostgresVersion {
     void theTopicsPrefixLimitsTheAggregateTypeAsInTheTable() throws SQLException {
         apply();
 
-        database.apply(OutboxSql.inFolder(TestDatabase.SCRIPTS)
+        database.apply(SqlScripts.inFolder(TestDatabase.SCRIPTS)
                 .with("outbox.table_free", "on")
                 .with("outbox.topic_prefix", "shop.outbox.event."));
 
@@ -148,7 +148,7 @@ class TableFreeIT extends EachPostgresVersion {
 
     @Test
     void wrongSettingsAndMissingRightsAreRefused() throws SQLException, IOException {
-        OutboxSql scripts = OutboxSql.inFolder(TestDatabase.SCRIPTS);
+        SqlScripts scripts = SqlScripts.inFolder(TestDatabase.SCRIPTS);
 
         assertThatThrownBy(() -> database.apply(scripts.with("outbox.table_free", "maybe")))
                 .hasMessageContaining("outbox.table_free");

@@ -1,8 +1,7 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.sql.SqlScripts;
-import io.outboxcdc.stack.sql.AppliedScript;
-import io.outboxcdc.stack.sql.OutboxSql;
+import io.outboxcdc.sql.SqlScripts.Applied;
 import org.awaitility.Awaitility;
 import org.postgresql.PGConnection;
 import org.postgresql.replication.fluent.logical.ChainedLogicalStreamBuilder;
@@ -88,11 +87,11 @@ final class TestDatabase {
                 .withSlotOption("publication_names", "outbox");
     }
 
-    List<AppliedScript> apply() throws SQLException {
-        return apply(OutboxSql.inFolder(SCRIPTS));
+    List<Applied> apply() throws SQLException {
+        return apply(SqlScripts.inFolder(SCRIPTS));
     }
 
-    List<AppliedScript> apply(OutboxSql sql) throws SQLException {
+    List<Applied> apply(SqlScripts sql) throws SQLException {
         return sql.applyTo(admin);
     }
 

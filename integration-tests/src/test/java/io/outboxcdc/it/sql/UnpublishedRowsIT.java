@@ -1,6 +1,6 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.stack.sql.OutboxSql;
+import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,7 +40,7 @@ class UnpublishedRowsIT extends EachPostgresVersion {
         database.run(fault, Events.INSERT);
 
         upkeep.round();
-        database.apply(OutboxSql.inFolder(TestDatabase.SCRIPTS).with("outbox.partition_by", partitionBy));
+        database.apply(SqlScripts.inFolder(TestDatabase.SCRIPTS).with("outbox.partition_by", partitionBy));
         upkeep.round();
 
         assertThat(database.one(OWES)).isEqualTo("t");
@@ -64,7 +64,7 @@ class UnpublishedRowsIT extends EachPostgresVersion {
         Upkeep upkeep = Upkeep.of(database, "none");
         upkeep.round();
 
-        database.apply(OutboxSql.inFolder(TestDatabase.SCRIPTS).with("outbox.publish_created_at", "on"));
+        database.apply(SqlScripts.inFolder(TestDatabase.SCRIPTS).with("outbox.publish_created_at", "on"));
         database.run("ALTER PUBLICATION outbox DROP TABLE outbox", Events.INSERT);
         database.apply();
         upkeep.round();

@@ -3,7 +3,7 @@ package io.outboxcdc.it.sql;
 import io.outboxcdc.client.upkeep.OutboxUpkeep;
 import io.outboxcdc.client.upkeep.UpkeepStep;
 import io.outboxcdc.client.upkeep.UpkeepStep.Kind;
-import io.outboxcdc.stack.sql.OutboxSql;
+import io.outboxcdc.sql.SqlScripts;
 import org.awaitility.Awaitility;
 
 import java.sql.Connection;
@@ -45,7 +45,7 @@ final class Upkeep {
 
     static Upkeep of(TestDatabase database, String partitionBy, String slot) throws SQLException {
         awaitTimeBeforeTheNextPartition(partitionBy.equals("hour") ? ChronoUnit.HOURS : ChronoUnit.DAYS);
-        database.apply(OutboxSql.inFolder(TestDatabase.SCRIPTS)
+        database.apply(SqlScripts.inFolder(TestDatabase.SCRIPTS)
                 .with("outbox.partition_by", partitionBy)
                 .with("outbox.slot_name", slot));
         if (database.query("SELECT 1 FROM pg_roles WHERE rolname = '" + ROLE + "'")

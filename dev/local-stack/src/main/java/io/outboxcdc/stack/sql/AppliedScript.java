@@ -7,7 +7,9 @@ import java.util.List;
  *
  * @param name file name, for example {@code 20_outbox.sql}
  * @param notices notices and warnings of the server, in order; empty when there were none
+ * @deprecated use {@link io.outboxcdc.sql.SqlScripts.Applied}
  */
+@Deprecated
 public record AppliedScript(String name, List<String> notices) {
     public AppliedScript {
         notices = List.copyOf(notices);

@@ -7,7 +7,9 @@ package io.outboxcdc.stack.sql;
  * @param object the affected object, for example {@code publication outbox}
  * @param found what is wrong with the object
  * @param remedy the SQL to run or the script to apply
+ * @deprecated use the findings of {@code outboxctl deploy --dry-run}
  */
+@Deprecated
 public record Finding(Code code, String object, String found, String remedy) {
 
     /** The problems that the preflight check detects. */

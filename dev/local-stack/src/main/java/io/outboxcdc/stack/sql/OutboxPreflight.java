@@ -5,7 +5,6 @@ import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.stack.sql.Finding.Code;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -27,10 +26,10 @@ public final class OutboxPreflight {
         Pipeline pipeline = target.pipeline();
         Catalog catalog = new CatalogReader(connection).read(pipeline, target.tableId());
         return Checks.run(pipeline, Facts.none("outbox").with(catalog)).stream()
-                .flatMap(found -> Stream.of(Code.values())
+                .flatMap(found -> Stream.of(Finding.Code.values())
                         .filter(code -> code.name().equals(found.code()))
                         .map(code -> new Finding(code, found.object(), found.problem(), found.fix())))
-                .filter(finding -> finding.code() != Code.SLOT_ACTIVE || !target.slotMayBeActive())
+                .filter(finding -> finding.code() != Finding.Code.SLOT_ACTIVE || !target.slotMayBeActive())
                 .toList();
     }
 

@@ -8,7 +8,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 
-/** The original API of {@link SqlScripts}, which new code should use. Script failures are {@link OutboxSqlException}s. */
+/**
+ * The original API of {@link SqlScripts}. Script failures are {@link OutboxSqlException}s.
+ *
+ * @deprecated use {@link SqlScripts}
+ */
+@Deprecated
 public final class OutboxSql {
 
     private final SqlScripts scripts;

@@ -2,7 +2,12 @@ package io.outboxcdc.stack.sql;
 
 import io.outboxcdc.sql.SqlScriptException;
 
-/** A {@link SqlScriptException} as {@link OutboxSql} throws it. */
+/**
+ * A {@link SqlScriptException} as {@link OutboxSql} throws it.
+ *
+ * @deprecated use {@link SqlScriptException}
+ */
+@Deprecated
 public final class OutboxSqlException extends SqlScriptException {
     private static final long serialVersionUID = 1L;
 

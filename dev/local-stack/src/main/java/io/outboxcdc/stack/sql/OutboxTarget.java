@@ -18,7 +18,9 @@ import java.util.regex.Pattern;
  * @param role {@code database.user} of the connector
  * @param createdAtPublished whether the router is told to read {@code created_at}, which must then be published
  * @param slotMayBeActive whether the connector is already running, in which case an active slot is expected
+ * @deprecated use {@code outboxctl deploy --dry-run}
  */
+@Deprecated
 public record OutboxTarget(
         String schema,
         String table,

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+@SuppressWarnings("deprecation")
 class OutboxSqlTest {
     @Test
     void aFolderWithoutScriptsIsRefusedByName(@TempDir Path folder) throws IOException {
