@@ -163,7 +163,9 @@ abstract class PipelineContract {
         String page = Files.readString(TestHome.path().resolve("docs/how-to/redrive-dead-letters.md"));
         int begin = page.indexOf("WITH again");
 
-        outbox.execute(page.substring(begin, page.indexOf("```", begin)).replace(":'id'", "'" + id + "'"));
+        outbox.execute(page.substring(begin, page.indexOf("```", begin))
+                .replace(":'id'", "'" + id + "'")
+                .replace(":'type'", "'order'"));
 
         assertThat(topics.await("outbox.event.order", id, SOON).key()).isEqualTo("again".getBytes(UTF_8));
     }

@@ -103,6 +103,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
         } catch (RequestedFailure e) {
             throw e.failure;
         } catch (RuntimeException e) {
+            // With errors.tolerance=all, Connect would skip the record, and its event would be lost.
             if (bound.task.maySkip(record)) {
                 StopTaskError.throwIfCalledByConnect(e);
             }
