@@ -236,7 +236,7 @@ class SlotCommandsIT extends OnSharedPipeline {
 
         String[] recreate = {"recreate", "outbox", "--send-again-since", "1h"};
         Outboxctl dryRun = run(recreate).expect(0, SOON);
-        assertThat(dryRun.output()).contains("Cannot replay 1,", illegal + ": ");
+        assertThat(dryRun.output()).contains("Cannot replay 1 event,", illegal + ": ");
         List<String> confirmed = new ArrayList<>(List.of(recreate));
         confirmed.addAll(List.of("--accept-loss", "--server", server(dryRun), "--confirm", "outbox"));
         run(confirmed.toArray(String[]::new)).expect(0, SOON);
