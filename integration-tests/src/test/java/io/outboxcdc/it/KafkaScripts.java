@@ -22,7 +22,15 @@ public final class KafkaScripts {
 
     private static final String NOTE = """
             #!/bin/sh
-            printf '%s\\0' "${0##*/}" "$@" '' >> "$NOTED_COMMANDS"
+            previous=
+            for word in "${0##*/}" "$@" ''; do
+              # The script may overwrite or delete the file before the command runs.
+              if [ "$previous" = --add-config-file ]; then
+                copy=$(mktemp "$NOTED_COMMANDS.XXXXXX") && cp "$word" "$copy" && word=$copy
+              fi
+              printf '%s\\0' "$word"
+              previous=$word
+            done >> "$NOTED_COMMANDS"
             """;
 
     private KafkaScripts() {}

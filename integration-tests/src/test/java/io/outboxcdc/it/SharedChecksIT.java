@@ -98,17 +98,21 @@ class SharedChecksIT extends OnSharedPipeline {
     @Test
     void bothReportATopicThatRejectsLargeRecords() throws Exception {
         kafka().createTopic("outbox.event.small", Map.of("max.message.bytes", "65536"));
+        try {
+            await().atMost(SOON)
+                    .until(() -> TestMonitors.detail(monitor.url())
+                            .at("/databases/0/preflight")
+                            .toString()
+                            .contains("outbox.event.small"));
 
-        await().atMost(SOON)
-                .until(() -> TestMonitors.detail(monitor.url())
-                        .at("/databases/0/preflight")
-                        .toString()
-                        .contains("outbox.event.small"));
-
-        assertThat(TestMonitors.detail(monitor.url())
-                        .at("/databases/0/preflight")
-                        .toString())
-                .contains(line(deploy(0, "tenants", TENANTS, "--dry-run"), "TOPIC_MAX_MESSAGE_BYTES"));
+            assertThat(TestMonitors.detail(monitor.url())
+                            .at("/databases/0/preflight")
+                            .toString())
+                    .contains(line(deploy(0, "tenants", TENANTS, "--dry-run"), "TOPIC_MAX_MESSAGE_BYTES"));
+        } finally {
+            // The limit would block the other tests' deployments.
+            kafka().configure("outbox.event.small", "max.message.bytes", "1048588");
+        }
     }
 
     @Test
