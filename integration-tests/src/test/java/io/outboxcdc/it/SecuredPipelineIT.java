@@ -142,6 +142,8 @@ class SecuredPipelineIT {
         assertThat(outbox.text("SELECT obstacle FROM outbox_audit_state"))
                 .contains("outbox.event.", "--operation Read");
         auditUntil(audit, "outbox-monitor", "verified = 1");
+        // The first event stays verified, so it takes a new one to meet the hidden topic.
+        outbox.insert(OutboxRow.of("audited"));
         auditUntil(audit, "billing", "unverified = 1");
 
         assertThat(outbox.text("SELECT count(*) FROM outbox_audit_event")).isEqualTo("0");
