@@ -53,7 +53,7 @@ public final class Poolers {
         own.add(serverProcess(connection));
         if (shared || own.size() > 1) {
             throw new SQLException(
-                    "The connection goes through a transaction pooler, which would pass this session's locks and"
+                    "The connection goes through a transaction pooler, which would pass this connection's locks and"
                             + " settings to other clients. Connect directly, or use pool_mode=session.");
         }
     }
