@@ -78,7 +78,12 @@ class ProductionPageIT {
                 shell(start + " --check").awaitExit(0);
                 assertThat(shell("unset OUTBOX_BILLING_DB_HOST; " + start + " --check")
                                 .awaitExit(1))
-                        .contains("OUTBOX_BILLING_DB_HOST");
+                                                .contains("OUTBOX_BILLING_DB_HOST");
+                // Before the monitor starts: during its upkeep, the command has nothing to do.
+                assertThat(shell("JDBC_URL=${JDBC_URL/billing_admin/billing_app} outboxctl maintain")
+                                .awaitExit(1))
+                        .contains("GRANT ", "TO billing_app;");
+
                 try (LoggedProcess monitor = shell("exec " + start)) {
                     deliverAndExpire(stack, monitor);
                     assertThat(runNext("outboxctl doctor"))
@@ -131,9 +136,7 @@ class ProductionPageIT {
 
             assertThat(topics.idsOf("billing.event.invoice")).hasSize(3).contains(missed);
         }
-        assertThat(shell("JDBC_URL=${JDBC_URL/billing_admin/billing_app} outboxctl maintain")
-                        .awaitExit(1))
-                .contains("GRANT ", "TO billing_app;");
+        
     }
 
     private static Topics consumer(LocalStack stack) throws IOException {

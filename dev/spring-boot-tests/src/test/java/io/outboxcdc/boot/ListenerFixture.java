@@ -89,7 +89,9 @@ abstract class ListenerFixture {
 
     @AfterEach
     void stop() {
-        producer.close();
+                if (producer != null) {
+            producer.close();
+        }
         if (context != null) {
             context.close();
         }
