@@ -937,32 +937,17 @@
             <artifactId>maven-antrun-plugin</artifactId>
             <executions>
               <execution>
+                <!-- Not install-file: an aggregator goal empties the class paths of modules that are built in parallel. -->
                 <id>relocation</id>
-                <phase>verify</phase>
+                <phase>install</phase>
                 <goals>
                   <goal>run</goal>
                 </goals>
                 <configuration>
                   <target>
+                    <property name="repository" value="${settings.localRepository}"/>
                     <ant antfile="${former.names}" target="relocation"/>
                   </target>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-install-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>relocation</id>
-                <phase>install</phase>
-                <goals>
-                  <goal>install-file</goal>
-                </goals>
-                <configuration>
-                  <file>${project.build.directory}/relocation.pom</file>
-                  <pomFile>${project.build.directory}/relocation.pom</pomFile>
                 </configuration>
               </execution>
             </executions>

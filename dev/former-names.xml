@@ -3,7 +3,7 @@
 <project name="former-names" xmlns:if="ant:if" xmlns:unless="ant:unless">
 
   <target name="relocation">
-    <echo file="${project.build.directory}/relocation.pom" encoding="UTF-8"><![CDATA[<project xmlns="http://maven.apache.org/POM/4.0.0">
+    <echo file="${repository}/io/outboxcdc/${project.artifactId}/${former.version}/${project.artifactId}-${former.version}.pom" encoding="UTF-8"><![CDATA[<project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>${project.groupId}</groupId>
   <artifactId>${project.artifactId}</artifactId>

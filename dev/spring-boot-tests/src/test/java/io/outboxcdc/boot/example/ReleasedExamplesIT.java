@@ -34,9 +34,11 @@ class ReleasedExamplesIT {
         Path downloads = Path.of(System.getProperty("maven.repo.local"));
         linkAllExcept("io", downloads, repository);
         linkAllExcept("outboxcdc", downloads.resolve("io"), Files.createDirectory(repository.resolve("io")));
-        run(checkout, """
+        String output = run(checkout, """
                 (cd "$SOURCE" && git ls-files -coz --exclude-standard | tar -c --null -T -) | tar -x
                 mvn install -Dquick -DskipTests -Dclass-archives.skip""");
+        // Such a goal breaks the compilation of another module only now and then.
+        assertThat(output).doesNotContain("aggregator mojo");
     }
 
     @ParameterizedTest
