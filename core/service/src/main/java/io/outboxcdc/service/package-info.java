@@ -1,7 +1,7 @@
 /**
  * Configuration, startup and HTTP support shared by the programs.
  *
- * @deprecated meant for this project's programs only; use the JDK's {@code Properties} and {@code HttpServer}
+ * <p><b>Deprecated:</b> this package is for the project's own programs. Use the JDK's {@code Properties} and {@code HttpServer}.
  */
 @NullMarked
 package io.outboxcdc.service;

@@ -1,7 +1,7 @@
 /**
  * The state of consumers' inboxes.
  *
- * @deprecated meant for this project's programs only; use {@code outboxctl} or the monitor's HTTP API
+ * <p><b>Deprecated:</b> this package is for the project's own programs. Use {@code outboxctl} or the monitor's HTTP API.
  */
 @NullMarked
 package io.outboxcdc.admin.inbox;
