@@ -104,7 +104,7 @@ class OrdersExampleIT {
         }
     }
 
-    /** Static membership lets the second process take over without waiting for the session timeout. */
+    /** The second process takes over after the session timeout. A static member would miss a topic created during the restart. */
     private static Program application(Map<String, String> environment) throws IOException {
         return Program.start(
                 copy,
@@ -113,7 +113,7 @@ class OrdersExampleIT {
                 "-jar",
                 "target/orders.jar",
                 "--server.port=0",
-                "--spring.kafka.consumer.properties.group.instance.id=only");
+                "--spring.kafka.consumer.properties.session.timeout.ms=10000");
     }
 
     private static void assertSagaCompletes(String port) throws Exception {
