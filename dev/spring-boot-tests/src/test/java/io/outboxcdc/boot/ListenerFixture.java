@@ -89,7 +89,7 @@ abstract class ListenerFixture {
 
     @AfterEach
     void stop() {
-                if (producer != null) {
+        if (producer != null) {
             producer.close();
         }
         if (context != null) {
