@@ -78,7 +78,7 @@ class ProductionPageIT {
                 shell(start + " --check").awaitExit(0);
                 assertThat(shell("unset OUTBOX_BILLING_DB_HOST; " + start + " --check")
                                 .awaitExit(1))
-                                                .contains("OUTBOX_BILLING_DB_HOST");
+                        .contains("OUTBOX_BILLING_DB_HOST");
                 // Before the monitor starts: during its upkeep, the command has nothing to do.
                 assertThat(shell("JDBC_URL=${JDBC_URL/billing_admin/billing_app} outboxctl maintain")
                                 .awaitExit(1))
@@ -136,7 +136,6 @@ class ProductionPageIT {
 
             assertThat(topics.idsOf("billing.event.invoice")).hasSize(3).contains(missed);
         }
-        
     }
 
     private static Topics consumer(LocalStack stack) throws IOException {
