@@ -84,7 +84,7 @@ class DoctorCommandIT extends OnSharedPipeline {
                 .orElseThrow();
 
         Matcher action = Pattern.compile(
-                        "(ALTER|REVOKE) .*?;(?! ALTER)|/connectors/\\S+|(?<=Set )\\S+=\\w+|(?<=^Set it to |^Use )\\S+(?=\\.$)")
+                        "(ALTER|REVOKE) .*?;(?! ALTER)|(?<=run )outboxctl \\w+|(?<=Set )\\S+=\\w+|(?<=^Set it to |^Use )\\S+(?=\\.$)")
                 .matcher(fix);
         assertThat(action.find()).as(fix).isTrue();
         apply(
@@ -103,9 +103,16 @@ class DoctorCommandIT extends OnSharedPipeline {
             case "sql" -> new OutboxTable(pipeline.stack().postgres()).execute(change);
             case "setting" -> settings.put(pair[0], pair[1]);
             case "topic" -> kafka().configure(TOPIC, pair[0], pair[1]);
-            default ->
-                new ConnectClient(pipeline.stack().connectUrl(), Optional.empty(), Optional.empty(), SOON)
-                        .send("PUT", change);
+            default -> control(change);
+        }
+    }
+
+    private static void control(String pathOrCommand) throws Exception {
+        if (pathOrCommand.startsWith("/")) {
+            new ConnectClient(pipeline.stack().connectUrl(), Optional.empty(), Optional.empty(), SOON)
+                    .send("PUT", pathOrCommand);
+        } else {
+            Outboxctl.startWith(environment(), pathOrCommand.split(" ")[1]).expect(0, SOON);
         }
     }
 
@@ -123,9 +130,9 @@ class DoctorCommandIT extends OnSharedPipeline {
         return kind.equals("connect") ? doctor("--probe=resumed") : doctor("--connector-config=" + file);
     }
 
-    private static JsonNode doctor(String... more) throws Exception {
+    private static Map<String, String> environment() {
         PostgresAddress postgres = pipeline.stack().postgres();
-        Map<String, String> environment = Map.of(
+        return Map.of(
                 "JDBC_URL",
                 TestStacks.jdbcUrl(postgres) + "?user=" + postgres.user(),
                 "PGPASSWORD",
@@ -134,8 +141,11 @@ class DoctorCommandIT extends OnSharedPipeline {
                 pipeline.stack().connectUrl().toString(),
                 "KAFKA_BOOTSTRAP_SERVERS",
                 pipeline.stack().bootstrapServers());
+    }
+
+    private static JsonNode doctor(String... more) throws Exception {
         Outboxctl run = Outboxctl.startWith(
-                environment,
+                environment(),
                 Stream.concat(Stream.of("doctor", "--output=json"), Stream.of(more))
                         .toArray(String[]::new));
         int exit = run.awaitExit(SOON);
