@@ -112,7 +112,8 @@ class DoctorCommandIT extends OnSharedPipeline {
             new ConnectClient(pipeline.stack().connectUrl(), Optional.empty(), Optional.empty(), SOON)
                     .send("PUT", pathOrCommand);
         } else {
-            Outboxctl.startWith(environment(), pathOrCommand.split(" ")[1]).expect(0, SOON);
+            Outboxctl.startWith(environment(), pathOrCommand.replace("outboxctl ", ""))
+                    .expect(0, SOON);
         }
     }
 
