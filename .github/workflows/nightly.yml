@@ -50,14 +50,15 @@ jobs:
             17
           cache: maven
       - uses: mamba-org/setup-micromamba@v2
-      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends mariadb-server-core mariadb-client-core nats-server
-      - name: Install MySQL, RabbitMQ and Debezium Server
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends mariadb-server-core mariadb-client-core nats-server etcd-server
+      - name: Install MySQL, RabbitMQ, Kubernetes and Debezium Server
         run: |
           micromamba create -qy -p "$RUNNER_TEMP/mysql" -c conda-forge mysql-server=9.6
           micromamba create -qy -p "$RUNNER_TEMP/rabbitmq" -c conda-forge rabbitmq-server=4.2
+          micromamba create -qy -p "$RUNNER_TEMP/kubernetes" -c conda-forge kubernetes-server=1.34 kubernetes-client=1.34
           mvn -N dependency:unpack -Dartifact=io.debezium:debezium-server-dist:3.6.1.Final:tar.gz -DoutputDirectory="$RUNNER_TEMP"
       - run: >-
-          PATH=$PATH:$RUNNER_TEMP/rabbitmq/bin .ci/full platforms -Dmysqld="$RUNNER_TEMP/mysql/bin/mysqld"
+          PATH=$PATH:$RUNNER_TEMP/rabbitmq/bin:$RUNNER_TEMP/kubernetes/bin .ci/full platforms -Dmysqld="$RUNNER_TEMP/mysql/bin/mysqld"
           -Ddebezium.server.home="$RUNNER_TEMP/debezium-server" -Ddebezium.server.java="$JAVA_HOME_21_X64"
 
   containers:
