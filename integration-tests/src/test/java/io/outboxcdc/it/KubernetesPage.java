@@ -7,18 +7,18 @@ import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The commands of the Kubernetes guide. */
-final class KubernetesPage {
+public final class KubernetesPage {
 
     static final String PATH = "docs/how-to/run-on-kubernetes.md";
 
     private KubernetesPage() {}
 
-    static List<String> blocks(String heading) {
+    public static List<String> blocks(String heading) {
         return DocumentedBlocks.in(PATH, heading, "sh");
     }
 
     /** Writes the files of init, and the password files. */
-    static void init(Path folder, String brokers, String database) throws Exception {
+    public static void init(Path folder, String brokers, String database) throws Exception {
         String options = blocks("Prepare")
                 .get(0)
                 .replace("outboxctl init . ", "")

@@ -43,7 +43,8 @@ public class LoggedProcess implements AutoCloseable {
         builder.environment().putAll(environment);
     }
 
-    static LoggedProcess start(Path folder, Map<String, String> environment, String... command) throws IOException {
+    public static LoggedProcess start(Path folder, Map<String, String> environment, String... command)
+            throws IOException {
         Path file = Files.createTempFile(folder, "process", ".log");
         LoggedProcess started =
                 new LoggedProcess(new ProcessBuilder(command).directory(folder.toFile()), file, environment);
@@ -125,7 +126,7 @@ public class LoggedProcess implements AutoCloseable {
         }
     }
 
-    final MatchResult awaitOutput(String regex) {
+    public final MatchResult awaitOutput(String regex) {
         Pattern pattern = Pattern.compile(regex);
         if (!pattern.matcher(log()).find()) {
             awaitUntil(() -> pattern.matcher(log()).find());

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.stack.ConnectRest;
 
 /** Creates the connector of a {@code KafkaConnector} and restores its state, as Strimzi does. The test decides when it reconciles. */
-record StandInOperator(ConnectRest connect, JsonNode resource) {
+public record StandInOperator(ConnectRest connect, JsonNode resource) {
 
-    static final String PAUSE = "strimzi.io/pause-reconciliation";
+    public static final String PAUSE = "strimzi.io/pause-reconciliation";
 
     void deploy() {
         ObjectNode config = resource.at("/spec/config").deepCopy();

@@ -1,8 +1,13 @@
-package io.outboxcdc.it;
+package io.outboxcdc.it.platforms;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.it.CommandResult;
+import io.outboxcdc.it.KubernetesPage;
+import io.outboxcdc.it.RequiresProgram;
+import io.outboxcdc.it.StandInOperator;
+import io.outboxcdc.it.TestHome;
 import io.outboxcdc.it.kubernetes.Resources;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -14,6 +19,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -104,15 +110,17 @@ class KubernetesApiIT {
 
         // YAML reads an unquoted "no" as a boolean. The other name is the longest that init accepts.
         for (String name : List.of("no", "x".repeat(36))) {
-            assertThat(InitCommandIT.init(
-                            folder.resolve(name),
+            CommandResult.of(
+                            Map.of(),
+                            "init",
+                            folder.resolve(name).toString(),
                             "--name=" + name,
                             "--kubernetes",
                             "--pod-database=db/2026",
                             "--strict-order",
                             "--table=Bücher.Event Log",
-                            name.equals("no") ? "--at-least-once" : "--shards=12"))
-                    .isZero();
+                            name.equals("no") ? "--at-least-once" : "--shards=12")
+                    .expect(0);
             cluster.run(0, CREATE + " -R -f " + name + "/kubernetes");
             assertThat(get("kafkaconnectors -l strimzi.io/cluster=" + name + "-outbox")
                             .path("items"))

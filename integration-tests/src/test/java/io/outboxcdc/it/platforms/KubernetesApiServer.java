@@ -1,4 +1,7 @@
-package io.outboxcdc.it;
+package io.outboxcdc.it.platforms;
+
+import io.outboxcdc.it.LoggedProcess;
+import io.outboxcdc.it.ReservedPorts;
 
 import java.io.IOException;
 import java.nio.file.Files;
