@@ -41,6 +41,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
+          fetch-depth: 0 # The upgrade tests build a release from the history.
           persist-credentials: false
       - uses: actions/setup-java@v5
         with:

@@ -4,6 +4,7 @@ import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.JvmProfile;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.StartupProgress;
+import org.apache.commons.io.FileUtils;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +16,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
@@ -25,6 +25,7 @@ public final class MySqlPipeline implements AutoCloseable {
 
     public static final String EVENTS = "outbox.event.Order";
     public static final String LETTERS = "outbox.dead-letter";
+    private static final String SCRIPT = "connector-configs/mysql/outbox.sql";
 
     public record Message(String key, String value, Map<String, String> headers, long timestamp) {
         public String id() {
@@ -37,6 +38,7 @@ public final class MySqlPipeline implements AutoCloseable {
     private final Path folder;
     private final Path plugin;
     private final String discovery;
+    private Path build;
     private LocalStack stack;
     private Topics topics;
 
@@ -45,26 +47,23 @@ public final class MySqlPipeline implements AutoCloseable {
         server = new MySqlServer(flavor, folder);
         // Covers Connect's default as well as the shipped mode, which is faster.
         discovery = flavor == MySqlServer.Flavor.MYSQL ? "hybrid_warn" : "service_load";
-        String name = flavor.name().toLowerCase(Locale.ROOT);
-        String version = System.getProperty("debezium.version");
-        plugin = Files.createDirectories(folder.resolve("plugins/" + name));
-        try (Stream<Path> jars = Files.list(Path.of(Releases.fetch(
-                name + "-" + version,
-                "copy-dependencies",
-                "binlog.connector=" + name,
-                "debezium.version=" + version)))) {
-            for (Path jar : jars.toList()) {
-                Files.copy(jar, plugin.resolve(jar.getFileName()));
-            }
-        }
+        plugin = Files.createDirectories(
+                folder.resolve("plugins/" + flavor.name().toLowerCase(Locale.ROOT)));
         if (flavor == MySqlServer.Flavor.MARIADB) {
             settings.put("connector.class", "io.debezium.connector.mariadb.MariaDbConnector");
         }
+        use(TestHome.path(), System.getProperty("debezium.version"));
+    }
 
-        Files.copy(
-                TestHome.path()
-                        .resolve("smt-outbox-router/target/smt-outbox-router-" + TestHome.projectVersion() + ".jar"),
-                plugin.resolve("router.jar"));
+    /** Takes the router and the table script from a built checkout. The worker must not be running. */
+    public void use(Path build, String debezium) throws IOException, InterruptedException {
+        this.build = build;
+        Path name = plugin.getFileName();
+        FileUtils.cleanDirectory(plugin.toFile());
+        String jars = Releases.fetch(
+                name + "-" + debezium, "copy-dependencies", "binlog.connector=" + name, "debezium.version=" + debezium);
+        FileUtils.copyDirectory(Path.of(jars).toFile(), plugin.toFile());
+        Files.copy(ReleasedBuild.routerJar(build), plugin.resolve("router.jar"));
     }
 
     /** Starts everything but the connector. */
@@ -102,11 +101,11 @@ public final class MySqlPipeline implements AutoCloseable {
     }
 
     public void applyScript() throws Exception {
-        server.sql(script());
+        server.sql(Files.readString(build.resolve(SCRIPT)));
     }
 
     public static String script() throws IOException {
-        return Files.readString(TestHome.path().resolve("connector-configs/mysql/outbox.sql"));
+        return Files.readString(TestHome.path().resolve(SCRIPT));
     }
 
     public static String documentedSql(String heading, int block) {

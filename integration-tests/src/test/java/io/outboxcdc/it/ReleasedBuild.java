@@ -11,7 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Map;
 
 /** A release, built from git history, so that a test gets data that this release really stored. */
-enum ReleasedBuild {
+public enum ReleasedBuild {
     V0_1_0("49f1ea1", "monitoring,polling-relay"),
     V0_2_0("baea5e3", "cli,polling-relay"),
     V0_3_0("ffb5f338", "dev/cli,polling-relay"),
@@ -26,7 +26,7 @@ enum ReleasedBuild {
     }
 
     /** A built checkout. A release never changes, so {@code OUTBOX_RELEASES} may name a folder that outlives this build. */
-    Path home() throws IOException, InterruptedException {
+    public Path home() throws IOException, InterruptedException {
         Path releases = Files.createDirectories(
                 TestHome.path().resolve(System.getenv().getOrDefault("OUTBOX_RELEASES", "integration-tests/target")));
         Path home = releases.resolve("released-" + commit);
@@ -47,6 +47,11 @@ enum ReleasedBuild {
         Shell.run(
                 "tar xzf \"$BUILD\"/smt-outbox-router/target/smt-outbox-router-0.1.0-SNAPSHOT-plugin.tar.gz -C \"$PLUGINS\"",
                 Map.of("BUILD", home.toString(), "PLUGINS", plugins.toString()));
+    }
+
+    /** The router's jar in a built checkout, released or current. */
+    public static Path routerJar(Path home) {
+        return home.resolve("smt-outbox-router/target/smt-outbox-router-0.1.0-SNAPSHOT.jar");
     }
 
     private void build(Path home) throws IOException, InterruptedException {

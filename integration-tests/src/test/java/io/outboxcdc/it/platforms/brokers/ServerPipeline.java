@@ -2,7 +2,9 @@ package io.outboxcdc.it.platforms.brokers;
 
 import io.outboxcdc.it.CommandResult;
 import io.outboxcdc.it.LoggedProcess;
+import io.outboxcdc.it.ReleasedBuild;
 import io.outboxcdc.it.ReservedPorts;
+import io.outboxcdc.it.Shell;
 import io.outboxcdc.it.TestHome;
 import io.outboxcdc.it.TestMonitors;
 import io.outboxcdc.it.sql.PostgresVersion;
@@ -13,6 +15,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -80,16 +83,28 @@ final class ServerPipeline implements AutoCloseable {
 
     /** Starts everything but the engine and the monitor. The outbox is in the schema {@code Shop}. */
     void install() throws Exception {
-        outboxctl(
-                0,
-                "init " + folder + " --name billing --schema Shop --inbox-table public.inbox --broker " + broker.name);
-        outboxctl(0, "schema apply " + folder + " --set-passwords");
+        install(TestHome.path());
+    }
+
+    /** Installs with the {@code outboxctl} and the router of a built checkout. */
+    void install(Path build) throws Exception {
+        useRouter(build);
+        for (String arguments : List.of(
+                "init . --name billing --schema Shop --inbox-table public.inbox --broker " + broker.name,
+                "schema apply . --set-passwords")) {
+            Shell.run("cd '%s' && '%s/outboxctl' %s".formatted(folder, build, arguments), environment);
+        }
         Files.writeString(
                 folder.resolve("slot-monitor.properties"),
                 "http.address=127.0.0.1\nhttp.port=" + monitorPort,
                 StandardOpenOption.APPEND);
         broker.start();
         broker.define();
+    }
+
+    /** No engine may be running. */
+    void useRouter(Path build) throws IOException {
+        Files.copy(ReleasedBuild.routerJar(build), folder.resolve("router.jar"), StandardCopyOption.REPLACE_EXISTING);
     }
 
     /** Another installation with the same configuration. Links leave the distribution unchanged. */
@@ -107,8 +122,7 @@ final class ServerPipeline implements AutoCloseable {
                 }
             }
         }
-        String jar = "smt-outbox-router-" + TestHome.projectVersion() + ".jar";
-        Files.copy(TestHome.path().resolve("smt-outbox-router/target/" + jar), home.resolve("lib/" + jar));
+        Files.createSymbolicLink(home.resolve("lib/router.jar"), folder.resolve("router.jar"));
         Files.createSymbolicLink(
                 home.resolve("config/application.properties"), folder.resolve("application.properties"));
         Map<String, String> variables = new HashMap<>(environment);
