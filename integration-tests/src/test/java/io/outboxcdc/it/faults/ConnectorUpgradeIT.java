@@ -30,9 +30,6 @@ class ConnectorUpgradeIT {
     private static final String PAGE = "docs/how-to/upgrade.md";
     private static final Pattern UNKNOWN_SETTING = Pattern.compile("unknown setting ([\\w.]+)");
 
-    /** Of the shipped files, which the earlier Debezium does not declare. */
-    private static final List<String> NEW_SETTINGS = List.of("event.converting.failure.handling.mode");
-
     @ParameterizedTest
     @CsvSource({"DEBEZIUM, EXACTLY_ONCE", "DEBEZIUM, AT_LEAST_ONCE", "CONNECT, EXACTLY_ONCE", "CONNECT, AT_LEAST_ONCE"})
     void anotherVersionGoesOnWhereTheLastOneWas(Software software, Profile profile, @TempDir Path home)
@@ -42,10 +39,9 @@ class ConnectorUpgradeIT {
         try (FaultStack stack = FaultStack.startIn(home, profile, new StackSize(1, 2));
                 Trial trial = stack.trial("upgrade of %s on two workers, and back".formatted(software.label))) {
             installation.installCurrent(software);
-            startEachWorkerAnew(stack, trial, software, profile, List.of());
+            startEachWorkerAnew(stack, trial, software, profile);
             installation.installEarlier(software);
-            startEachWorkerAnew(
-                    stack, trial, software, profile, software == Software.DEBEZIUM ? NEW_SETTINGS : List.of());
+            startEachWorkerAnew(stack, trial, software, profile);
 
             Outcome outcome = trial.finish();
             assertThat(outcome).matches(Outcome::keepsThePromise);
@@ -53,8 +49,7 @@ class ConnectorUpgradeIT {
         }
     }
 
-    private static void startEachWorkerAnew(
-            FaultStack stack, Trial trial, Software software, Profile profile, List<String> unknownSettings)
+    private static void startEachWorkerAnew(FaultStack stack, Trial trial, Software software, Profile profile)
             throws Exception {
         List<StackWorker> workers = stack.stack().workers();
         String former = version(software, workers.get(0));
@@ -64,7 +59,7 @@ class ConnectorUpgradeIT {
             worker.process().start();
             worker.rest().awaitRunning(OutboxPipeline.CONNECTOR, SOON);
             assertThat(version(software, worker)).isNotEqualTo(former);
-            assertThat(settingsUnknownTo(worker, stack, profile)).isEqualTo(unknownSettings);
+            assertThat(settingsUnknownTo(worker, stack, profile)).isEmpty();
         }
     }
 
