@@ -196,6 +196,8 @@
       <id>full</id>
       <properties>
         <kotlin.version>2.4.21</kotlin.version>
+        <!-- The daemon would outlive the build by 30 minutes. -->
+        <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
       </properties>
       <build>
         <plugins>
