@@ -10,6 +10,7 @@ import io.outboxcdc.operations.delivery.Fact;
 import io.outboxcdc.operations.slot.RemovedRecords;
 import io.outboxcdc.sql.SqlScripts;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** An absence that has a possible explanation neither pages nor releases its row, and a known loss has no explanation. */
+@Tag("ci")
 class AuditGuessIT extends AuditedDatabase {
 
     private static final String LETTERS = "outbox.dead-letter";
@@ -219,6 +221,7 @@ class AuditGuessIT extends AuditedDatabase {
     }
 
     @Test
+    @Tag("smoke")
     void anUnverifiedRowOutlivesItsPartitionUntilItsEventArrives() throws Exception {
         Upkeep upkeep = Upkeep.of(database, "day");
         String partition = upkeep.pastPartition(30);
@@ -294,6 +297,7 @@ class AuditGuessIT extends AuditedDatabase {
 
     @Test
     @SuppressWarnings("EnumOrdinal") // Each number stands for one set of facts.
+    @Tag("smoke")
     void theRuleIsTheSameInSql() throws SQLException {
         List<Fact> facts = List.of(Fact.values());
         Map<Fact, String> bits =

@@ -5,7 +5,6 @@ import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import io.zonky.test.db.postgres.embedded.PgBinaryResolver;
 
 import java.io.ByteArrayInputStream;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryStream;
@@ -55,8 +54,7 @@ public enum PostgresVersion implements PgBinaryResolver {
         return EmbeddedPostgres.builder()
                 .setPort(ReservedPorts.next())
                 .setPgBinaryResolver(this)
-                .setPGStartupWait(Duration.ofMinutes(3))
-                .setOverrideWorkingDirectory(new File(System.getProperty("postgres.binaries"), "run"));
+                .setPGStartupWait(Duration.ofMinutes(3));
     }
 
     /** The only archive of the version's jar; it is for this platform, which the build has chosen. */
