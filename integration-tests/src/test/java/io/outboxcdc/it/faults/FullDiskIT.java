@@ -51,7 +51,11 @@ class FullDiskIT {
         volume.close();
     }
 
-    /** The monitor does all that it may meanwhile. */
+    /**
+     * The monitor does all that it may meanwhile. Beside another stack, the recovery takes so long that the events written
+     * during it make the replay's WAL exceed the limit.
+     */
+    @Tag("alone")
     @ParameterizedTest
     @EnumSource(Profile.class)
     void withTheLimitThatTheMonitorAdvisesTheDatabaseStaysUpAndTheEventsAreSentAgain(Profile profile) throws Exception {
