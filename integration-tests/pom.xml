@@ -13,6 +13,7 @@
   <description>Whole-pipeline tests: SQL in, Kafka records out.</description>
 
   <properties>
+    <it.all.releases>false</it.all.releases>
     <it.forks>2</it.forks>
     <failsafe.runOrder>alphabetical</failsafe.runOrder>
   </properties>
@@ -328,6 +329,7 @@
           </environmentVariables>
           <systemPropertyVariables>
             <debezium.version>${debezium.version}</debezium.version>
+            <it.all.releases>${it.all.releases}</it.all.releases>
             <maven.repository>${settings.localRepository}</maven.repository>
             <outbox.home>${project.basedir}/..</outbox.home>
             <outbox.version>${project.version}</outbox.version>
@@ -341,92 +343,10 @@
 
   <profiles>
     <profile>
-      <!-- The part of the full tier that .ci/slice selects. With -DskipTests, only this runs. -->
-      <id>slice</id>
-      <activation>
-        <property>
-          <name>it.slice</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>slice</id>
-                <goals>
-                  <goal>integration-test</goal>
-                  <goal>verify</goal>
-                </goals>
-                <configuration>
-                  <skipTests>false</skipTests>
-                  <test>${it.slice}</test>
-                  <groups>full</groups>
-                  <excludedGroups>ci | smoke | benchmark | docker | faults</excludedGroups>
-                  <runOrder>random</runOrder>
-                  <runOrderRandomSeed>${it.slice.seed}</runOrderRandomSeed>
-                  <reportNameSuffix>slice</reportNameSuffix>
-                  <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-slice.xml</summaryFile>
-                  <environmentVariables>
-                    <!-- Skips a test whose program CI does not install. -->
-                    <CI>false</CI>
-                  </environmentVariables>
-                  <systemPropertyVariables>
-                    <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
-                  </systemPropertyVariables>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-clean-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>earlier-slice</id>
-                <phase>pre-integration-test</phase>
-                <goals>
-                  <goal>clean</goal>
-                </goals>
-                <configuration>
-                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
-                  <filesets>
-                    <fileset>
-                      <directory>${project.build.directory}/failsafe-reports</directory>
-                      <includes>
-                        <include>*-slice.*</include>
-                      </includes>
-                    </fileset>
-                  </filesets>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <!-- Failsafe's failIfNoTests counts a skipped test as run. -->
-                <id>slice-ran</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>${maven.multiModuleProjectDirectory}/.ci/count</executable>
-                  <arguments>
-                    <argument>${project.build.directory}</argument>
-                    <argument>-slice</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
+      <id>full</id>
+      <properties>
+        <it.all.releases>true</it.all.releases>
+      </properties>
     </profile>
     <profile>
       <!-- What needs a Docker engine: images and the compose file. -->

@@ -30,7 +30,7 @@ jobs:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/install patroni python3-etcd etcd:etcd-server haproxy postgresql-15
-      - run: .ci/full "$PART" -B -ntp
+      - run: .ci/full "$PART" -B -ntp -Drepair.seed="$GITHUB_RUN_NUMBER" -Droutine.seed="$GITHUB_RUN_NUMBER"
         env:
           PART: ${{ matrix.part }}
 

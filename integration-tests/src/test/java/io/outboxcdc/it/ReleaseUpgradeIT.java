@@ -1,5 +1,7 @@
 package io.outboxcdc.it;
 
+import org.junit.jupiter.params.provider.MethodSource;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.client.inbox.Inbox;
 import io.outboxcdc.sql.SqlScripts;
@@ -36,7 +38,7 @@ import static org.awaitility.Awaitility.await;
 @RequiresProgram({"git", "tar", "mvn"})
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ParameterizedClass
-@EnumSource(ReleasedBuild.class)
+@MethodSource("releases")
 class ReleaseUpgradeIT {
 
     private static final String TOPIC = "outbox.event.order";
@@ -62,6 +64,10 @@ class ReleaseUpgradeIT {
     private static OutboxTable outbox;
     private static Topics topics;
     private static List<String> releasedObjects;
+
+    static List<ReleasedBuild> releases() {
+        return ReleasedBuild.selectedFrom(ReleasedBuild.V0_1_0);
+    }
 
     @BeforeParameterizedClassInvocation
     static void runTheRelease(ReleasedBuild release) throws Exception {

@@ -1,5 +1,9 @@
 package io.outboxcdc.it;
 
+import java.util.List;
+import java.util.Collections;
+import java.util.EnumSet;
+
 import org.apache.commons.io.FileUtils;
 
 import java.io.IOException;
@@ -15,7 +19,8 @@ public enum ReleasedBuild {
     V0_1_0("49f1ea1", "monitoring,polling-relay"),
     V0_2_0("baea5e3", "cli,polling-relay"),
     V0_3_0("ffb5f338", "dev/cli,polling-relay"),
-    V0_4_0("270e62cf", "dev/cli,polling-relay");
+    V0_4_0("270e62cf", "dev/cli,polling-relay"),
+    V0_5_0("5f797192", "dev/cli,polling-relay");
 
     private final String commit;
     private final String modules;
@@ -23,6 +28,12 @@ public enum ReleasedBuild {
     ReleasedBuild(String commit, String modules) {
         this.commit = commit;
         this.modules = modules;
+    }
+
+    /** The oldest and the newest release from {@code oldest} on, and with {@code -Pfull} those between them. */
+    public static List<ReleasedBuild> selectedFrom(ReleasedBuild oldest) {
+        ReleasedBuild newest = Collections.max(EnumSet.allOf(ReleasedBuild.class));
+        return List.copyOf(Boolean.getBoolean("it.all.releases") ? EnumSet.range(oldest, newest) : EnumSet.of(oldest, newest));
     }
 
     /** A built checkout. A release never changes, so {@code OUTBOX_RELEASES} may name a folder that outlives this build. */

@@ -1,5 +1,7 @@
 package io.outboxcdc.it;
 
+import org.junit.jupiter.params.provider.MethodSource;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.MethodOrderer;
@@ -29,7 +31,7 @@ import static org.awaitility.Awaitility.await;
 @RequiresProgram({"git", "tar", "mvn"})
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ParameterizedClass
-@EnumSource(value = ReleasedBuild.class, from = "V0_2_0")
+@MethodSource("releases")
 class ReleasedCommandsIT extends OperatedPipeline {
 
     private static Path release;
@@ -38,6 +40,10 @@ class ReleasedCommandsIT extends OperatedPipeline {
 
     @Parameter
     ReleasedBuild build;
+
+    static List<ReleasedBuild> releases() {
+        return ReleasedBuild.selectedFrom(ReleasedBuild.V0_2_0);
+    }
 
     @BeforeParameterizedClassInvocation
     static void installTheReleasedSql(ReleasedBuild build) throws Exception {

@@ -20,15 +20,15 @@ import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 
 /**
- * Runs {@code -Drepair.sequences} sequences of repairs, with consecutive seeds from {@code -Drepair.seed}. CI derives its seed from
- * the commit. A seed also decides the layout and whether letters hold their aggregates.
+ * Runs {@code -Drepair.sequences} sequences of repairs, with consecutive seeds from {@code -Drepair.seed}.
+ * A seed also decides the layout and whether letters hold their aggregates.
  * {@code -Drepair.pipelines} of each layout, at most three, run at once. {@code -Drepair.stride=8} keeps to the first seed's layout and mode.
  */
 @Tag("ci")
 class RepairModelIT extends OperatedPipeline {
     @Test
     void kafkaMatchesTheModelAfterEveryStep() throws Exception {
-        long first = Long.getLong("repair.seed", Long.getLong("it.slice.seed", 1));
+        long first = Long.getLong("repair.seed", 1);
         long stride = Long.getLong("repair.stride", 1);
         long sequences = Long.getLong("repair.sequences", 1);
         List<Layout> layouts = List.of(Layout.values());

@@ -14,7 +14,7 @@ import java.util.stream.LongStream;
 
 /**
  * Runs {@code -Droutine.sequences} sequences of routine operations, with consecutive seeds from {@code -Droutine.seed}, and
- * {@code -Droutine.pipelines} of them at once. CI derives its seed from the commit.
+ * {@code -Droutine.pipelines} of them at once.
  */
 @Tag("ci")
 class RoutineModelIT {
@@ -30,7 +30,7 @@ class RoutineModelIT {
 
     @Test
     void onlyARealLossPagesAndItsRowsSurviveRetention() {
-        long first = Long.getLong("routine.seed", Long.getLong("it.slice.seed", 1));
+        long first = Long.getLong("routine.seed", 1);
         ExecutorService threads = Executors.newFixedThreadPool(Integer.getInteger("routine.pipelines", 1));
         try (OutboxPipeline stack = TestStacks.startWithoutConnector(TestHome.options()
                 .withBrokerSettings(BROKER, Map.of())

@@ -56,10 +56,19 @@ class UpgradeUnderLoadIT {
     @Test
     @Tag("ci")
     void holdsCheckpointsAndFindingsSurviveTogether() throws Exception {
-        start(ReleasedBuild.V0_4_0, "hold");
+        assertAuditedPipelineSurvives(ReleasedBuild.V0_5_0);
+    }
+
+    @Test
+    void theFirstFormatOfCheckpointsAndFindingsSurvives() throws Exception {
+        assertAuditedPipelineSurvives(ReleasedBuild.V0_4_0);
+    }
+
+    private void assertAuditedPipelineSurvives(ReleasedBuild release) throws Exception {
+        start(release, "hold");
         List<UUID> held = new ArrayList<>();
         List<UUID> skipped = new ArrayList<>();
-        try (MonitorProcess monitor = auditor(ReleasedBuild.V0_4_0.home())) {
+        try (MonitorProcess monitor = auditor(release.home())) {
             awaitDelivery();
             awaitAudited();
             held.addAll(List.of(writeLetter(), outbox.insert(OutboxRow.of("order"))));

@@ -64,9 +64,11 @@ class SchemaUpgradeIT extends EachPostgresVersion {
         "0.2.0,command",
         "0.3.0,command",
         "0.4.0,command",
+        "0.5.0,command",
         "0.1.0,scripts",
         "0.3.0,scripts",
-        "0.4.0,scripts"
+        "0.4.0,scripts",
+        "0.5.0,scripts"
     })
     void anInstallationKeepsItsSettings(String release, String means) throws Exception {
         SqlScripts scripts =
@@ -149,7 +151,7 @@ class SchemaUpgradeIT extends EachPostgresVersion {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.3.0", "0.4.0"})
+    @CsvSource({"0.3.0", "0.4.0", "0.5.0"})
     void olderScriptsOverANewerInstallationAreNoticed(String release) throws Exception {
         database.apply();
 
