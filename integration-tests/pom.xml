@@ -324,7 +324,7 @@
             <!-- Kafka's default. -->
             <LOCAL_BROKER_TRANSACTION_VERSION>2</LOCAL_BROKER_TRANSACTION_VERSION>
             <!-- No image more to pull than the tests are about; they remove their containers themselves. -->
-            <TESTCONTAINERS_IMAGE_SUBSTITUTOR>io.outboxcdc.it.HelperImage</TESTCONTAINERS_IMAGE_SUBSTITUTOR>
+            <TESTCONTAINERS_IMAGE_SUBSTITUTOR>io.outboxcdc.it.fixture.HelperImage</TESTCONTAINERS_IMAGE_SUBSTITUTOR>
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
           </environmentVariables>
           <systemPropertyVariables>

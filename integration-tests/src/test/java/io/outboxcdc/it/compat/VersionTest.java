@@ -1,6 +1,6 @@
 package io.outboxcdc.it.compat;
 
-import io.outboxcdc.it.TestHome;
+import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.sql.SqlScripts;
 import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.it.OutboxTable;
-import io.outboxcdc.it.SharedPipeline;
-import io.outboxcdc.it.TestStacks;
+import io.outboxcdc.it.fixture.OutboxTable;
+import io.outboxcdc.it.fixture.SharedPipeline;
+import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.stack.LocalStack;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;

@@ -1,9 +1,9 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.it.CommandResult;
-import io.outboxcdc.it.TestMonitors;
-import io.outboxcdc.it.TestStacks;
+import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.TestMonitors;
+import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.stack.LocalStack;
 

@@ -1,8 +1,8 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.client.ledger.Aggregate;
-import io.outboxcdc.it.TestKafka;
-import io.outboxcdc.it.TestStacks;
+import io.outboxcdc.it.fixture.TestKafka;
+import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackProcess;
@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 
-import static io.outboxcdc.it.TestStacks.SOON;
+import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

@@ -1,8 +1,8 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.it.DocumentedBlocks;
-import io.outboxcdc.it.Shell;
 import io.outboxcdc.it.faults.WorkerInstallation.Software;
+import io.outboxcdc.it.fixture.DocumentedBlocks;
+import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.stack.ConnectorPlugin;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackSize;
@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-import static io.outboxcdc.it.TestStacks.SOON;
+import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**

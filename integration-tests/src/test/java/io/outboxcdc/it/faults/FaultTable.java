@@ -1,7 +1,7 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.client.ledger.Verdict;
-import io.outboxcdc.it.TestHome;
+import io.outboxcdc.it.fixture.TestHome;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

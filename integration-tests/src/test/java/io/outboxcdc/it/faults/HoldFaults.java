@@ -1,7 +1,7 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.cli.Outboxctl;
-import io.outboxcdc.it.OutboxTable;
+import io.outboxcdc.it.fixture.OutboxTable;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-import static io.outboxcdc.it.TestStacks.SOON;
+import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

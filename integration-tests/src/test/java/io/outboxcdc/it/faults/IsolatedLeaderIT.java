@@ -1,6 +1,5 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.it.IsolatedBroker;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Tag;

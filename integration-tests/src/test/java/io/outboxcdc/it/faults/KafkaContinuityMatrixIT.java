@@ -1,8 +1,8 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.it.CommandResult;
-import io.outboxcdc.it.TestHome;
-import io.outboxcdc.it.TestKafka;
+import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.TestHome;
+import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.StackProcess;
 import io.outboxcdc.stack.StackSize;

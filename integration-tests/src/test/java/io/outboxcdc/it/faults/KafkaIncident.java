@@ -1,10 +1,10 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.it.CommandResult;
-import io.outboxcdc.it.OutboxTable;
-import io.outboxcdc.it.TestKafka;
-import io.outboxcdc.it.TestStacks;
-import io.outboxcdc.it.Topics;
+import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.OutboxTable;
+import io.outboxcdc.it.fixture.TestKafka;
+import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.LocalStack;
 import org.apache.kafka.clients.admin.Admin;

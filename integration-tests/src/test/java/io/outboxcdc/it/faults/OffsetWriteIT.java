@@ -1,7 +1,7 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.it.CommandResult;
-import io.outboxcdc.it.TestKafka;
+import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.TestKafka;
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.outboxcdc.it.faults;
 
 import com.sun.security.auth.module.UnixSystem;
-import io.outboxcdc.it.DocumentedBlocks;
-import io.outboxcdc.it.ReservedPorts;
-import io.outboxcdc.it.Shell;
-import io.outboxcdc.it.TestHome;
+import io.outboxcdc.it.fixture.DocumentedBlocks;
+import io.outboxcdc.it.fixture.ReservedPorts;
+import io.outboxcdc.it.fixture.Shell;
+import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.sql.TestServer;
 import io.outboxcdc.stack.PostgresAddress;
 

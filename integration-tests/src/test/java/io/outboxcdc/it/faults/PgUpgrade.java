@@ -1,6 +1,6 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.it.Shell;
+import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.sql.PostgresVersion;
 
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.it.ConnectorVariant;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 
 import java.util.Map;
 

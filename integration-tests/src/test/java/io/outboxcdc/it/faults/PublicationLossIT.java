@@ -1,7 +1,7 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.client.ledger.Verdict;
-import io.outboxcdc.it.VerifyRun;
+import io.outboxcdc.it.fixture.VerifyRun;
 import io.outboxcdc.it.sql.PostgresVersion;
 import io.outboxcdc.it.sql.PublicationGuard;
 import io.outboxcdc.it.sql.ScriptFolder;

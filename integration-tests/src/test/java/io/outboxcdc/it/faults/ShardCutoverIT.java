@@ -1,6 +1,6 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.it.TestHome;
+import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.ConnectRest;
 import org.junit.jupiter.api.Tag;

@@ -1,7 +1,7 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.it.DocumentedSql;
-import io.outboxcdc.it.TestHome;
+import io.outboxcdc.it.fixture.DocumentedSql;
+import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.Test;

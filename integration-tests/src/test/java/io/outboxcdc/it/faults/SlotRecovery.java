@@ -1,7 +1,7 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.it.DocumentedBlocks;
-import io.outboxcdc.it.Shell;
+import io.outboxcdc.it.fixture.DocumentedBlocks;
+import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.OutboxPipeline;
 

@@ -1,7 +1,7 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.it.DocumentedBlocks;
-import io.outboxcdc.it.ReservedPorts;
+import io.outboxcdc.it.fixture.DocumentedBlocks;
+import io.outboxcdc.it.fixture.ReservedPorts;
 import io.outboxcdc.it.sql.BaseBackup;
 import io.outboxcdc.it.sql.PostgresVersion;
 import io.outboxcdc.it.sql.TestServer;

@@ -7,7 +7,7 @@ import io.outboxcdc.client.ledger.Aggregate;
 import io.outboxcdc.client.ledger.Ledger;
 import io.outboxcdc.client.ledger.Verdict;
 import io.outboxcdc.devcli.demo.EventReader;
-import io.outboxcdc.it.TestHome;
+import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.operations.topic.ArrivedEvent;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.LocalStack;

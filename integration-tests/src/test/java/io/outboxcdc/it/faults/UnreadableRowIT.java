@@ -1,7 +1,7 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.admin.connect.TaskFailure;
-import io.outboxcdc.it.OutboxTable;
+import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.sql.PostgresVersion;
 import io.outboxcdc.it.sql.TestServer;
 import io.outboxcdc.stack.ConnectorStatus;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 
-import static io.outboxcdc.it.TestStacks.SOON;
+import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

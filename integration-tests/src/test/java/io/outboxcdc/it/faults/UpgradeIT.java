@@ -1,6 +1,6 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.it.DocumentedBlocks;
+import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.sql.PostgresVersion;
 import io.outboxcdc.it.sql.ScriptFolder;
 import io.outboxcdc.it.sql.TestServer;
@@ -23,7 +23,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 
-import static io.outboxcdc.it.TestStacks.SOON;
+import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

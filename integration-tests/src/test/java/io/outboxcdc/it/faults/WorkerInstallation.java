@@ -1,6 +1,6 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.it.TestHome;
+import io.outboxcdc.it.fixture.TestHome;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.outboxcdc.it.inbox;
 
-import io.outboxcdc.it.LoggedProcess;
+import io.outboxcdc.it.fixture.LoggedProcess;
 
 import java.nio.file.Path;
 import java.util.Map;

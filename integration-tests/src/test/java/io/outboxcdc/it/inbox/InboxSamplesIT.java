@@ -1,7 +1,7 @@
 package io.outboxcdc.it.inbox;
 
 import io.outboxcdc.client.inbox.InboxConsumer;
-import io.outboxcdc.it.DocumentedSql;
+import io.outboxcdc.it.fixture.DocumentedSql;
 import io.outboxcdc.it.samples.BillingConsumer;
 import io.outboxcdc.it.samples.DocumentReference;
 import io.outboxcdc.it.samples.DocumentStore;
@@ -20,7 +20,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Random;
 
-import static io.outboxcdc.it.TestStacks.SOON;
+import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;

@@ -1,8 +1,8 @@
 package io.outboxcdc.it.inbox;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.outboxcdc.it.SharedPipeline;
-import io.outboxcdc.it.SqlDatabase;
+import io.outboxcdc.it.fixture.SharedPipeline;
+import io.outboxcdc.it.fixture.SqlDatabase;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.apache.kafka.clients.admin.Admin;

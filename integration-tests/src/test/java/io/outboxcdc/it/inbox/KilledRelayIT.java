@@ -1,7 +1,7 @@
 package io.outboxcdc.it.inbox;
 
-import io.outboxcdc.it.RelayProcess;
-import io.outboxcdc.it.RelayStack;
+import io.outboxcdc.it.fixture.RelayProcess;
+import io.outboxcdc.it.fixture.RelayStack;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,7 +1,7 @@
 package io.outboxcdc.it.platforms;
 
-import io.outboxcdc.it.LoggedProcess;
-import io.outboxcdc.it.ReservedPorts;
+import io.outboxcdc.it.fixture.LoggedProcess;
+import io.outboxcdc.it.fixture.ReservedPorts;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,9 +1,8 @@
 package io.outboxcdc.it.platforms;
 
-import io.outboxcdc.it.ConnectorVariant;
-import io.outboxcdc.it.MySqlPipeline;
-import io.outboxcdc.it.MySqlServer.Flavor;
-import io.outboxcdc.it.RequiresProgram;
+import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.it.platforms.MySqlServer.Flavor;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.JvmProfile;
 import org.junit.jupiter.api.Tag;
@@ -15,8 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
 
-import static io.outboxcdc.it.MySqlPipeline.EVENTS;
-import static io.outboxcdc.it.MySqlPipeline.insert;
+import static io.outboxcdc.it.platforms.MySqlPipeline.EVENTS;
+import static io.outboxcdc.it.platforms.MySqlPipeline.insert;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;

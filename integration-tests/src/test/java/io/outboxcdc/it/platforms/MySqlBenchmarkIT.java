@@ -1,10 +1,9 @@
 package io.outboxcdc.it.platforms;
 
-import io.outboxcdc.it.ConnectorVariant;
-import io.outboxcdc.it.MySqlPipeline;
-import io.outboxcdc.it.MySqlServer.Flavor;
-import io.outboxcdc.it.RequiresProgram;
-import io.outboxcdc.it.TestStacks;
+import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.it.platforms.MySqlServer.Flavor;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.JvmProfile;
 import org.apache.kafka.clients.admin.Admin;
@@ -23,7 +22,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-import static io.outboxcdc.it.MySqlPipeline.insert;
+import static io.outboxcdc.it.platforms.MySqlPipeline.insert;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

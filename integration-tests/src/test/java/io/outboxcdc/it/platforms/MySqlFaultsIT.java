@@ -1,9 +1,8 @@
 package io.outboxcdc.it.platforms;
 
-import io.outboxcdc.it.MySqlPipeline;
-import io.outboxcdc.it.MySqlPipeline.Message;
-import io.outboxcdc.it.MySqlServer.Flavor;
-import io.outboxcdc.it.RequiresProgram;
+import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.it.platforms.MySqlPipeline.Message;
+import io.outboxcdc.it.platforms.MySqlServer.Flavor;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.JvmProfile;
 import io.outboxcdc.stack.StackProcess;
@@ -20,9 +19,9 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-import static io.outboxcdc.it.MySqlPipeline.EVENTS;
-import static io.outboxcdc.it.MySqlPipeline.LETTERS;
-import static io.outboxcdc.it.MySqlPipeline.insert;
+import static io.outboxcdc.it.platforms.MySqlPipeline.EVENTS;
+import static io.outboxcdc.it.platforms.MySqlPipeline.LETTERS;
+import static io.outboxcdc.it.platforms.MySqlPipeline.insert;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

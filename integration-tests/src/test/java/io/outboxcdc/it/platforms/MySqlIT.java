@@ -1,11 +1,9 @@
 package io.outboxcdc.it.platforms;
 
-import io.outboxcdc.it.ConnectorVariant;
-import io.outboxcdc.it.MySqlPipeline;
-import io.outboxcdc.it.MySqlPipeline.Message;
-import io.outboxcdc.it.MySqlServer;
-import io.outboxcdc.it.MySqlServer.Flavor;
-import io.outboxcdc.it.RequiresProgram;
+import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.it.platforms.MySqlPipeline.Message;
+import io.outboxcdc.it.platforms.MySqlServer.Flavor;
 import io.outboxcdc.stack.JvmProfile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,10 +15,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import static io.outboxcdc.it.MySqlPipeline.EVENTS;
-import static io.outboxcdc.it.MySqlPipeline.LETTERS;
-import static io.outboxcdc.it.MySqlPipeline.documentedSql;
-import static io.outboxcdc.it.MySqlPipeline.insert;
+import static io.outboxcdc.it.platforms.MySqlPipeline.EVENTS;
+import static io.outboxcdc.it.platforms.MySqlPipeline.LETTERS;
+import static io.outboxcdc.it.platforms.MySqlPipeline.documentedSql;
+import static io.outboxcdc.it.platforms.MySqlPipeline.insert;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;

@@ -1,9 +1,7 @@
 package io.outboxcdc.it.platforms;
 
-import io.outboxcdc.it.MySqlPipeline;
-import io.outboxcdc.it.MySqlServer;
-import io.outboxcdc.it.MySqlServer.Flavor;
-import io.outboxcdc.it.RequiresProgram;
+import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.it.platforms.MySqlServer.Flavor;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.JvmProfile;
@@ -15,8 +13,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 
-import static io.outboxcdc.it.MySqlPipeline.EVENTS;
-import static io.outboxcdc.it.MySqlPipeline.insert;
+import static io.outboxcdc.it.platforms.MySqlPipeline.EVENTS;
+import static io.outboxcdc.it.platforms.MySqlPipeline.insert;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

@@ -1,10 +1,9 @@
 package io.outboxcdc.it.platforms;
 
-import io.outboxcdc.it.MySqlPipeline;
-import io.outboxcdc.it.MySqlServer.Flavor;
-import io.outboxcdc.it.ReleasedBuild;
-import io.outboxcdc.it.RequiresProgram;
-import io.outboxcdc.it.TestHome;
+import io.outboxcdc.it.fixture.ReleasedBuild;
+import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.it.fixture.TestHome;
+import io.outboxcdc.it.platforms.MySqlServer.Flavor;
 import io.outboxcdc.stack.JvmProfile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,9 +14,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 
-import static io.outboxcdc.it.MySqlPipeline.EVENTS;
-import static io.outboxcdc.it.MySqlPipeline.LETTERS;
-import static io.outboxcdc.it.MySqlPipeline.insert;
+import static io.outboxcdc.it.platforms.MySqlPipeline.EVENTS;
+import static io.outboxcdc.it.platforms.MySqlPipeline.LETTERS;
+import static io.outboxcdc.it.platforms.MySqlPipeline.insert;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The table, offset and schema history of 0.4.0 work with the current router and Debezium. */

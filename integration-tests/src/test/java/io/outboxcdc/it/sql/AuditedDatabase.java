@@ -8,7 +8,7 @@ import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.it.ConnectorVariant;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.operations.audit.Audit;
 import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.sql.SqlScripts;

@@ -2,7 +2,7 @@ package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.it.ConnectorVariant;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.operations.audit.Audit;
 import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.sql.SqlScripts;

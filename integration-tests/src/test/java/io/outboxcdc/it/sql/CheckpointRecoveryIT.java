@@ -1,7 +1,7 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.it.TableReads;
+import io.outboxcdc.it.fixture.TableReads;
 import io.outboxcdc.sql.SqlScripts;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;

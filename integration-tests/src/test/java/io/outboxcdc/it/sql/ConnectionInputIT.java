@@ -1,8 +1,8 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.internal.read.PostgresReader;
-import io.outboxcdc.it.CommandResult;
-import io.outboxcdc.it.RequiresProgram;
+import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.relay.database.Database;
 import io.outboxcdc.service.ConfigurationFile;

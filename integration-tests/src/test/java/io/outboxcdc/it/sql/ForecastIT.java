@@ -1,7 +1,7 @@
 package io.outboxcdc.it.sql;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.it.TestMonitors;
+import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.monitor.SlotMonitor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

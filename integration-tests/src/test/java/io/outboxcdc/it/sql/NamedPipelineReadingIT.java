@@ -5,7 +5,7 @@ import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.PendingReplay;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
-import io.outboxcdc.it.TestMonitors;
+import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;

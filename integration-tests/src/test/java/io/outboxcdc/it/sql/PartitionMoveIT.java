@@ -1,7 +1,7 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.client.upkeep.UpkeepStep.Kind;
-import io.outboxcdc.it.DocumentedSql;
+import io.outboxcdc.it.fixture.DocumentedSql;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -1,7 +1,7 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.it.DocumentedSql;
+import io.outboxcdc.it.fixture.DocumentedSql;
 import io.outboxcdc.operations.slot.Loss;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotDatabase;

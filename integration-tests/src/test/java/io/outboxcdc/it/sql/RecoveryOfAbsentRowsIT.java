@@ -2,7 +2,7 @@ package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.it.ConnectorVariant;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.operations.slot.OlderRows;
 import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.operations.slot.SlotReplay;

@@ -1,7 +1,7 @@
 package io.outboxcdc.it.sql;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.it.TestMonitors;
+import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.monitor.SlotMonitor;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import static io.outboxcdc.it.TestStacks.SOON;
+import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

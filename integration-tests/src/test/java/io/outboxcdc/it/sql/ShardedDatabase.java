@@ -8,7 +8,7 @@ import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.it.CommandResult;
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.sql.SqlScripts;
 
 import java.sql.Connection;

@@ -1,7 +1,7 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.it.DocumentedSql;
+import io.outboxcdc.it.fixture.DocumentedSql;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.SqlScripts.Applied;
 import org.awaitility.Awaitility;

@@ -20,7 +20,7 @@ import io.outboxcdc.admin.internal.state.StateDecision;
 import io.outboxcdc.admin.internal.state.StateFinding;
 import io.outboxcdc.admin.internal.state.Thresholds;
 import io.outboxcdc.admin.internal.state.TimeLag;
-import io.outboxcdc.it.TestMonitors;
+import io.outboxcdc.it.fixture.TestMonitors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

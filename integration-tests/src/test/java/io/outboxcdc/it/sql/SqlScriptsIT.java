@@ -1,6 +1,6 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.it.RequiresProgram;
+import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.SqlScripts.Applied;
 import org.flywaydb.core.Flyway;

@@ -1,6 +1,6 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.it.Shell;
+import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.SharedMemory;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;

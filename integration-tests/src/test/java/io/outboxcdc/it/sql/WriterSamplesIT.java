@@ -1,7 +1,7 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.it.DocumentedSql;
-import io.outboxcdc.it.TestHome;
+import io.outboxcdc.it.fixture.DocumentedSql;
+import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.samples.JdbcOrders;
 import io.outboxcdc.it.samples.JooqOrders;
 import io.outboxcdc.it.samples.JpaOrders;

@@ -1,6 +1,6 @@
 package io.outboxcdc.it.platforms.brokers;
 
-import io.outboxcdc.it.DocumentedBlocks;
+import io.outboxcdc.it.fixture.DocumentedBlocks;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

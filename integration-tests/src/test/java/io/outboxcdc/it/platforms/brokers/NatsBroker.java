@@ -6,8 +6,8 @@ import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.PushSubscribeOptions;
-import io.outboxcdc.it.LoggedProcess;
-import io.outboxcdc.it.ReservedPorts;
+import io.outboxcdc.it.fixture.LoggedProcess;
+import io.outboxcdc.it.fixture.ReservedPorts;
 
 import java.io.IOException;
 import java.net.URI;

@@ -1,7 +1,7 @@
 package io.outboxcdc.it.platforms.brokers;
 
-import io.outboxcdc.it.LoggedProcess;
-import io.outboxcdc.it.RequiresProgram;
+import io.outboxcdc.it.fixture.LoggedProcess;
+import io.outboxcdc.it.fixture.RequiresProgram;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;

@@ -3,8 +3,8 @@ package io.outboxcdc.it.platforms.brokers;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.Delivery;
-import io.outboxcdc.it.LoggedProcess;
-import io.outboxcdc.it.ReservedPorts;
+import io.outboxcdc.it.fixture.LoggedProcess;
+import io.outboxcdc.it.fixture.ReservedPorts;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.outboxcdc.it.platforms.brokers;
 
-import io.outboxcdc.it.RequiresProgram;
+import io.outboxcdc.it.fixture.RequiresProgram;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;

@@ -1,12 +1,12 @@
 package io.outboxcdc.it.platforms.brokers;
 
-import io.outboxcdc.it.CommandResult;
-import io.outboxcdc.it.LoggedProcess;
-import io.outboxcdc.it.ReleasedBuild;
-import io.outboxcdc.it.ReservedPorts;
-import io.outboxcdc.it.Shell;
-import io.outboxcdc.it.TestHome;
-import io.outboxcdc.it.TestMonitors;
+import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.LoggedProcess;
+import io.outboxcdc.it.fixture.ReleasedBuild;
+import io.outboxcdc.it.fixture.ReservedPorts;
+import io.outboxcdc.it.fixture.Shell;
+import io.outboxcdc.it.fixture.TestHome;
+import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.PostgresVersion;
 import io.outboxcdc.it.sql.TestServer;
 import org.awaitility.Awaitility;

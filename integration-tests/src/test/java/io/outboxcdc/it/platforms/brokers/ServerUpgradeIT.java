@@ -1,8 +1,8 @@
 package io.outboxcdc.it.platforms.brokers;
 
-import io.outboxcdc.it.ReleasedBuild;
-import io.outboxcdc.it.RequiresProgram;
-import io.outboxcdc.it.TestHome;
+import io.outboxcdc.it.fixture.ReleasedBuild;
+import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.it.fixture.TestHome;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;

@@ -1,0 +1,407 @@
+package io.outboxcdc.it.architecture;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.lang.ArchRule;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.sql.internal.task.Jdbc;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.junit.jupiter.api.Test;
+
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.Statement;
+import java.util.List;
+import java.util.stream.Stream;
+
+import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What would break: a module that can no longer be used without the ones above it. */
+class ModuleArrowsTest {
+
+    private static final Path HOME = Path.of("..");
+    private static final JavaClasses OURS = new ClassFileImporter()
+            .importPaths(Stream.of(
+                            "smt-outbox-router",
+                            "core/outbox-sql",
+                            "outbox-client",
+                            "core/service",
+                            "core/outbox-admin",
+                            "dev/local-stack",
+                            "monitoring",
+                            "polling-relay",
+                            "dev/benchmarks",
+                            "core/outbox-operations",
+                            "outbox-spring-boot-starter",
+                            "outbox-spring-boot-test",
+                            "dev/local-broker",
+                            "dev/cli",
+                            "cli")
+                    .map(module -> HOME.resolve(module).resolve("target/classes"))
+                    .toList());
+
+    @Test
+    void everyModuleIsLookedAt() {
+        for (String module : List.of(
+                "router",
+                "client",
+                "service",
+                "stack",
+                "monitor",
+                "relay",
+                "bench",
+                "cli",
+                "admin",
+                "sql",
+                "operations",
+                "devcli")) {
+            assertThat(OURS.stream().filter(type -> type.getPackageName().startsWith("io.outboxcdc." + module)))
+                    .as(module)
+                    .isNotEmpty();
+        }
+    }
+
+    @Test
+    void theRouterNeedsOnlyDebeziumConnectAndWhatTheWorkerBrings() {
+        ArchRule rule = classes()
+                .that()
+                .resideInAPackage("io.outboxcdc.router..")
+                .should()
+                .onlyDependOnClassesThat(resideInAnyPackage(
+                        "io.outboxcdc.router..",
+                        "io.outboxcdc.sql.internal.task..",
+                        "java..",
+                        "io.debezium..",
+                        "org.postgresql..",
+                        "org.apache.kafka..",
+                        "com.fasterxml.jackson..",
+                        "org.slf4j..",
+                        "org.jspecify.annotations.."))
+                .because("its jar is dropped into the connector's folder alone");
+
+        rule.check(OURS);
+    }
+
+    @Test
+    void theCodeSharedWithThePluginNeedsOnlyTheJdk() {
+        String shared = "io.outboxcdc.sql.internal.task..";
+        classes()
+                .that()
+                .resideInAPackage(shared)
+                .should()
+                .onlyDependOnClassesThat(resideInAnyPackage(shared, "java..", "org.jspecify.annotations.."))
+                .because("it is shaded into the plugin's jar without the rest of its module")
+                .check(OURS);
+    }
+
+    @Test
+    void theLedgerNeedsOnlyTheJdk() {
+        ArchRule rule = classes()
+                .that()
+                .resideInAPackage("io.outboxcdc.client.ledger..")
+                .should()
+                .onlyDependOnClassesThat(
+                        resideInAnyPackage("io.outboxcdc.client.ledger..", "java..", "org.jspecify.annotations.."))
+                .because("it judges every pipeline, whatever reads and writes it");
+
+        rule.check(OURS);
+    }
+
+    @Test
+    void theWriterNeedsTheJdkAndUsesWhatTheApplicationHas() {
+        ArchRule rule = classes()
+                .that()
+                .resideInAPackage("io.outboxcdc.client.outbox..")
+                .should()
+                .onlyDependOnClassesThat(resideInAnyPackage(
+                                "io.outboxcdc.client.outbox..",
+                                "io.outboxcdc.sql..",
+                                "java..",
+                                "com.fasterxml.uuid..",
+                                "org.jspecify.annotations..")
+                        .or(resideInAnyPackage("com.fasterxml.jackson..", "tools.jackson..", "io.opentelemetry..")))
+                .because("it goes into every application that writes");
+
+        rule.check(OURS);
+    }
+
+    @Test
+    void optionalDependenciesOfTheWriterAreTouchedByOneClassEach() {
+        ArchRule rule = noClasses()
+                .that()
+                .resideInAPackage("io.outboxcdc.client.outbox..")
+                .and()
+                .doNotHaveSimpleName("JacksonJson")
+                .and()
+                .doNotHaveSimpleName("Jackson3Json")
+                .and()
+                .doNotHaveSimpleName("OpenTelemetryTraceContext")
+                .should()
+                .dependOnClassesThat(
+                        resideInAnyPackage("com.fasterxml.jackson..", "tools.jackson..", "io.opentelemetry.."))
+                .because("any other class must load when they are not there");
+
+        rule.check(OURS);
+    }
+
+    @Test
+    void theUpkeepNeedsOnlyTheJdk() {
+        ArchRule rule = classes()
+                .that()
+                .resideInAPackage("io.outboxcdc.client.upkeep..")
+                .should()
+                .onlyDependOnClassesThat(resideInAnyPackage(
+                        "io.outboxcdc.client.upkeep..",
+                        "io.outboxcdc.client.internal..",
+                        "io.outboxcdc.sql..",
+                        "java..",
+                        "org.jspecify.annotations.."))
+                .because("an application and the command line run it");
+
+        rule.check(OURS);
+    }
+
+    @Test
+    void theInboxNeedsTheJdkAndItsConsumerTheKafkaClients() {
+        ArchRule rule = classes()
+                .that()
+                .resideInAPackage("io.outboxcdc.client.inbox..")
+                .should()
+                .onlyDependOnClassesThat(resideInAnyPackage(
+                        "io.outboxcdc.client.inbox..",
+                        "io.outboxcdc.client.internal..",
+                        "io.outboxcdc.sql..",
+                        "java..",
+                        "javax.sql..",
+                        "org.apache.kafka..",
+                        "org.jspecify.annotations.."))
+                .because("it goes into every application that consumes");
+
+        rule.check(OURS);
+    }
+
+    @Test
+    void theInboxItselfLoadsWithoutTheKafkaClients() {
+        ArchRule rule = noClasses()
+                .that()
+                .haveNameMatching(
+                        "io\\.outboxcdc\\.client\\.inbox\\.(Inbox|InboxRetention|WaitingMessages|Transaction|HandlersConnection)")
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("org.apache.kafka.."))
+                .because("who has a consumer loop of another make uses the inbox alone");
+
+        rule.check(OURS);
+    }
+
+    @Test
+    void nothingBelowKnowsTheCommandLine() {
+        ArchRule rule = noClasses()
+                .that()
+                .resideOutsideOfPackages("io.outboxcdc.cli..", "io.outboxcdc.devcli..")
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("io.outboxcdc.cli..", "picocli.."));
+
+        rule.check(OURS);
+    }
+
+    @Test
+    void onlyTheDevelopmentCommandsKnowTheBenchmarks() {
+        ArchRule rule = noClasses()
+                .that()
+                .resideOutsideOfPackages("io.outboxcdc.devcli..", "io.outboxcdc.bench..")
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("io.outboxcdc.bench..", "org.openjdk.jmh.."));
+
+        rule.check(OURS);
+    }
+
+    @Test
+    void theMonitorRunsByItself() {
+        ArchRule rule = noClasses()
+                .that()
+                .resideInAPackage("io.outboxcdc.monitor..")
+                .should()
+                .dependOnClassesThat(
+                        resideInAnyPackage("io.outboxcdc.router..", "io.outboxcdc.stack..", "io.debezium.."))
+                .because("it watches any pipeline, wherever that came from");
+
+        rule.check(OURS);
+    }
+
+    @Test
+    void theAuditLoadsNeitherDebeziumNorConnect() {
+        String[] comparison = {
+            "io.outboxcdc.operations",
+            "..operations.audit",
+            "..operations.checkpoint",
+            "..operations.delivery",
+            "..operations.verify",
+            "..operations.table",
+            "..operations.topic"
+        };
+        noClasses()
+                .that()
+                .resideInAnyPackage(comparison)
+                .or()
+                .resideInAPackage("io.outboxcdc.monitor..")
+                .should()
+                .dependOnClassesThat(resideInAPackage("io.outboxcdc.operations..")
+                        .and(not(resideInAnyPackage(comparison)))
+                        .or(resideInAnyPackage("io.outboxcdc.router..", "io.debezium..", "org.apache.kafka.connect..")))
+                .because("the monitor ships outbox-operations without its dependencies")
+                .check(OURS);
+    }
+
+    @Test
+    void ofTheClientTheMonitorKnowsOnlyTheUpkeep() {
+        ArchRule rule = noClasses()
+                .that()
+                .resideInAPackage("io.outboxcdc.monitor..")
+                .and()
+                .doNotHaveSimpleName("UpkeepSchedule")
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("io.outboxcdc.client.."))
+                .because("upkeep is the one thing that the monitor does to an outbox");
+
+        rule.check(OURS);
+    }
+
+    @Test
+    void theMonitorsJudgementNeedsOnlyTheJdk() {
+        ArchRule rule = classes()
+                .that()
+                .resideInAPackage("io.outboxcdc.admin.internal.state..")
+                .should()
+                .onlyDependOnClassesThat(resideInAnyPackage(
+                        "io.outboxcdc.admin.internal.state..",
+                        "io.outboxcdc.admin..",
+                        "io.outboxcdc.sql.internal.task..",
+                        "org.postgresql.replication",
+                        "java..",
+                        "org.jspecify.annotations.."));
+
+        rule.check(OURS);
+    }
+
+    @Test
+    void theServiceKnowsNoOtherModule() {
+        ArchRule rule = noClasses()
+                .that()
+                .resideInAPackage("io.outboxcdc.service..")
+                .should()
+                .dependOnClassesThat(
+                        resideInAPackage("io.outboxcdc..").and(resideOutsideOfPackage("io.outboxcdc.service..")))
+                .because("monitor and relay both stand on it");
+
+        rule.check(OURS);
+    }
+
+    @Test
+    void theRelayKnowsTheRouterTheServiceAndNoOtherModule() {
+        ArchRule rule = noClasses()
+                .that()
+                .resideInAPackage("io.outboxcdc.relay..")
+                .should()
+                .dependOnClassesThat(resideInAnyPackage(
+                        "io.outboxcdc.client..",
+                        "io.outboxcdc.stack..",
+                        "io.outboxcdc.monitor..",
+                        "io.outboxcdc.bench..",
+                        "io.outboxcdc.cli.."))
+                .because("it runs by itself, and publishes what the router makes");
+
+        rule.check(OURS);
+    }
+
+    @Test
+    void nobodyKnowsTheRelay() {
+        ArchRule rule = noClasses()
+                .that()
+                .resideOutsideOfPackage("io.outboxcdc.relay..")
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("io.outboxcdc.relay.."))
+                .because("it is one of two ways, and the other does without");
+
+        rule.check(OURS);
+    }
+
+    @Test
+    void whatTheRelayDecidesNeedsOnlyTheJdk() {
+        ArchRule rule = classes()
+                .that()
+                .resideInAPackage("io.outboxcdc.relay.core..")
+                .should()
+                .onlyDependOnClassesThat(
+                        resideInAnyPackage("io.outboxcdc.relay.core..", "java..", "org.jspecify.annotations.."));
+
+        rule.check(OURS);
+    }
+
+    @Test
+    void theStackKnowsNeitherTheRouterNorDebeziumNorTheClient() {
+        ArchRule rule = noClasses()
+                .that()
+                .resideInAPackage("io.outboxcdc.stack..")
+                .should()
+                .dependOnClassesThat(
+                        resideInAnyPackage("io.outboxcdc.router..", "io.outboxcdc.client..", "io.debezium.."))
+                .because("the worker loads them from its plugin path, as it does for users");
+
+        rule.check(OURS);
+    }
+
+    @Test
+    void packagesFormNoCycle() {
+        slices().matching("io.outboxcdc.(**)").should().beFreeOfCycles().check(OURS);
+    }
+
+    @Test
+    void productionCommandsNeedNeitherTheLocalStackNorTheMonitor() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("io.outboxcdc.cli..", "io.outboxcdc.operations..")
+                .should()
+                .dependOnClassesThat(
+                        resideInAnyPackage("io.outboxcdc.stack..", "io.outboxcdc.monitor..", "io.outboxcdc.devcli.."))
+                .check(OURS);
+    }
+
+    @Test
+    void commandPackagesDoNotImportEachOther() {
+        slices().matching("io.outboxcdc.cli.(*)..")
+                .should()
+                .notDependOnEachOther()
+                .ignoreDependency(alwaysTrue(), resideInAnyPackage("..cli.arguments", "..cli.console", "..cli.report"))
+                .because("shared logic belongs in outbox-operations")
+                .check(OURS);
+    }
+
+    @Test
+    void commandsRunNoSqlAndConsumeNoTopic() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.outboxcdc.cli..")
+                .should()
+                .dependOnClassesThat(assignableTo(Statement.class)
+                        .or(assignableTo(Consumer.class))
+                        .or(belongToAnyOf(ResultSet.class, Sql.class, Jdbc.class)))
+                .orShould()
+                .callMethodWhere(target(owner(assignableTo(Connection.class))).and(not(target(name("close")))))
+                .because("commands only parse, prompt and print")
+                .check(OURS);
+    }
+}

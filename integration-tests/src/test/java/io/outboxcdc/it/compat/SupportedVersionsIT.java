@@ -1,0 +1,192 @@
+package io.outboxcdc.it.compat;
+
+import io.outboxcdc.it.faults.WorkerInstallation;
+import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.ConvertedOutbox;
+import io.outboxcdc.it.fixture.OutboxTable;
+import io.outboxcdc.it.fixture.Releases;
+import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.it.fixture.SharedPipeline;
+import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.it.fixture.Topics;
+import io.outboxcdc.it.fixture.WorkerMetrics;
+import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.stack.ConnectorStatus;
+import io.outboxcdc.stack.OutboxPipeline;
+import io.outboxcdc.stack.StackOptions;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+
+import static io.outboxcdc.it.fixture.ConnectorVariant.ROUTER;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** The supported versions of Connect and Debezium, on real workers that share one broker and one PostgreSQL. */
+@RequiresProgram("mvn")
+class SupportedVersionsIT {
+
+    private static final Duration SOON = Duration.ofSeconds(90);
+    private static final int INVALID_ROW = 550;
+    private static final List<String> EVENTS = IntStream.rangeClosed(0, 1_000)
+            .filter(row -> row != INVALID_ROW)
+            .mapToObj(String::valueOf)
+            .toList();
+
+    @TempDir
+    static Path home;
+
+    private static OutboxPipeline pipeline;
+    private static WorkerInstallation installation;
+
+    private String name = "";
+
+    @AfterEach
+    void stopWorker() {
+        if (pipeline != null && pipeline.stack().connectProcess().isAlive()) {
+            try {
+                connect().delete(name);
+            } finally {
+                pipeline.stack().connectProcess().stop();
+            }
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        if (pipeline != null) {
+            pipeline.close();
+        }
+    }
+
+    @Test
+    @Tag("ci")
+    void theArchiveRunsOnTheOldestConnect() throws Exception {
+        theConnectorResumesInsideATransaction("3.7.2", Releases.CURRENT);
+    }
+
+    @ParameterizedTest(name = "Connect {0}, Debezium {1}")
+    @Tag("full")
+    @CsvSource({
+        "3.8.1, current",
+        "3.9.2, current",
+        "3.9.2, 3.2.2.Final",
+        "4.0.2, current",
+        "4.1.1, current",
+        "4.2.2, 3.4.3.Final",
+        "4.2.2, 3.7.1.Final"
+    })
+    void theConnectorResumesInsideATransaction(String connect, String debezium) throws Exception {
+        ConnectorVariant connector = prepare(connect, debezium);
+        connect().put(name, connector.with(ROUTER + "on.invalid.event", "fail").json());
+        assertThat(awaitFailure()).contains("PAYLOAD_MISSING");
+
+        Path log = pipeline.stack().connectProcess().log();
+        int logged = Files.readString(log).length();
+        connect().put(name, connector.json());
+
+        assertDeliveredOnce();
+        assertThat(Files.readString(log).substring(logged))
+                .contains("Reading slot ")
+                .doesNotContain("Cannot access the task", "Cannot read topic settings", "Cannot tune");
+        assertARejectedEventBecomesALetter();
+    }
+
+    @ParameterizedTest(name = "Connect {0}, Debezium {1}")
+    @Tag("full")
+    @CsvSource({"3.7.2, 2.7.4.Final", "3.9.2, 3.1.2.Final"})
+    void withAnOlderDebeziumTheConnectorRefusesToStartAndTheTransformWorks(String connect, String debezium)
+            throws Exception {
+        ConnectorVariant connector = prepare(connect, debezium);
+        String stock = "io.debezium.connector.postgresql.PostgresConnector";
+        connect().put(name, connector.json());
+        assertThat(awaitFailure()).contains(debezium, "connector.class", stock);
+
+        connect().put(name, connector.with("connector.class", stock).json());
+
+        assertDeliveredOnce();
+    }
+
+    /** Starts a worker, and writes one transaction with an invalid row in the middle. */
+    private ConnectorVariant prepare(String connect, String debezium) throws Exception {
+        name = ("v" + connect + "_" + debezium.replace(".Final", "")).replace('.', '_');
+        if (installation == null) {
+            installation = WorkerInstallation.in(home);
+        }
+        Releases.install(installation, connect, debezium);
+        if (pipeline == null) {
+            SharedPipeline.stopIdle();
+            pipeline = TestStacks.startWithoutConnector(StackOptions.of(home));
+        } else {
+            pipeline.stack().connectProcess().start();
+        }
+        assertThat(connect().plugins()).anyMatch(plugin -> plugin.version().equals(connect));
+
+        OutboxTable database = new OutboxTable(pipeline.stack().postgres());
+        ConnectorVariant connector = ConnectorVariant.named(name).with("max.batch.size", "100");
+        connector.createTable(database, "jsonb");
+        database.execute("""
+                INSERT INTO public.%1$s (id, aggregate_type, aggregate_id, event_type, payload)
+                SELECT gen_random_uuid(), '%1$s', '1', 'Happened', to_jsonb(nullif(n, %2$d)) FROM generate_series(0, 1000) n
+                """.formatted(name, INVALID_ROW));
+        return connector;
+    }
+
+    private void assertARejectedEventBecomesALetter() throws Exception {
+        try (Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
+            ConvertedOutbox outbox = new ConvertedOutbox(pipeline.stack(), topics, name);
+            outbox.connector("""
+                    value.converter=IntegerConverter transforms=outbox,cast transforms.cast.spec=int32
+                    transforms.cast.type=org.apache.kafka.connect.transforms.Cast$Value""").deploy(connect());
+
+            UUID rejected = outbox.insert("1", "{}");
+
+            assertThat(outbox.await(outbox.events(), outbox.insert("1", "7")).value())
+                    .containsExactly(0, 0, 0, 7);
+            assertThat(Topics.headers(outbox.await(outbox.letters(), rejected)))
+                    .contains("outbox.error.reason=TRANSFORM_FAILED");
+        }
+    }
+
+    private String awaitFailure() {
+        return await().atMost(SOON)
+                .until(
+                        () -> connect().status(name),
+                        status -> status.filter(ConnectorStatus::hasFailed).isPresent())
+                .toString();
+    }
+
+    private void assertDeliveredOnce() throws Exception {
+        try (Topics topics = new Topics(pipeline.stack().bootstrapServers());
+                WorkerMetrics metrics = WorkerMetrics.of(pipeline.stack().connectProcess())) {
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(topics.records("outbox.event." + name))
+                            .as(() -> connect().status(name).toString())
+                            .extracting(record -> new String(record.value(), UTF_8))
+                            .isEqualTo(EVENTS));
+            assertThat(metrics.ofTransform(name, ",reason=PAYLOAD_MISSING", "dead-letter-total"))
+                    .contains(1L);
+
+            connect().delete(name);
+            await().atMost(SOON)
+                    .until(() ->
+                            metrics.ofTransform(name, "", "published-total").isEmpty());
+        }
+    }
+
+    private static ConnectRest connect() {
+        return pipeline.stack().connect();
+    }
+}

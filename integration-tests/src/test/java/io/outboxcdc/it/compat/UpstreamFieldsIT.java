@@ -1,0 +1,96 @@
+package io.outboxcdc.it.compat;
+
+import io.outboxcdc.it.fixture.Releases;
+import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.router.internal.upstream.ConnectField;
+import io.outboxcdc.router.internal.upstream.DebeziumField;
+import io.outboxcdc.router.internal.upstream.PrivateField;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Resolves the plugin's private fields in the jars of each supported release, without starting anything. */
+@Tag("full")
+@RequiresProgram("mvn")
+class UpstreamFieldsIT {
+
+    @Test
+    void thePluginUsesAtMost45Fields() {
+        // QueueOwner reads one more, which exists only in a running task. MySqlGapsIT covers it.
+        assertThat(ConnectField.values().length + DebeziumField.values().length + 1)
+                .isLessThanOrEqualTo(45);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"3.7.2", "3.8.1", "3.9.2", "4.0.2", "4.1.1", "4.2.2", "4.3.1"})
+    void connectHasEveryField(String version) throws Exception {
+        Set<ConnectField> fields = EnumSet.allOf(ConnectField.class);
+        if (version.compareTo("4.1") < 0) {
+            fields.remove(ConnectField.PLUGIN_INSTANCE);
+        }
+
+        assertThat(missing(fields, connect(version))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"3.2.2.Final", "3.4.3.Final", "3.7.1.Final", Releases.CURRENT})
+    void debeziumHasEveryField(String release) throws Exception {
+        String version = release.equals(Releases.CURRENT) ? System.getProperty("debezium.version") : release;
+        String artifact = "artifact=io.debezium:debezium-connector-postgres:" + version + ":tar.gz:plugin";
+        String postgres = Releases.fetch("debezium-" + version, "unpack", artifact);
+        // The binlog guard needs 3.3.
+        String guarded = version.compareTo("3.5") < 0 ? "3.3.2.Final" : version;
+        String binlog = Releases.fetch(
+                "binlog-" + guarded, "copy", "artifact=io.debezium:debezium-connector-binlog:" + guarded);
+        String mariaDb = Releases.fetch(
+                "mariadb-" + System.getProperty("debezium.version"),
+                "copy-dependencies",
+                "binlog.connector=mariadb",
+                "debezium.version=" + System.getProperty("debezium.version"));
+        Set<DebeziumField> fields = EnumSet.allOf(DebeziumField.class);
+
+        assertThat(missing(fields, postgres, binlog, connect("4.3.1"), mariaDb)).isEmpty();
+    }
+
+    private static String connect(String version) throws Exception {
+        return Releases.fetch("connect-" + version, "copy-dependencies", "connect.version=" + version);
+    }
+
+    /** Earlier folders take precedence. */
+    private static List<String> missing(Set<? extends PrivateField> fields, String... folders) throws Exception {
+        List<URL> jars = new ArrayList<>();
+        for (String folder : folders) {
+            try (Stream<Path> files = Files.walk(Path.of(folder))) {
+                for (Path jar :
+                        files.filter(file -> file.toString().endsWith(".jar")).toList()) {
+                    jars.add(jar.toUri().toURL());
+                }
+            }
+        }
+        List<String> missing = new ArrayList<>();
+        try (URLClassLoader loader =
+                new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            for (PrivateField field : fields) {
+                try {
+                    field.in(Class.forName(field.owner(), false, loader));
+                } catch (ReflectiveOperationException e) {
+                    missing.add(field + ": " + e);
+                }
+            }
+        }
+        return missing;
+    }
+}

@@ -1,0 +1,70 @@
+package io.outboxcdc.it.recovery;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.OperatedPipeline;
+import io.outboxcdc.it.fixture.RepairModel.Defect;
+import io.outboxcdc.it.fixture.RepairModel.Event;
+import io.outboxcdc.it.fixture.RepairPipeline;
+import io.outboxcdc.it.fixture.RepairPipeline.Layout;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Recovery of an aggregate whose first event is delivered, whose second is a dead letter, and whose third is held. */
+@Tag("full")
+class RecoveryOfHoldsIT extends OperatedPipeline {
+    @Test
+    void aHoldThatOnlyTheOffsetRecordsAsCommittedKeepsItsOneLetter() throws Exception {
+        try (RepairPipeline own = heldAndStopped("recent")) {
+            // As a task leaves it that stops within a second of the hold.
+            own.execute("UPDATE outbox_hold_reader SET committed_step = first_step");
+            own.execute("SELECT pg_drop_replication_slot('recent')");
+
+            assertThat(own.run("slot recover --wait=0s").expect(3).number("/replayed"))
+                    .isZero();
+
+            assertThat(release(own)).containsExactly("1", "2", "3");
+            assertThat(topics.records("recent.dead-letter")).hasSize(1);
+        }
+    }
+
+    @Test
+    void anEventThatKafkaLostStaysBeforeTheHeldOnes() throws Exception {
+        try (RepairPipeline own = heldAndStopped("truncated")) {
+            kafka().deleteRecordsBefore("truncated.event.order", 0, -1);
+            own.execute(
+                    "UPDATE outbox_slot SET owes_events = true, receipt = receipt || jsonb_build_object('loss', 'truncated')");
+
+            own.run("slot recover --removed-records=replay").expect(3);
+
+            assertThat(release(own)).containsExactly("1", "2", "3");
+        }
+    }
+
+    private static RepairPipeline heldAndStopped(String name) throws Exception {
+        RepairPipeline own = new RepairPipeline(
+                pipeline.stack(), name, Layout.SHIPPED, Map.of(ConnectorVariant.ROUTER + "on.invalid.event", "hold"));
+        own.write(List.of(
+                new Event(1, "a", 0, Defect.NONE),
+                new Event(2, "a", 0, Defect.TOO_LARGE),
+                new Event(3, "a", 0, Defect.NONE)));
+        await().atMost(SOON)
+                .until(() -> Sql.isTrue(
+                        own.database,
+                        "SELECT count(*) = 2 FROM outbox_held, outbox_hold_reader WHERE added_step <= committed_step"));
+        own.stop(own.shards.get(0));
+        return own;
+    }
+
+    private static List<String> release(RepairPipeline own) throws Exception {
+        own.run("deadletters redrive --all --set-null=headers").expect(0);
+        return await().atMost(SOON)
+                .until(() -> own.records().getOrDefault("a", List.of()), events -> events.size() >= 3);
+    }
+}

@@ -1,0 +1,5 @@
+/** Replays and redrives, and seeded sequences of repairs and routine operations. */
+@NullMarked
+package io.outboxcdc.it.repair;
+
+import org.jspecify.annotations.NullMarked;

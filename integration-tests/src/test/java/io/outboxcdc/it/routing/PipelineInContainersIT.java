@@ -1,0 +1,14 @@
+package io.outboxcdc.it.routing;
+
+import io.outboxcdc.it.fixture.ContainerEnvironment;
+import io.outboxcdc.it.fixture.PipelineEnvironment;
+import org.junit.jupiter.api.Tag;
+
+@Tag("docker")
+class PipelineInContainersIT extends PipelineContract {
+
+    @Override
+    PipelineEnvironment environment() throws Exception {
+        return ContainerEnvironment.start();
+    }
+}
