@@ -33,6 +33,7 @@
     <module>outbox-spring-boot-test</module>
     <module>core/service</module>
     <module>core/outbox-admin</module>
+    <module>core/slot-health</module>
     <module>core/outbox-operations</module>
     <module>dev/local-broker</module>
     <module>dev/local-stack</module>
@@ -229,6 +230,11 @@
       <dependency>
         <groupId>io.outboxcdc</groupId>
         <artifactId>outbox-operations</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.outboxcdc</groupId>
+        <artifactId>outbox-slot-health</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

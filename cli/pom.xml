@@ -22,6 +22,10 @@
       <artifactId>outbox-operations</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>outbox-slot-health</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -1,4 +1,4 @@
-# Written from the rules in io.outboxcdc.admin.internal.alert.AlertRule; a test holds the two equal.
+# Written from the rules in io.outboxcdc.health.internal.alert.AlertRule; a test holds the two equal.
 groups:
   - name: slot-monitor
     rules:

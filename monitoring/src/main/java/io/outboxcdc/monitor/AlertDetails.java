@@ -1,9 +1,9 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.admin.internal.alert.AlertRule;
-import io.outboxcdc.admin.internal.metric.MaintenanceCounts;
-import io.outboxcdc.admin.internal.metric.Measurement;
-import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.metric.MaintenanceCounts;
+import io.outboxcdc.health.internal.metric.Measurement;
+import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.monitor.alert.AlertEngine;
 
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.outboxcdc.monitor;
 
 import io.outboxcdc.admin.internal.read.ConnectTarget;
-import io.outboxcdc.admin.internal.read.DatabaseTarget;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.health.internal.read.DatabaseTarget;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.operations.audit.Audit;
 import io.outboxcdc.operations.verify.KafkaTopicLog;

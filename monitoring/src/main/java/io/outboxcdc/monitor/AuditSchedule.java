@@ -1,7 +1,7 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.admin.internal.read.DatabaseTarget;
 import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.health.internal.read.DatabaseTarget;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.service.Daemons;
 

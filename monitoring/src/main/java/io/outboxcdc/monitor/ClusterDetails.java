@@ -1,12 +1,12 @@
 package io.outboxcdc.monitor;
 
 import io.outboxcdc.admin.connect.TaskFailure;
-import io.outboxcdc.admin.internal.alert.AlertRule;
-import io.outboxcdc.admin.internal.metric.Metric;
-import io.outboxcdc.admin.internal.sample.Snapshot;
-import io.outboxcdc.admin.internal.sample.Snapshot.ClusterStatus;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.sample.Snapshot.ClusterStatus;
 
 import java.util.ArrayList;
 import java.util.List;

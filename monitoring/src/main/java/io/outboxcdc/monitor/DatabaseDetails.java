@@ -1,17 +1,17 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.admin.internal.alert.AlertRule;
-import io.outboxcdc.admin.internal.metric.MaintenanceCounts;
-import io.outboxcdc.admin.internal.metric.Metric;
-import io.outboxcdc.admin.internal.sample.SlotStatus;
-import io.outboxcdc.admin.internal.sample.Snapshot;
-import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
-import io.outboxcdc.admin.internal.state.EscalationPolicy;
-import io.outboxcdc.admin.internal.state.ServerFacts;
-import io.outboxcdc.admin.internal.state.ServerFacts.Holder;
-import io.outboxcdc.admin.internal.state.StateFinding;
-import io.outboxcdc.admin.internal.state.WalHolder;
 import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.metric.MaintenanceCounts;
+import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.sample.Snapshot.DatabaseStatus;
+import io.outboxcdc.health.internal.state.EscalationPolicy;
+import io.outboxcdc.health.internal.state.ServerFacts;
+import io.outboxcdc.health.internal.state.ServerFacts.Holder;
+import io.outboxcdc.health.internal.state.StateFinding;
+import io.outboxcdc.health.internal.state.WalHolder;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.admin.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.service.ConfigurationException;

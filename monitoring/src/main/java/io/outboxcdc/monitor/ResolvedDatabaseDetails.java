@@ -1,13 +1,13 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.admin.internal.alert.AlertRule;
-import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
 import io.outboxcdc.admin.internal.state.Reading;
-import io.outboxcdc.admin.internal.state.RelayFacts;
-import io.outboxcdc.admin.internal.state.ServerFacts;
-import io.outboxcdc.admin.internal.state.ServerFacts.Wal;
-import io.outboxcdc.admin.internal.state.WalHolder;
 import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.sample.Snapshot.DatabaseStatus;
+import io.outboxcdc.health.internal.state.RelayFacts;
+import io.outboxcdc.health.internal.state.ServerFacts;
+import io.outboxcdc.health.internal.state.ServerFacts.Wal;
+import io.outboxcdc.health.internal.state.WalHolder;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,22 +1,22 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.admin.internal.alert.AlertRule;
-import io.outboxcdc.admin.internal.health.AuditStage;
 import io.outboxcdc.admin.internal.health.CommandHints;
-import io.outboxcdc.admin.internal.metric.Measurement;
-import io.outboxcdc.admin.internal.metric.Metric;
-import io.outboxcdc.admin.internal.sample.SlotStatus;
-import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.admin.internal.state.AuditFacts;
-import io.outboxcdc.admin.internal.state.DebeziumServerAdvice;
-import io.outboxcdc.admin.internal.state.Failover;
-import io.outboxcdc.admin.internal.state.Forecast;
-import io.outboxcdc.admin.internal.state.Mismatch.Skipped;
-import io.outboxcdc.admin.internal.state.OutboxFacts;
-import io.outboxcdc.admin.internal.state.ServerFacts;
-import io.outboxcdc.admin.internal.state.SlotState;
-import io.outboxcdc.admin.internal.state.StateFinding;
 import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.metric.Measurement;
+import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.state.DebeziumServerAdvice;
+import io.outboxcdc.health.internal.state.Failover;
+import io.outboxcdc.health.internal.state.Forecast;
+import io.outboxcdc.health.internal.state.Mismatch.Skipped;
+import io.outboxcdc.health.internal.state.OutboxFacts;
+import io.outboxcdc.health.internal.state.ServerFacts;
+import io.outboxcdc.health.internal.state.SlotState;
+import io.outboxcdc.health.internal.state.StateFinding;
+import io.outboxcdc.health.internal.verdict.AuditStage;
 
 import java.util.ArrayList;
 import java.util.List;

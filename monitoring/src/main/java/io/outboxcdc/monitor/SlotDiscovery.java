@@ -2,10 +2,10 @@ package io.outboxcdc.monitor;
 
 import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
-import io.outboxcdc.admin.internal.read.DatabaseTarget;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.health.internal.read.DatabaseTarget;
 import io.outboxcdc.monitor.config.Configuration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

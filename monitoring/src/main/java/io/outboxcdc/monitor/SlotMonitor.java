@@ -1,14 +1,14 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.admin.internal.health.AlertCondition;
-import io.outboxcdc.admin.internal.health.HealthReport;
-import io.outboxcdc.admin.internal.metric.KafkaHistory;
-import io.outboxcdc.admin.internal.metric.Measurement;
-import io.outboxcdc.admin.internal.metric.Measurements;
-import io.outboxcdc.admin.internal.metric.UnresolvedWatch;
-import io.outboxcdc.admin.internal.sample.Sampler;
-import io.outboxcdc.admin.internal.sample.Snapshot;
-import io.outboxcdc.admin.internal.sample.Sources;
+import io.outboxcdc.health.internal.metric.KafkaHistory;
+import io.outboxcdc.health.internal.metric.Measurement;
+import io.outboxcdc.health.internal.metric.Measurements;
+import io.outboxcdc.health.internal.metric.UnresolvedWatch;
+import io.outboxcdc.health.internal.sample.Sampler;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.sample.Sources;
+import io.outboxcdc.health.internal.verdict.AlertCondition;
+import io.outboxcdc.health.internal.verdict.HealthReport;
 import io.outboxcdc.monitor.act.Actions;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertDispatcher;

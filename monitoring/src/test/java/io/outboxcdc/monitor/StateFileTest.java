@@ -1,9 +1,9 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.admin.internal.alert.AlertRule;
-import io.outboxcdc.admin.internal.metric.KafkaHistory;
-import io.outboxcdc.admin.internal.sample.Sampler;
-import io.outboxcdc.admin.internal.state.KafkaFacts;
+import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.metric.KafkaHistory;
+import io.outboxcdc.health.internal.sample.Sampler;
+import io.outboxcdc.health.internal.state.KafkaFacts;
 import io.outboxcdc.monitor.act.RestartPlan;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.Delivery;

@@ -1,8 +1,8 @@
 package io.outboxcdc.cli.arguments;
 
-import io.outboxcdc.admin.internal.health.PipelineChoice;
-import io.outboxcdc.admin.internal.health.StatusObserver;
 import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.health.internal.verdict.PipelineChoice;
+import io.outboxcdc.health.internal.verdict.StatusObserver;
 import io.outboxcdc.operations.slot.SlotConnector;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;

@@ -2,13 +2,13 @@ package io.outboxcdc.cli.arguments;
 
 import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.connect.ConnectorFile;
-import io.outboxcdc.admin.internal.health.PipelineChoice;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Divergence;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.health.internal.verdict.PipelineChoice;
 import io.outboxcdc.operations.PostgresOnly;
 import io.outboxcdc.service.TextFile;
 import org.jspecify.annotations.Nullable;

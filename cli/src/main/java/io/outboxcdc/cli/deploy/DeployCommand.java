@@ -2,7 +2,6 @@ package io.outboxcdc.cli.deploy;
 
 import io.outboxcdc.admin.connect.ConnectorFile;
 import io.outboxcdc.admin.connect.Poll;
-import io.outboxcdc.admin.internal.health.PipelineChoice;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.arguments.ConnectArgument;
@@ -10,6 +9,7 @@ import io.outboxcdc.cli.arguments.FailoverArguments;
 import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.health.internal.verdict.PipelineChoice;
 import io.outboxcdc.operations.deploy.Deployment;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.deploy.Rollout;

@@ -1,12 +1,12 @@
 package io.outboxcdc.cli.doctor;
 
 import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.health.StatusObserver;
 import io.outboxcdc.cli.arguments.ConnectorArgument;
 import io.outboxcdc.cli.arguments.FailoverArguments;
 import io.outboxcdc.cli.arguments.PipelineArguments;
 import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.arguments.TimeoutArgument;
+import io.outboxcdc.health.internal.verdict.StatusObserver;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.deploy.Probe;
 import io.outboxcdc.operations.doctor.Diagnosis;

@@ -2,7 +2,7 @@ package io.outboxcdc.cli.maintain;
 
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.ShardReader;
-import io.outboxcdc.admin.internal.health.StatusRequest;
+import io.outboxcdc.admin.internal.read.SlotNames;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.arguments.PipelineArguments;
@@ -39,8 +39,8 @@ record MaintainedTables(Connection connection, PipelineArguments arguments, Cons
      * even while Connect is down.
      */
     List<TableId> withoutConnect(String failure) throws SQLException {
-        List<String> slot = arguments.connectorName().flatMap(StatusRequest::usualSlot).stream()
-                .toList();
+        List<String> slot =
+                arguments.connectorName().flatMap(SlotNames::usualSlot).stream().toList();
         for (String publication : new ShardReader(connection).slots(slot)) {
             List<TableId> installed = installed(new CatalogReader(connection).publishedTables(publication));
             if (!installed.isEmpty()) {

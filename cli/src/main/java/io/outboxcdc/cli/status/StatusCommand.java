@@ -1,17 +1,17 @@
 package io.outboxcdc.cli.status;
 
-import io.outboxcdc.admin.internal.health.StatusObserver;
-import io.outboxcdc.admin.internal.health.StatusRequest;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.kafka.FirstContact;
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
-import io.outboxcdc.admin.internal.read.KafkaReader;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.arguments.ConnectorArgument;
 import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.arguments.TimeoutArgument;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.Interruption;
+import io.outboxcdc.health.internal.verdict.StatusObserver;
+import io.outboxcdc.health.internal.verdict.StatusRequest;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -80,7 +80,7 @@ public final class StatusCommand extends PipelineCommand {
         Map<String, String> client = new HashMap<>();
         if (kafka.areGiven()) {
             Properties given = timeout.applyTo(kafka.client());
-            KafkaClients.withTimeout(given, KafkaReader.firstContactTimeout(given))
+            KafkaClients.withTimeout(given, FirstContact.timeout(given))
                     .forEach((key, value) -> client.put(key.toString(), value.toString()));
         }
         Optional<ConnectTarget> cluster =

@@ -1,17 +1,17 @@
 package io.outboxcdc.cli.status;
 
 import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.health.Health;
-import io.outboxcdc.admin.internal.health.HealthReport;
-import io.outboxcdc.admin.internal.health.Stage;
-import io.outboxcdc.admin.internal.health.StatusObserver;
-import io.outboxcdc.admin.internal.sample.SlotStatus;
-import io.outboxcdc.admin.internal.state.Observation;
 import io.outboxcdc.admin.internal.state.Reading;
-import io.outboxcdc.admin.internal.state.SlotState;
-import io.outboxcdc.admin.internal.state.TimeLag;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.console.CommandOutput;
+import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.state.Observation;
+import io.outboxcdc.health.internal.state.SlotState;
+import io.outboxcdc.health.internal.state.TimeLag;
+import io.outboxcdc.health.internal.verdict.Health;
+import io.outboxcdc.health.internal.verdict.HealthReport;
+import io.outboxcdc.health.internal.verdict.Stage;
+import io.outboxcdc.health.internal.verdict.StatusObserver;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

@@ -41,6 +41,7 @@ class ModuleArrowsTest {
                             "outbox-client",
                             "core/service",
                             "core/outbox-admin",
+                            "core/slot-health",
                             "dev/local-stack",
                             "monitoring",
                             "polling-relay",
@@ -66,6 +67,7 @@ class ModuleArrowsTest {
                 "bench",
                 "cli",
                 "admin",
+                "health",
                 "sql",
                 "operations",
                 "devcli")) {
@@ -284,10 +286,10 @@ class ModuleArrowsTest {
     void theMonitorsJudgementNeedsOnlyTheJdk() {
         ArchRule rule = classes()
                 .that()
-                .resideInAPackage("io.outboxcdc.admin.internal.state..")
+                .resideInAnyPackage("io.outboxcdc.admin.internal.state..", "io.outboxcdc.health.internal.state..")
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
-                        "io.outboxcdc.admin.internal.state..",
+                        "io.outboxcdc.health.internal.state..",
                         "io.outboxcdc.admin..",
                         "io.outboxcdc.sql.internal.task..",
                         "org.postgresql.replication",
@@ -402,6 +404,15 @@ class ModuleArrowsTest {
                 .orShould()
                 .callMethodWhere(target(owner(assignableTo(Connection.class))).and(not(target(name("close")))))
                 .because("commands only parse, prompt and print")
+                .check(OURS);
+    }
+
+    @Test
+    void theEngineAndTheOperationsDoNotUseEachOther() {
+        slices().matching("io.outboxcdc.(health|operations)..")
+                .should()
+                .notDependOnEachOther()
+                .because("one evaluates a pipeline, and the other changes it")
                 .check(OURS);
     }
 }

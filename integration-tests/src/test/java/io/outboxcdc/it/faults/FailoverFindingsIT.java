@@ -1,9 +1,9 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.admin.internal.read.PostgresReader;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.admin.internal.state.Failover;
-import io.outboxcdc.admin.internal.state.ServerFacts;
+import io.outboxcdc.health.internal.read.PostgresReader;
+import io.outboxcdc.health.internal.state.Failover;
+import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.ReservedPorts;
 import io.outboxcdc.it.fixture.TestHome;

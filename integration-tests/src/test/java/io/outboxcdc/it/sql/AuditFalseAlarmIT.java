@@ -1,7 +1,7 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.admin.internal.health.Health;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.health.internal.verdict.Health;
 import io.outboxcdc.operations.audit.Audit;
 import io.outboxcdc.operations.audit.RoutingChange;
 import io.outboxcdc.service.PostgresUrl;

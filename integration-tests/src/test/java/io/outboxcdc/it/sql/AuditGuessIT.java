@@ -2,8 +2,8 @@ package io.outboxcdc.it.sql;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.admin.internal.health.Health;
 import io.outboxcdc.cli.Outboxctl;
+import io.outboxcdc.health.internal.verdict.Health;
 import io.outboxcdc.operations.audit.Audit;
 import io.outboxcdc.operations.delivery.DeliveryRule;
 import io.outboxcdc.operations.delivery.Fact;

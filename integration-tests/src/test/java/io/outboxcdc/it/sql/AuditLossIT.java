@@ -2,10 +2,10 @@ package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.deadletter.DeadLetter;
-import io.outboxcdc.admin.internal.health.Health;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.cli.Outboxctl;
+import io.outboxcdc.health.internal.verdict.Health;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.doctor.Diagnosis;
 import io.outboxcdc.service.PostgresUrl;

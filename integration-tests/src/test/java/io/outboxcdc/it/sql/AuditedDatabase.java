@@ -1,13 +1,13 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.admin.internal.health.AuditStage;
-import io.outboxcdc.admin.internal.health.Stage;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.read.AuditReading;
 import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.health.internal.verdict.AuditStage;
+import io.outboxcdc.health.internal.verdict.Stage;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.operations.audit.Audit;
 import io.outboxcdc.service.PostgresUrl;

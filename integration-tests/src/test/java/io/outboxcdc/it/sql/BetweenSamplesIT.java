@@ -1,14 +1,14 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.admin.internal.read.DatabaseTarget;
-import io.outboxcdc.admin.internal.sample.Sampler;
-import io.outboxcdc.admin.internal.sample.Snapshot;
-import io.outboxcdc.admin.internal.sample.Sources;
 import io.outboxcdc.admin.internal.state.Gap;
-import io.outboxcdc.admin.internal.state.Mismatch.Skipped;
-import io.outboxcdc.admin.internal.state.ServerFacts;
-import io.outboxcdc.admin.internal.state.SlotFacts;
-import io.outboxcdc.admin.internal.state.Thresholds;
+import io.outboxcdc.health.internal.read.DatabaseTarget;
+import io.outboxcdc.health.internal.sample.Sampler;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.sample.Sources;
+import io.outboxcdc.health.internal.state.Mismatch.Skipped;
+import io.outboxcdc.health.internal.state.ServerFacts;
+import io.outboxcdc.health.internal.state.SlotFacts;
+import io.outboxcdc.health.internal.state.Thresholds;
 import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.sql.SqlScripts;

@@ -1,6 +1,6 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.admin.internal.read.PostgresReader;
+import io.outboxcdc.health.internal.read.PostgresReader;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.monitor.config.ConfigurationReader;

@@ -1,11 +1,11 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.admin.internal.read.DatabaseTarget;
-import io.outboxcdc.admin.internal.read.PostgresReader;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.admin.internal.state.Failover;
 import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.admin.internal.state.ServerFacts;
+import io.outboxcdc.health.internal.read.DatabaseTarget;
+import io.outboxcdc.health.internal.read.PostgresReader;
+import io.outboxcdc.health.internal.state.Failover;
+import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.operations.slot.Loss;
 import io.outboxcdc.operations.slot.SlotContext;

@@ -1,10 +1,10 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.admin.internal.read.PostgresReader;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.admin.internal.state.PendingReplay;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
+import io.outboxcdc.health.internal.read.PostgresReader;
+import io.outboxcdc.health.internal.state.PendingReplay;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;

@@ -1,13 +1,13 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.admin.internal.read.DatabaseTarget;
-import io.outboxcdc.admin.internal.read.PostgresReader;
-import io.outboxcdc.admin.internal.sample.Sampler;
-import io.outboxcdc.admin.internal.sample.Snapshot;
-import io.outboxcdc.admin.internal.sample.Sources;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.admin.internal.state.ServerFacts.Holder;
-import io.outboxcdc.admin.internal.state.Thresholds;
+import io.outboxcdc.health.internal.read.DatabaseTarget;
+import io.outboxcdc.health.internal.read.PostgresReader;
+import io.outboxcdc.health.internal.sample.Sampler;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.sample.Sources;
+import io.outboxcdc.health.internal.state.ServerFacts.Holder;
+import io.outboxcdc.health.internal.state.Thresholds;
 import io.outboxcdc.it.fixture.TestMonitors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

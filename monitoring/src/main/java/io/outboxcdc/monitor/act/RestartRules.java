@@ -1,10 +1,10 @@
 package io.outboxcdc.monitor.act;
 
 import io.outboxcdc.admin.connect.TaskFailure;
-import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.admin.internal.state.SlotState;
+import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.state.SlotState;
 
 import java.util.EnumSet;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.outboxcdc.monitor.act;
 
-import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
-import io.outboxcdc.admin.internal.state.Observation;
-import io.outboxcdc.admin.internal.state.SlotState;
+import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.state.Observation;
+import io.outboxcdc.health.internal.state.SlotState;
 
 import java.time.Duration;
 import java.time.Instant;

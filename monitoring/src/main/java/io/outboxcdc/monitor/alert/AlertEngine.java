@@ -1,9 +1,9 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.admin.internal.alert.AlertRule;
-import io.outboxcdc.admin.internal.alert.MeasurementIndex;
-import io.outboxcdc.admin.internal.alert.Subject;
-import io.outboxcdc.admin.internal.metric.Measurement;
+import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.alert.MeasurementIndex;
+import io.outboxcdc.health.internal.alert.Subject;
+import io.outboxcdc.health.internal.metric.Measurement;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,9 +1,9 @@
 package io.outboxcdc.monitor.config;
 
 import io.outboxcdc.admin.internal.read.ConnectTarget;
-import io.outboxcdc.admin.internal.read.DatabaseTarget;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.admin.internal.state.Thresholds;
+import io.outboxcdc.health.internal.read.DatabaseTarget;
+import io.outboxcdc.health.internal.state.Thresholds;
 import io.outboxcdc.sql.TableName;
 
 import java.net.URI;

@@ -1,9 +1,9 @@
 package io.outboxcdc.monitor.config;
 
 import io.outboxcdc.admin.check.SecretRules;
-import io.outboxcdc.admin.internal.read.DatabaseTarget;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.admin.internal.state.Thresholds;
+import io.outboxcdc.health.internal.read.DatabaseTarget;
+import io.outboxcdc.health.internal.state.Thresholds;
 import io.outboxcdc.monitor.config.Configuration.Actions;
 import io.outboxcdc.monitor.config.Configuration.Alerts;
 import io.outboxcdc.service.ConfigurationException;

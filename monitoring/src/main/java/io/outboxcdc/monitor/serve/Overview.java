@@ -1,14 +1,14 @@
 package io.outboxcdc.monitor.serve;
 
 import io.outboxcdc.admin.internal.health.CommandHints;
-import io.outboxcdc.admin.internal.health.Health;
-import io.outboxcdc.admin.internal.health.Stage;
-import io.outboxcdc.admin.internal.metric.Measurement;
-import io.outboxcdc.admin.internal.metric.Metric;
-import io.outboxcdc.admin.internal.sample.SlotStatus;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.admin.internal.state.SlotState;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.health.internal.metric.Measurement;
+import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.state.SlotState;
+import io.outboxcdc.health.internal.verdict.Health;
+import io.outboxcdc.health.internal.verdict.Stage;
 import io.outboxcdc.monitor.alert.Alert;
 
 import java.util.EnumSet;

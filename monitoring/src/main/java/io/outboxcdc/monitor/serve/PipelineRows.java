@@ -2,16 +2,16 @@ package io.outboxcdc.monitor.serve;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.admin.internal.health.AlertCondition;
-import io.outboxcdc.admin.internal.health.Health;
-import io.outboxcdc.admin.internal.health.Stage;
-import io.outboxcdc.admin.internal.metric.Metric;
-import io.outboxcdc.admin.internal.sample.SlotStatus;
-import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.admin.internal.state.TimeLag;
-import io.outboxcdc.admin.internal.state.TimeSeries.Point;
+import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.state.TimeLag;
+import io.outboxcdc.health.internal.state.TimeSeries.Point;
+import io.outboxcdc.health.internal.verdict.AlertCondition;
+import io.outboxcdc.health.internal.verdict.Health;
+import io.outboxcdc.health.internal.verdict.Stage;
 
 import java.util.LinkedHashMap;
 import java.util.List;

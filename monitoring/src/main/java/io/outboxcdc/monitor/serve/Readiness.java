@@ -1,6 +1,6 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.sample.Snapshot;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.admin.internal.sample.SlotStatus;
-import io.outboxcdc.admin.internal.sample.Snapshot;
-import io.outboxcdc.admin.internal.state.InsertCount;
-import io.outboxcdc.admin.internal.state.OutboxFacts;
-import io.outboxcdc.admin.internal.state.TimeSeries;
-import io.outboxcdc.admin.internal.state.TimeSeries.Point;
+import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.state.InsertCount;
+import io.outboxcdc.health.internal.state.OutboxFacts;
+import io.outboxcdc.health.internal.state.TimeSeries;
+import io.outboxcdc.health.internal.state.TimeSeries.Point;
 
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.admin.internal.health.HealthReport;
-import io.outboxcdc.admin.internal.metric.Measurement;
-import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.health.internal.metric.Measurement;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.verdict.HealthReport;
 import io.outboxcdc.monitor.alert.Alert;
 
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.outboxcdc.monitor.upkeep;
 
-import io.outboxcdc.admin.internal.metric.MaintenanceCounts;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.client.inbox.InboxRetention;
 import io.outboxcdc.client.upkeep.OutboxUpkeep;
 import io.outboxcdc.client.upkeep.UpkeepStep;
+import io.outboxcdc.health.internal.metric.MaintenanceCounts;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.config.Configuration.UpkeepTarget;
 import io.outboxcdc.service.Daemons;

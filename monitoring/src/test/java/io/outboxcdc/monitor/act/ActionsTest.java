@@ -2,16 +2,16 @@ package io.outboxcdc.monitor.act;
 
 import com.sun.net.httpserver.HttpServer;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
-import io.outboxcdc.admin.internal.sample.SlotStatus;
-import io.outboxcdc.admin.internal.sample.SlotStatus.Measures;
-import io.outboxcdc.admin.internal.sample.Snapshot;
-import io.outboxcdc.admin.internal.sample.Sources;
-import io.outboxcdc.admin.internal.state.Forecast;
-import io.outboxcdc.admin.internal.state.Observation;
-import io.outboxcdc.admin.internal.state.SampleBuilder;
-import io.outboxcdc.admin.internal.state.SlotState;
-import io.outboxcdc.admin.internal.state.StateFinding;
-import io.outboxcdc.admin.internal.state.TimeLag;
+import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.sample.SlotStatus.Measures;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.sample.Sources;
+import io.outboxcdc.health.internal.state.Forecast;
+import io.outboxcdc.health.internal.state.Observation;
+import io.outboxcdc.health.internal.state.SampleBuilder;
+import io.outboxcdc.health.internal.state.SlotState;
+import io.outboxcdc.health.internal.state.StateFinding;
+import io.outboxcdc.health.internal.state.TimeLag;
 import io.outboxcdc.monitor.config.Configuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,8 +30,8 @@ import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import static io.outboxcdc.admin.internal.state.SampleBuilder.NOW;
-import static io.outboxcdc.admin.internal.state.SampleBuilder.healthy;
+import static io.outboxcdc.health.internal.state.SampleBuilder.NOW;
+import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**

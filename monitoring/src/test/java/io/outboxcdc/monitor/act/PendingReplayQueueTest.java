@@ -1,11 +1,11 @@
 package io.outboxcdc.monitor.act;
 
-import io.outboxcdc.admin.internal.state.Observation;
+import io.outboxcdc.health.internal.state.Observation;
 import org.junit.jupiter.api.Test;
 
 import java.time.Instant;
 
-import static io.outboxcdc.admin.internal.state.SampleBuilder.healthy;
+import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What would break: the database refuses one note, the connector goes on, and the gap is forgotten. */

@@ -1,9 +1,9 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.admin.internal.alert.AlertRule;
-import io.outboxcdc.admin.internal.metric.Measurement;
-import io.outboxcdc.admin.internal.metric.Metric;
-import io.outboxcdc.admin.internal.state.SlotState;
+import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.metric.Measurement;
+import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.internal.state.SlotState;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.admin.internal.alert.AlertRule;
-import io.outboxcdc.admin.internal.alert.Severity;
-import io.outboxcdc.admin.internal.metric.Metric;
+import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.alert.Severity;
+import io.outboxcdc.health.internal.metric.Metric;
 
 import java.time.Duration;
 import java.util.ArrayList;

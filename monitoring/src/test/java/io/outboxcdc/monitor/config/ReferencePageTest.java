@@ -1,8 +1,8 @@
 package io.outboxcdc.monitor.config;
 
-import io.outboxcdc.admin.internal.alert.AlertRule;
-import io.outboxcdc.admin.internal.metric.Metric;
 import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.metric.Metric;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;

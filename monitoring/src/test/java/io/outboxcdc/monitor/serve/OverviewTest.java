@@ -1,15 +1,15 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.admin.internal.alert.AlertRule;
-import io.outboxcdc.admin.internal.health.HealthReport;
-import io.outboxcdc.admin.internal.sample.SlotStatus;
-import io.outboxcdc.admin.internal.sample.Snapshot;
 import io.outboxcdc.admin.internal.state.Cadence;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.admin.internal.state.Observation;
-import io.outboxcdc.admin.internal.state.SampleBuilder;
-import io.outboxcdc.admin.internal.state.SlotState;
-import io.outboxcdc.admin.internal.state.StateFinding;
+import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.state.Observation;
+import io.outboxcdc.health.internal.state.SampleBuilder;
+import io.outboxcdc.health.internal.state.SlotState;
+import io.outboxcdc.health.internal.state.StateFinding;
+import io.outboxcdc.health.internal.verdict.HealthReport;
 import io.outboxcdc.monitor.alert.Alert;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,16 +1,16 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.admin.internal.alert.AlertRule;
-import io.outboxcdc.admin.internal.health.HealthReport;
-import io.outboxcdc.admin.internal.sample.SlotStatus;
-import io.outboxcdc.admin.internal.sample.SlotStatus.Measures;
-import io.outboxcdc.admin.internal.sample.Snapshot;
-import io.outboxcdc.admin.internal.sample.Snapshot.DatabaseStatus;
-import io.outboxcdc.admin.internal.state.Observation;
-import io.outboxcdc.admin.internal.state.OutboxFacts.Partition;
-import io.outboxcdc.admin.internal.state.SampleBuilder;
-import io.outboxcdc.admin.internal.state.SlotState;
-import io.outboxcdc.admin.internal.state.StateFinding;
+import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.sample.SlotStatus.Measures;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.sample.Snapshot.DatabaseStatus;
+import io.outboxcdc.health.internal.state.Observation;
+import io.outboxcdc.health.internal.state.OutboxFacts.Partition;
+import io.outboxcdc.health.internal.state.SampleBuilder;
+import io.outboxcdc.health.internal.state.SlotState;
+import io.outboxcdc.health.internal.state.StateFinding;
+import io.outboxcdc.health.internal.verdict.HealthReport;
 import io.outboxcdc.service.Answer;
 import org.junit.jupiter.api.Test;
 
@@ -27,8 +27,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 
-import static io.outboxcdc.admin.internal.state.SampleBuilder.NOW;
-import static io.outboxcdc.admin.internal.state.SampleBuilder.healthy;
+import static io.outboxcdc.health.internal.state.SampleBuilder.NOW;
+import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class PagesTest {

@@ -1,8 +1,8 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.admin.internal.alert.AlertRule;
-import io.outboxcdc.admin.internal.health.HealthReport;
-import io.outboxcdc.admin.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.verdict.HealthReport;
 import io.outboxcdc.monitor.alert.Alert;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package io.outboxcdc.operations.doctor;
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.health.AuditStage;
+import io.outboxcdc.admin.internal.health.AuditAdvice;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.internal.read.AuditReading;
 import io.outboxcdc.admin.model.Pipeline;
@@ -29,7 +29,7 @@ final class AuditCheck {
         try (Connection connection = target.database().get().connect()) {
             List<TableId> tables = new CatalogReader(connection)
                     .outboxTables(pipeline).stream().map(CatalogTable::id).toList();
-            return AuditStage.findings(AuditReading.read(connection, tables, slot), Shard.of(slot), target.name());
+            return AuditAdvice.findings(AuditReading.read(connection, tables, slot), Shard.of(slot), target.name());
         } catch (SQLException e) {
             return List.of(new Finding(
                     "NOT_CHECKED",

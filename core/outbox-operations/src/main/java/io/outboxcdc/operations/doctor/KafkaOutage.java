@@ -1,8 +1,8 @@
 package io.outboxcdc.operations.doctor;
 
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.kafka.FirstContact;
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
-import io.outboxcdc.admin.internal.read.KafkaReader;
 import io.outboxcdc.admin.internal.state.Words;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -26,7 +26,7 @@ final class KafkaOutage {
     static Optional<Finding> check(Properties client) {
         String servers = client.getProperty("bootstrap.servers", "");
         try {
-            KafkaReader.requireReachable(client);
+            FirstContact.requireReachable(client);
             return Optional.empty();
         } catch (TimeoutException e) {
             if (Stream.of(servers.split(",")).map(String::strip).allMatch(KafkaOutage::refusesConnections)) {
@@ -36,7 +36,7 @@ final class KafkaOutage {
             }
             return finding(
                     "the request to Kafka at " + servers + " timed out after "
-                            + Words.duration(KafkaReader.firstContactTimeout(client)),
+                            + Words.duration(FirstContact.timeout(client)),
                     "If the brokers or this machine are busy, raise --timeout. Otherwise check the brokers, the network and security.protocol.");
         } catch (KafkaException e) {
             return finding(KafkaClients.failure(client, e), "Correct --bootstrap-servers or --kafka-config.");

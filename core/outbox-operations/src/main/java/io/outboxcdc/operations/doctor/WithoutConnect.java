@@ -6,7 +6,7 @@ import io.outboxcdc.admin.catalog.ShardReader;
 import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.health.StatusRequest;
+import io.outboxcdc.admin.internal.read.SlotNames;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
@@ -30,7 +30,7 @@ final class WithoutConnect {
             findings.addAll(Checks.run(server.get().server()));
             try (Connection connection = target.database().orElseThrow().connect()) {
                 for (String slot : new ShardReader(connection)
-                        .slots(StatusRequest.usualSlot(target.name()).stream().toList())) {
+                        .slots(SlotNames.usualSlot(target.name()).stream().toList())) {
                     findings.addAll(ofSlot(connection, slot));
                 }
             } catch (SQLException e) {

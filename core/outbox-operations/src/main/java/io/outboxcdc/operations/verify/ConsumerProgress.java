@@ -4,10 +4,10 @@ import io.outboxcdc.admin.inbox.ParkedMessages;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
+import io.outboxcdc.admin.internal.kafka.FirstContact;
 import io.outboxcdc.admin.internal.kafka.KafkaAcls;
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.internal.read.GroupReader;
-import io.outboxcdc.admin.internal.read.KafkaReader;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.topic.RecordView;
 import org.apache.kafka.clients.admin.Admin;
@@ -88,8 +88,8 @@ public record ConsumerProgress(List<String> groups, List<DatabaseAddress> inboxe
     private Map<String, String> fromOffsets(Properties client, List<RecordView> records, Consumer<String> notes)
             throws InterruptedException {
         Map<String, String> states = new TreeMap<>();
-        Admin admin = Admin.create(
-                GroupReader.settings(KafkaClients.withTimeout(client, KafkaReader.firstContactTimeout(client))));
+        Admin admin =
+                Admin.create(GroupReader.settings(KafkaClients.withTimeout(client, FirstContact.timeout(client))));
         try {
             List<String> names = groups.isEmpty() ? visibleGroups(admin, notes) : groups;
             if (names.isEmpty()) {

@@ -1,7 +1,7 @@
 package io.outboxcdc.devcli.local;
 
-import io.outboxcdc.admin.internal.alert.AlertRule;
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.monitor.alert.Receiver;
 import io.outboxcdc.monitor.config.Configuration;

@@ -1,4 +1,4 @@
-/** Sums up a sample by pipeline stage, for the page and {@code outboxctl status}. */
+/** Advice that the monitor and the commands share. */
 @NullMarked
 package io.outboxcdc.admin.internal.health;
 

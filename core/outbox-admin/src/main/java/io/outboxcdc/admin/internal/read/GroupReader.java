@@ -43,7 +43,7 @@ public final class GroupReader implements AutoCloseable {
         this.groups = groups;
         this.settings = settings(
                 KafkaClients.withTimeout(kafka, KafkaClients.timeout(kafka).orElse(TIMEOUT)));
-        settings.put(AdminClientConfig.CLIENT_ID_CONFIG, PostgresReader.APPLICATION_NAME);
+        settings.put(AdminClientConfig.CLIENT_ID_CONFIG, "slot-monitor");
     }
 
     /** The consumer settings that apply to an admin client, including those of config providers and login plugins. */

@@ -1,7 +1,6 @@
 package io.outboxcdc.admin.internal.read;
 
 import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.admin.internal.state.SlotFacts;
 
 import java.util.Optional;
 
@@ -14,10 +13,6 @@ public record SlotPosition(Optional<Integer> reader, Optional<Lsn> confirmed) {
 
     /** The slot is missing, or its database did not answer. */
     public static final SlotPosition UNKNOWN = new SlotPosition(Optional.empty(), Optional.empty());
-
-    public static SlotPosition of(SlotFacts slot) {
-        return new SlotPosition(slot.walsender().map(SlotFacts.Walsender::pid), slot.confirmed());
-    }
 
     /** The later of the positions of a slot and its copy on a standby. The stored offset must have reached it. */
     public SlotPosition farther(SlotPosition other) {

@@ -1,4 +1,4 @@
-/** Readers of PostgreSQL, Kafka Connect and Kafka. Each owns its connection, and returns failures as values. */
+/** Readers of Kafka Connect, consumer groups and the pipeline's own tables. */
 @NullMarked
 package io.outboxcdc.admin.internal.read;
 

@@ -24,15 +24,6 @@ public record Gap(Lsn slot, Lsn offset, boolean madeAnew) {
                 : Optional.empty();
     }
 
-    /** The gap to alert on. One that a running recovery is about to close is held back, and reappears if the recovery dies. */
-    public static Optional<Gap> unattended(Observation sample) {
-        boolean recovering = sample.isConnector("STOPPED")
-                && sample.registration()
-                        .filter(known -> known.replayPending() && known.recovering())
-                        .isPresent();
-        return recovering ? Optional.empty() : sample.mismatch().gap();
-    }
-
     public long bytes() {
         return slot.minus(offset);
     }

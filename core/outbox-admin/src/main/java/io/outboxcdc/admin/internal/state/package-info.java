@@ -1,4 +1,4 @@
-/** Facts, and pure functions of them: states, lag, growth and forecasts. */
+/** Facts about connectors, offsets and the audit, shared by the monitor and the commands. */
 @NullMarked
 package io.outboxcdc.admin.internal.state;
 

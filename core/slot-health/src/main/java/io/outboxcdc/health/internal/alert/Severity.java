@@ -1,0 +1,15 @@
+package io.outboxcdc.health.internal.alert;
+
+import java.util.Locale;
+
+/** How urgent an alert is. */
+public enum Severity {
+    /** Events are lost, at risk or not delivered. */
+    PAGE,
+    /** Needs attention within a day. */
+    WARNING;
+
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

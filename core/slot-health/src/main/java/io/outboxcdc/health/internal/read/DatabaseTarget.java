@@ -1,0 +1,46 @@
+package io.outboxcdc.health.internal.read;
+
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.service.PostgresUrl;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * A database to read.
+ *
+ * @param walPath a local directory on the WAL volume
+ * @param walVolumeBytes the size of a dedicated WAL volume
+ * @param systemIdentifier the expected one; by default the first one seen
+ * @param standbyUrls standbys that must synchronize the slots, read with the same login
+ */
+public record DatabaseTarget(
+        String name,
+        String jdbcUrl,
+        String user,
+        String password,
+        List<ExpectedSlot> slots,
+        Optional<Path> walPath,
+        OptionalLong walVolumeBytes,
+        Optional<String> systemIdentifier,
+        List<String> standbyUrls) {
+
+    public DatabaseTarget watching(List<ExpectedSlot> others) {
+        return new DatabaseTarget(
+                name, jdbcUrl, user, password, others, walPath, walVolumeBytes, systemIdentifier, standbyUrls);
+    }
+
+    public DatabaseAddress address() {
+        PostgresUrl url = PostgresUrl.parse(jdbcUrl, Map.of()).withDefault("user", user);
+        return new DatabaseAddress(password.isEmpty() ? url : url.withDefault("password", password));
+    }
+
+    @Override
+    public String toString() {
+        return "database " + name + " as " + user;
+    }
+}

@@ -1,0 +1,92 @@
+package io.outboxcdc.health.internal.read;
+
+import io.outboxcdc.admin.catalog.Catalog;
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.catalog.CatalogTable;
+import io.outboxcdc.admin.internal.read.SlotRegistrations;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.health.internal.state.PublicationFacts;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Reads each slot's catalog objects. Remembers the connectors' pipelines, because a sample reads Connect after the database. */
+final class Publications {
+
+    private final Map<ExpectedSlot, Pipeline> pipelines = new HashMap<>();
+    private final Map<ExpectedSlot, PublicationFacts> latest = new HashMap<>();
+
+    Publications(List<ExpectedSlot> slots) {
+        slots.forEach(slot -> pipelines.put(slot, slot.assumedPipeline()));
+    }
+
+    Map<String, PublicationFacts> read(Connection connection) throws SQLException {
+        Map<String, PublicationFacts> found = new HashMap<>();
+        for (Map.Entry<ExpectedSlot, Pipeline> slot : Map.copyOf(pipelines).entrySet()) {
+            found.put(slot.getKey().slot(), read(connection, slot.getKey(), slot.getValue()));
+        }
+        return found;
+    }
+
+    PublicationFacts read(Connection connection, ExpectedSlot slot, Pipeline pipeline) throws SQLException {
+        pipelines.put(slot, pipeline);
+        CatalogReader reader = new CatalogReader(connection);
+        Catalog catalog = reader.read(pipeline, slot.tableId());
+        if (isAnotherPipelinesDefault(connection, slot, pipeline, catalog) || isTableFree(pipeline, catalog)) {
+            catalog = reader.read(pipeline);
+        }
+        PublicationFacts found = new PublicationFacts(pipeline, catalog, slot.accepted());
+        latest.put(slot, found);
+        return found;
+    }
+
+    /** Whether all of a slot's events are logical messages, as last read. */
+    boolean isTableFree(ExpectedSlot slot) {
+        PublicationFacts known = latest.get(slot);
+        return known != null
+                && known.pipeline().routesMessages()
+                && known.catalog().tables().isEmpty();
+    }
+
+    private static boolean isTableFree(Pipeline pipeline, Catalog catalog) {
+        return pipeline.routesMessages()
+                && pipeline.namedTables().isEmpty()
+                && catalog.tables().stream().noneMatch(CatalogTable::published);
+    }
+
+    /**
+     * Whether the default table belongs to another pipeline, because this connector routes other tables. In a shared publication,
+     * the slot registry decides.
+     */
+    private static boolean isAnotherPipelinesDefault(
+            Connection connection, ExpectedSlot slot, Pipeline pipeline, Catalog catalog) throws SQLException {
+        TableId expected = slot.tableId();
+        List<TableId> published = catalog.tables().stream()
+                .filter(CatalogTable::published)
+                .map(CatalogTable::id)
+                .toList();
+        return expected.equals(TableId.parse("outbox"))
+                && !pipeline.isOutbox(expected)
+                && catalog.tables().stream().anyMatch(table -> table.id().equals(expected))
+                && !published.stream().allMatch(expected::equals)
+                && (!published.contains(expected)
+                        || SlotRegistrations.read(connection, expected, slot.slot())
+                                .isEmpty());
+    }
+
+    /** A slot's outboxes as last read; never empty. */
+    List<TableId> tables(ExpectedSlot slot) {
+        PublicationFacts known = latest.get(slot);
+        return known == null ? List.of(slot.tableId()) : known.tables(slot);
+    }
+
+    /** The outbox whose registry tracks the slot. */
+    TableId table(ExpectedSlot slot) {
+        return tables(slot).get(0);
+    }
+}

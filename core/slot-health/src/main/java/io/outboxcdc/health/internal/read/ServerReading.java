@@ -1,0 +1,171 @@
+package io.outboxcdc.health.internal.read;
+
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.catalog.ServerSettings;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.read.AuditReading;
+import io.outboxcdc.admin.internal.read.SlotRegistrations;
+import io.outboxcdc.admin.internal.state.AuditFacts;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.SlotRegistration;
+import io.outboxcdc.health.internal.read.Capabilities.Source;
+import io.outboxcdc.health.internal.state.OutboxFacts;
+import io.outboxcdc.health.internal.state.Promotion;
+import io.outboxcdc.health.internal.state.PublicationFacts;
+import io.outboxcdc.health.internal.state.RelayFacts;
+import io.outboxcdc.health.internal.state.ServerFacts;
+import io.outboxcdc.health.internal.state.ServerFacts.Holder;
+import io.outboxcdc.health.internal.state.ServerFacts.OpenWriter;
+import io.outboxcdc.health.internal.state.ServerFacts.StandbySlot;
+import io.outboxcdc.health.internal.state.ServerFacts.Wal;
+import io.outboxcdc.health.internal.state.SlotFacts;
+import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.OffsetDateTime;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** One sample of one server. */
+record ServerReading(Connection connection, DatabaseTarget target, Replies replies, Capabilities capabilities) {
+
+    ServerFacts read(Publications source, Map<String, OutboxFacts> outboxes, Optional<Reading<RelayFacts>> relay)
+            throws SQLException {
+        int version = connection.getMetaData().getDatabaseMajorVersion();
+        if (version < ServerSql.MIN_VERSION) {
+            throw new SQLException("the server is PostgreSQL " + version + ", and 14 or newer is needed");
+        }
+        capabilities.probe(connection);
+        // Read the registrations first, so that a fault is never attributed to the registration that repaired it.
+        Map<String, SlotRegistration> registered = registered(source);
+        // Read the slots before the end of the WAL, so that none appears to be past it.
+        List<SlotFacts> rows = slots();
+        Wal wal = wal();
+        List<OpenWriter> writers = writers();
+        Map<String, PublicationFacts> publications = source.read(connection);
+        Map<String, AuditFacts> audits = audits(source);
+        ServerSettings settings = new CatalogReader(connection).server();
+        RowMapper<ServerFacts> facts = row -> {
+            Lsn head = Lsn.parse(row.getString("head"));
+
+            return new ServerFacts(
+                    version,
+                    row.getString("system_identifier"),
+                    row.getObject("started", OffsetDateTime.class).toInstant(),
+                    row.getInt("timeline"),
+                    promotion(row.getInt("timeline")),
+                    row.getBoolean("in_recovery"),
+                    head,
+                    Lsn.parse(row.getString("flushed")),
+                    Lsn.parse(row.getString("checkpoint")),
+                    settings,
+                    wal,
+                    logicalSlots(rows),
+                    holders(rows, head, wal, settings.walSegmentBytes()),
+                    writers,
+                    standbys(row.getString("standby_slots"), rows),
+                    List.of(),
+                    publications,
+                    outboxes,
+                    registered,
+                    audits,
+                    relay);
+        };
+        return Sql.list(connection, ServerSql.server(capabilities), facts).get(0);
+    }
+
+    private Map<String, SlotRegistration> registered(Publications source) throws SQLException {
+        Map<String, SlotRegistration> slots = new HashMap<>();
+        for (ExpectedSlot expected : target.slots()) {
+            SlotRegistrations.read(connection, source.table(expected), expected.slot())
+                    .ifPresent(found -> slots.put(expected.slot(), found));
+        }
+        return slots;
+    }
+
+    private Map<String, AuditFacts> audits(Publications source) throws SQLException {
+        Map<String, AuditFacts> audits = new HashMap<>();
+        for (ExpectedSlot slot : target.slots()) {
+            audits.put(
+                    slot.slot(),
+                    source.isTableFree(slot)
+                            ? AuditFacts.notAudited(AuditFacts.TABLE_FREE)
+                            : AuditReading.read(connection, source.tables(slot), slot.slot()));
+        }
+        return audits;
+    }
+
+    private Optional<Promotion> promotion(int timeline) throws SQLException {
+        RowMapper<Promotion> mapper = row -> new Promotion(Lsn.parse(row.getString(1)), row.getDouble(2));
+        return timeline == 1 || !capabilities.has(Source.WAL_FILES) || !capabilities.has(Source.CONTROL_FILE)
+                ? Optional.empty()
+                : Sql.first(connection, ServerSql.PROMOTION, mapper, timeline);
+    }
+
+    private List<SlotFacts> slots() throws SQLException {
+        Object expected = target.slots().stream().map(ExpectedSlot::slot).toArray(String[]::new);
+        return Sql.list(connection, ServerSql.slots(capabilities), row -> SlotRows.read(row, replies), expected);
+    }
+
+    /** The logical slots of this database. */
+    private Map<String, SlotFacts> logicalSlots(List<SlotFacts> rows) throws SQLException {
+        String database = connection.getCatalog();
+        return rows.stream()
+                .filter(row -> row.slot().logical() && row.slot().database().equals(database))
+                .collect(Collectors.toMap(SlotFacts::name, row -> row, (first, last) -> last));
+    }
+
+    private static List<Holder> holders(List<SlotFacts> rows, Lsn head, Wal wal, long segmentBytes) {
+        Stream<Holder> slots = rows.stream()
+                .map(row -> new Holder(
+                        row.name(),
+                        row.slot().logical() ? Holder.Kind.LOGICAL_SLOT : Holder.Kind.PHYSICAL_SLOT,
+                        row.active(),
+                        row.retainedBytes(head),
+                        row.heldBeforeConfirmBytes()));
+        Holder archiver =
+                new Holder("", Holder.Kind.ARCHIVER, !wal.archiverFailing(), wal.readyToArchive() * segmentBytes, 0);
+        return Stream.concat(slots, Stream.of(archiver))
+                .sorted((one, other) -> Long.compare(other.retainedBytes(), one.retainedBytes()))
+                .toList();
+    }
+
+    private static List<StandbySlot> standbys(String setting, List<SlotFacts> rows) {
+        return Stream.of(setting.split(","))
+                .map(name -> name.strip().replace("\"", ""))
+                .filter(name -> !name.isEmpty())
+                .map(name -> new StandbySlot(
+                        name,
+                        rows.stream().anyMatch(row -> row.name().equals(name)),
+                        rows.stream().anyMatch(row -> row.name().equals(name) && row.active())))
+                .toList();
+    }
+
+    private Wal wal() throws SQLException {
+        RowMapper<Wal> mapper = row -> {
+            long bytes = row.getLong("bytes");
+            WalVolume volume = WalVolume.of(target, bytes);
+            return new Wal(
+                    bytes, row.getLong("ready"), row.getBoolean("archiver_failing"), volume.free(), volume.total());
+        };
+        return Sql.list(connection, ServerSql.wal(capabilities), mapper).get(0);
+    }
+
+    private List<OpenWriter> writers() throws SQLException {
+        return Sql.list(
+                connection,
+                ServerSql.WRITERS,
+                row -> new OpenWriter(
+                        row.getBoolean("prepared"),
+                        row.getString("id"),
+                        row.getDouble("seconds"),
+                        Optional.ofNullable(row.getString("application"))));
+    }
+}

@@ -1,0 +1,216 @@
+package io.outboxcdc.health.internal.sample;
+
+import io.outboxcdc.admin.internal.state.Cadence;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.Gap;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.admin.internal.state.WorkerSettings;
+import io.outboxcdc.health.internal.sample.SlotStatus.Measures;
+import io.outboxcdc.health.internal.state.Forecast;
+import io.outboxcdc.health.internal.state.Growth;
+import io.outboxcdc.health.internal.state.Mismatch;
+import io.outboxcdc.health.internal.state.Observation;
+import io.outboxcdc.health.internal.state.Promotion;
+import io.outboxcdc.health.internal.state.ServerFacts;
+import io.outboxcdc.health.internal.state.SlotFacts;
+import io.outboxcdc.health.internal.state.SlotMemory;
+import io.outboxcdc.health.internal.state.SlotState;
+import io.outboxcdc.health.internal.state.StateDecision;
+import io.outboxcdc.health.internal.state.StateFinding;
+import io.outboxcdc.health.internal.state.TimeSeries;
+import io.outboxcdc.health.internal.state.TimeSeries.Point;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** A slot's history. Not thread-safe. */
+final class SlotTrack {
+
+    private static final Duration RECENTLY = Duration.ofMinutes(10);
+    /** In a longer gap between samples, a connector could start, advance the slot and stop unnoticed. */
+    private static final Duration MAX_SAMPLE_GAP = Duration.ofSeconds(30);
+
+    private static final double MILLIS = 1000;
+
+    private final ExpectedSlot expected;
+    private final StateDecision decision;
+    private final long intervalMillis;
+    private final TimeSeries retained = new TimeSeries(ServerTrack.KEPT_MILLIS);
+    private final TimeSeries unconfirmed = new TimeSeries(ServerTrack.KEPT_MILLIS);
+    private final TimeSeries spilled = new TimeSeries(RECENTLY.toMillis());
+    private final TimeSeries offsets = new TimeSeries(RECENTLY.toMillis());
+    private Optional<SlotMemory> memory = Optional.empty();
+    private SlotState state = SlotState.UNKNOWN;
+    private Instant since = Instant.EPOCH;
+    private Measures measures = Measures.NONE;
+    private Optional<Lsn> sent = Optional.empty();
+    private WorkerSettings worker = WorkerSettings.UNKNOWN;
+    /**
+     * The last known result of {@link Observation#taskChecksContinuity}, because Connect may not answer in the sample that shows
+     * a promotion.
+     */
+    private boolean taskChecksContinuity;
+
+    /** The publication whose OID the memory tracks: the first that was found. */
+    private String publication;
+
+    SlotTrack(ExpectedSlot expected, StateDecision decision, Duration interval) {
+        this.expected = expected;
+        this.decision = decision;
+        this.publication = expected.publication();
+        this.intervalMillis = interval.toMillis();
+    }
+
+    /** Part of the state file. Older files lack {@code publication}. */
+    record Saved(
+            Optional<SlotMemory> memory,
+            SlotState state,
+            Instant since,
+            List<Point> retained,
+            List<Point> unconfirmed,
+            Optional<String> publication) {}
+
+    Saved save() {
+        return new Saved(memory, state, since, retained.points(), unconfirmed.points(), Optional.of(publication));
+    }
+
+    void restore(Saved saved) {
+        memory = saved.memory();
+        state = saved.state();
+        since = saved.since();
+        publication = saved.publication().orElse(publication);
+        saved.retained().forEach(point -> retained.add(point.millis(), point.value()));
+        saved.unconfirmed().forEach(point -> unconfirmed.add(point.millis(), point.value()));
+    }
+
+    ExpectedSlot expected() {
+        return expected;
+    }
+
+    TimeSeries retained() {
+        return retained;
+    }
+
+    TimeSeries unconfirmed() {
+        return unconfirmed;
+    }
+
+    /**
+     * Applies a promotion, before its first sample is added. It uses the last offset from before the promotion, because the
+     * connector may have reconnected since.
+     */
+    void promoted(Instant now, Promotion promotion) {
+        if (taskChecksContinuity) {
+            return;
+        }
+        Instant begin = now.minusMillis(Math.round(promotion.secondsAgo() * MILLIS));
+        Optional<Lsn> stored = offsets.points().stream()
+                .filter(point -> point.millis() < begin.toEpochMilli())
+                .map(point -> new Lsn(point.value()))
+                .max(Lsn::compareTo);
+        memory = memory.map(last -> last.promoted(now, promotion, stored));
+    }
+
+    /** Adds a sample to the slot's memory, and returns the result. */
+    SlotMemory remember(
+            Instant now, Optional<ServerFacts> server, Optional<SlotFacts> slot, Optional<StoredOffset> offset) {
+        offset.flatMap(StoredOffset::farthest)
+                .ifPresent(position -> offsets.add(now.toEpochMilli(), position.position()));
+        SlotMemory last = memory.orElseGet(() -> SlotMemory.begin(now));
+        boolean sampledRecently = unconfirmed
+                .latest()
+                .filter(point -> now.toEpochMilli() - point.millis() <= MAX_SAMPLE_GAP.toMillis())
+                .isPresent();
+        SlotMemory before = sampledRecently ? last : last.unseen();
+        if (before.publication().isEmpty()) {
+            server.map(facts -> facts.publications().get(expected.slot()))
+                    .ifPresent(found -> publication = found.name());
+        }
+        SlotMemory after = server.map(facts -> before.after(
+                        now,
+                        facts,
+                        slot,
+                        offset,
+                        // Switching to another publication is not a recreation.
+                        Optional.ofNullable(facts.publications().get(expected.slot()))
+                                .filter(found -> found.name().equals(publication))))
+                .orElse(before);
+        memory = Optional.of(after);
+        return after;
+    }
+
+    /** How often the pipeline should show progress. Uses the last known worker settings while the offset cannot be read. */
+    Cadence cadence(Optional<ConnectorFacts> connector, Optional<StoredOffset> offset) {
+        worker = offset.map(StoredOffset::worker).orElse(worker);
+        return Cadence.of(
+                connector.map(found -> found.pipelineOf(expected)).orElseGet(expected::assumedPipeline), worker);
+    }
+
+    boolean isBeingDecoded(Instant now, Optional<SlotFacts> slot) {
+        long millis = now.toEpochMilli();
+        slot.flatMap(SlotFacts::decoding).ifPresent(decoding -> spilled.add(millis, decoding.spillBytes()));
+        boolean working = slot.map(found -> found.isBeingDecoded(sent, spilledRecently(millis)))
+                .orElse(false);
+        sent = slot.flatMap(SlotFacts::walsender).flatMap(SlotFacts.Walsender::sent);
+        return working;
+    }
+
+    SlotStatus take(Observation sample, ServerTrack server) {
+        if (sample.storedOffset().isPresent()) {
+            taskChecksContinuity = sample.taskChecksContinuity();
+        }
+        StateFinding finding = decision.of(sample);
+        if (finding.state() != state || since.equals(Instant.EPOCH)) {
+            state = finding.state();
+            since = sample.now();
+        }
+        memory = Optional.of(sample.memory().with(sample.mismatch()));
+        sample.server().value().ifPresent(facts -> measures = measure(sample, facts, server));
+        return new SlotStatus(finding, since, sample, measures);
+    }
+
+    private Measures measure(Observation sample, ServerFacts facts, ServerTrack server) {
+        long millis = sample.now().toEpochMilli();
+        Optional<SlotFacts> slot = sample.slot();
+        long retainedBytes =
+                slot.map(found -> found.retainedBytes(facts.head())).orElse(0L);
+        long unconfirmedBytes =
+                slot.map(found -> found.unconfirmedBytes(facts.flushed())).orElse(0L);
+        retained.add(millis, retainedBytes);
+        unconfirmed.add(millis, unconfirmedBytes);
+        Duration releaseInterval = state == SlotState.OK ? sample.cadence().confirmationInterval() : Duration.ZERO;
+        server.expectRelease(expected.slot(), releaseInterval);
+        var growth = Growth.bytesPerSecond(retained, intervalMillis, releaseInterval);
+        return new Measures(
+                slot,
+                retainedBytes,
+                unconfirmedBytes,
+                slot.map(SlotFacts::heldBeforeConfirmBytes).orElse(0L),
+                sample.lag(),
+                Mismatch.unattendedGap(sample).map(Gap::bytes).orElse(0L),
+                sample.mismatch().ahead().map(Mismatch.Ahead::bytes).orElse(0L),
+                growth,
+                slot.map(found -> Forecast.of(found, facts, growth, server.growth()))
+                        .orElse(Forecast.NONE),
+                spilledRecently(millis));
+    }
+
+    /** The counter's increase, allowing for resets. */
+    private long spilledRecently(long now) {
+        long sum = 0;
+        Optional<Point> before = Optional.empty();
+        for (Point point : spilled.points()) {
+            if (point.millis() < now - RECENTLY.toMillis()) {
+                continue;
+            }
+            long last = before.map(Point::value).orElse(point.value());
+            sum += point.value() >= last ? point.value() - last : point.value();
+            before = Optional.of(point);
+        }
+        return sum;
+    }
+}

@@ -1,0 +1,110 @@
+package io.outboxcdc.health.internal.sample;
+
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.GroupLag;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.health.internal.state.KafkaFacts;
+import io.outboxcdc.health.internal.state.ServerFacts;
+import io.outboxcdc.health.internal.state.ServerFacts.Holder;
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+
+/** One sample of all sources. */
+public record Snapshot(
+        Instant time,
+        Duration duration,
+        List<DatabaseStatus> databases,
+        List<SlotStatus> slots,
+        List<ClusterStatus> clusters) {
+
+    /** Before the first sample. */
+    public static final Snapshot NONE = new Snapshot(Instant.EPOCH, Duration.ZERO, List.of(), List.of(), List.of());
+
+    /** One database. {@code lastKnown} is its last successful sample. */
+    public record DatabaseStatus(
+            String name,
+            Reading<ServerFacts> reading,
+            Optional<ServerFacts> lastKnown,
+            OptionalDouble diskFullSeconds,
+            List<String> preflight) {}
+
+    /**
+     * One Connect cluster.
+     *
+     * @param lastKnown from the last successful sample
+     * @param watched the connectors of monitored slots
+     * @param kafka by connector name; empty if Kafka is not monitored
+     */
+    public record ClusterStatus(
+            String name,
+            Reading<Map<String, ConnectorFacts>> reading,
+            Map<String, ConnectorFacts> lastKnown,
+            List<String> watched,
+            Optional<Reading<Map<String, KafkaFacts>>> kafka,
+            List<GroupLag> lags) {
+
+        public Optional<String> kafkaFailure() {
+            return kafka.flatMap(Reading::reason);
+        }
+
+        /** A connector's Kafka facts. They are present even if the connector is missing, so that its metrics are exported. */
+        Optional<Reading<KafkaFacts>> kafkaOf(String connector) {
+            return kafka.map(reading -> reading.map(all -> all.getOrDefault(connector, KafkaFacts.NONE)));
+        }
+
+        /** Whether Connect can reach Kafka. It reads offsets from there, so any offset is proof. */
+        public boolean connectReadsKafka() {
+            return reading.value().stream()
+                    .flatMap(connectors -> connectors.values().stream())
+                    .anyMatch(connector -> connector.offset().value().isPresent());
+        }
+    }
+
+    public Optional<DatabaseStatus> database(@Nullable String name) {
+        return databases.stream().filter(each -> each.name().equals(name)).findFirst();
+    }
+
+    public Optional<ClusterStatus> cluster(@Nullable String name) {
+        return clusters.stream().filter(each -> each.name().equals(name)).findFirst();
+    }
+
+    public List<SlotStatus> slotsOf(@Nullable String database) {
+        return slots.stream()
+                .filter(each -> each.expected().database().equals(database))
+                .toList();
+    }
+
+    public Optional<SlotStatus> slot(@Nullable String database, @Nullable String name) {
+        return slotsOf(database).stream()
+                .filter(each -> each.expected().slot().equals(name))
+                .findFirst();
+    }
+
+    public Optional<ServerFacts> lastKnown(ExpectedSlot slot) {
+        return database(slot.database()).flatMap(DatabaseStatus::lastKnown);
+    }
+
+    /** What retains WAL besides the monitored slots, largest first. */
+    public List<Holder> otherHolders(DatabaseStatus database) {
+        return database.lastKnown().stream()
+                .flatMap(server -> server.holders().stream().filter(holder -> !isWatched(server, holder)))
+                .toList();
+    }
+
+    /** Slot names are unique across the databases of a server. */
+    private boolean isWatched(ServerFacts server, Holder holder) {
+        return slots.stream()
+                .map(SlotStatus::expected)
+                .filter(slot -> slot.slot().equals(holder.name()))
+                .flatMap(slot -> lastKnown(slot).stream())
+                .anyMatch(known -> known.systemIdentifier().equals(server.systemIdentifier())
+                        && known.slots().containsKey(holder.name()));
+    }
+}

@@ -1,0 +1,136 @@
+package io.outboxcdc.health.internal.state;
+
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
+
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Explains a slot's state by its connector. */
+final class ConnectorCauses {
+
+    static final String DECODING = "the server is decoding a large transaction or old WAL";
+
+    private ConnectorCauses() {}
+
+    static String whyInactive(Observation sample) {
+        if (sample.connector().isEmpty()) {
+            return "the slot is inactive";
+        }
+        if (sample.otherSlot().isPresent()) {
+            return "the slot is inactive: " + readsAnother(sample);
+        }
+        String name = name(sample);
+
+        if (sample.isKafkaDown() && !sample.isConnector("STOPPED", "PAUSED")) {
+            return "the slot is inactive, since no connector runs without Kafka: "
+                    + sample.kafkaFailure().orElse("");
+        }
+        if (sample.connectFailure().isPresent()) {
+            return "the slot is inactive, and Kafka Connect cannot be queried: "
+                    + sample.connectFailure().get();
+        }
+        Optional<ConnectorFacts> found = sample.connectorFacts();
+        if (found.isEmpty()) {
+            return "the slot is inactive: there is no connector " + name;
+        }
+        return "the slot is inactive: "
+                + sample.waitReason()
+                        .filter(reason -> found.get().saysRunning())
+                        .map(reason -> "connector " + name + " is RUNNING, but " + reason)
+                        .orElseGet(() -> why(name, found.get()));
+    }
+
+    private static String why(String name, ConnectorFacts connector) {
+        if (connector.state().equals("STOPPED") || connector.state().equals("PAUSED")) {
+            return "connector " + name + " is " + connector.state();
+        }
+        if (!connector.failedTasks().isEmpty()) {
+            return connector.failedTasks().stream()
+                    .map(task -> "task " + task.id() + " of connector " + name + " has FAILED"
+                            + task.failure()
+                                    .map(failure -> ": " + failure.cause())
+                                    .orElse(""))
+                    .collect(Collectors.joining("; "));
+        }
+        if (connector.state().equals("FAILED")) {
+            return "connector " + name + " has FAILED";
+        }
+        if (connector.saysRunning()) {
+            return "connector " + name + " reports RUNNING, but its task has no connection: "
+                    + connector
+                            .offset()
+                            .reason()
+                            .map(why -> "it cannot read its offset from Kafka (" + why + ")")
+                            .orElse("it has crashed or cannot start");
+        }
+        return "connector " + name + " is " + connector.state() + " and has "
+                + (connector.tasks().isEmpty()
+                        ? "no task"
+                        : "no running task ("
+                                + connector.tasks().stream()
+                                        .map(task -> "task " + task.id() + " " + task.state())
+                                        .collect(Collectors.joining(", "))
+                                + ")");
+    }
+
+    static String whyNothingIsConfirmed(Observation sample) {
+        Optional<ConnectorFacts> connector = sample.connectorFacts();
+        if (sample.otherSlot().isPresent()) {
+            return readsAnother(sample) + ", and this slot's client is not monitored";
+        }
+        if (sample.isKafkaDown()) {
+            return sample.kafkaFailure().orElse("");
+        }
+        if (sample.waitsForDecoding()) {
+            return DECODING + ", and nothing can be confirmed until it finishes";
+        }
+        if (connector.isPresent() && connector.get().offset().reason().isPresent()) {
+            return "Kafka Connect does not return the stored offset ("
+                    + connector.get().offset().reason().get() + "), so check Kafka first";
+        }
+        if (connector.filter(ConnectorFacts::lacksHeartbeats).isPresent()) {
+            return connector
+                    .get()
+                    .pipeline()
+                    .chain()
+                    .heartbeatFilter()
+                    .map(alias -> "transform " + alias
+                            + " drops the heartbeats, and without them an idle outbox confirms nothing")
+                    .orElse(
+                            "the connector has no heartbeat.action.query or heartbeat.interval.ms, and without both an idle outbox confirms nothing");
+        }
+        if (sample.connectFailure().isPresent()) {
+            return "Kafka Connect cannot be queried: " + sample.connectFailure().get();
+        }
+        return sample.heartbeatsArrive()
+                ? "its heartbeats reach Kafka, but its position does not advance: either heartbeat.action.query fails,"
+                        + " or an event topic rejects writes"
+                : "the changes it received have not reached " + (sample.usesDebeziumServer() ? "the broker" : "Kafka");
+    }
+
+    static String readsAnother(Observation sample) {
+        return "connector " + name(sample) + " reads slot " + sample.otherSlot().orElse("") + ", not this one";
+    }
+
+    /** The start of a message, saying that the connector reads another publication than expected; otherwise empty. */
+    static String readsAnother(Observation sample, PublicationFacts publication) {
+        String expected = sample.expected().publication();
+        return publication.name().equals(expected)
+                        || sample.expected().connector().isEmpty()
+                ? ""
+                : "connector " + name(sample) + " reads publication " + publication.name() + ", not " + expected + ": ";
+    }
+
+    static String slotNameAdvice(Observation sample) {
+        ExpectedSlot expected = sample.expected();
+        return "Set slot.name of the connector to " + expected.slot() + ", or configure the slot's connector (database."
+                + expected.database() + ".slot." + expected.slot() + ".connector) or the slot to monitor (database."
+                + expected.database() + ".slots).";
+    }
+
+    static String name(Observation sample) {
+        return sample.expected().connector().map(ConnectorRef::toString).orElse("(none)");
+    }
+}

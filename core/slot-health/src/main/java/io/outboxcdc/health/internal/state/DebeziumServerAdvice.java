@@ -1,0 +1,23 @@
+package io.outboxcdc.health.internal.state;
+
+/** Replaces advice that needs Kafka or Connect. */
+public final class DebeziumServerAdvice {
+
+    private static final String PAGE = "docs/how-to/use-rabbitmq-or-nats.md";
+
+    public static final String RECOVER = "Follow " + PAGE + "#recover-a-slot.";
+    public static final String REDRIVE = "Follow " + PAGE + "#redrive-a-dead-letter.";
+
+    private DebeziumServerAdvice() {}
+
+    static StateFinding adapt(StateFinding finding, Observation sample) {
+        String check = "Check the broker, and that Debezium Server is running; then read its log.";
+        String next = switch (finding.state()) {
+            case MISSING, LOST, OFFSET_GAP ->
+                sample.serverChange().isPresent() ? finding.next() + " " + RECOVER : RECOVER;
+            case INACTIVE, STALLED_DOWNSTREAM, BACKPRESSURE -> sample.beingDecoded() ? finding.next() : check;
+            default -> finding.next();
+        };
+        return new StateFinding(finding.state(), finding.cause(), next, finding.reason());
+    }
+}

@@ -1,0 +1,144 @@
+package io.outboxcdc.health.internal.state;
+
+import io.outboxcdc.admin.internal.state.Gap;
+import io.outboxcdc.admin.internal.state.Words;
+
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+/** Detects the states in which events are skipped: the slot is missing or lost, or disagrees with the offset. */
+final class LossStates {
+
+    private LossStates() {}
+
+    static StateFinding missing(Observation sample, ServerFacts server) {
+        String missing = "there is no logical slot " + sample.expected().slot() + " in this database";
+        if (sample.otherSlot().isPresent()) {
+            return new StateFinding(
+                    SlotState.MISSING,
+                    missing + ", and " + ConnectorCauses.readsAnother(sample),
+                    ConnectorCauses.slotNameAdvice(sample));
+        }
+        if (sample.serverChange().isPresent()) {
+            return new StateFinding(
+                    SlotState.MISSING,
+                    missing + ", and " + sample.serverChange().get(),
+                    "First check which servers the monitor and the connector connect to.");
+        }
+        return new StateFinding(
+                SlotState.MISSING,
+                missing + (server.inRecovery() ? ", which is a standby" : ""),
+                "Recreate the slot and replay the events: " + replayAdvice(sample));
+    }
+
+    static Optional<StateFinding> isLost(Observation sample, ServerFacts server, SlotFacts slot) {
+        if (!slot.isLost()) {
+            return Optional.empty();
+        }
+        String why = slot.invalidationReason()
+                .map(reason -> "the server has invalidated it: " + reason)
+                .orElse(
+                        // PostgreSQL 16 marks every lost slot as conflicting, even on a primary.
+                        slot.conflicting() && server.inRecovery()
+                                ? "it conflicts with recovery"
+                                : "the server has removed WAL that it needs (max_slot_wal_keep_size)");
+        return StateFinding.of(
+                SlotState.LOST,
+                "the slot can never be read again: " + why,
+                "Recreate the slot and replay the events: " + replayAdvice(sample));
+    }
+
+    static Optional<StateFinding> isOffsetAhead(Observation sample) {
+        String next =
+                "Do not restart the connector: Debezium's own class would skip everything up to that position. Find out whether this"
+                        + " is the right server, restored or failed over.";
+        if (sample.serverChange().isPresent()) {
+            return StateFinding.of(
+                    SlotState.OFFSET_AHEAD,
+                    sample.serverChange().get(),
+                    next
+                            + " If it is, follow the restore procedure: the alert resolves when a slot is registered on it.");
+        }
+        return sample.mismatch()
+                .ahead()
+                .flatMap(ahead -> StateFinding.of(
+                        SlotState.OFFSET_AHEAD,
+                        "connector " + ConnectorCauses.name(sample) + " has stored position " + ahead.offset()
+                                + ", and the server's WAL ends at " + ahead.head() + asLastSeen(sample),
+                        next))
+                .or(() -> willSkip(sample));
+    }
+
+    /**
+     * Detects a stopped connector that would skip events. This precedes INACTIVE, whose advice to start the connector would lose
+     * them.
+     */
+    private static Optional<StateFinding> willSkip(Observation sample) {
+        return sample.mismatch()
+                .skipped()
+                .filter(found -> sample.isConnector("STOPPED"))
+                .flatMap(found -> StateFinding.of(
+                        SlotState.OFFSET_AHEAD,
+                        found.describe(),
+                        "Delete the offset of connector " + ConnectorCauses.name(sample)
+                                + " before you start it: it then resumes at the slot's position."));
+    }
+
+    static Optional<StateFinding> hasOffsetGap(Observation sample) {
+        boolean deleted = sample.isOffsetKnown() && sample.storedOffset().isEmpty();
+        return Mismatch.unattendedGap(sample)
+                .map(gap -> gap.madeAnew()
+                        ? recreatedSlot(sample, gap)
+                        : deleted ? gapWithoutOffset(sample, gap) : gap(sample, gap));
+    }
+
+    private static StateFinding recreatedSlot(Observation sample, Gap gap) {
+        return new StateFinding(
+                SlotState.OFFSET_GAP,
+                "the slot was dropped and recreated at " + gap.slot()
+                        + ", but the connector had only reached " + gap.offset() + ": events in "
+                        + Words.bytes(gap.bytes())
+                        + " of WAL are not delivered, unless they were replayed",
+                "If outboxctl slot recreate is replaying them, or just did, this resolves by itself. Otherwise"
+                        + " replay the events: " + replayAdvice(sample)
+                        + " After a manual replay, register the slot: DELETE FROM outbox_slot WHERE slot_name = '"
+                        + sample.expected().slot() + "', then apply 50_grants.sql.");
+    }
+
+    private static StateFinding gapWithoutOffset(Observation sample, Gap gap) {
+        return new StateFinding(
+                SlotState.OFFSET_GAP,
+                "the slot was moved to " + gap.slot() + ", the connector had only reached " + gap.offset()
+                        + ", and its stored offset was deleted: unless they were replayed, events in "
+                        + Words.bytes(gap.bytes()) + " of WAL are lost",
+                "If the events were replayed, start the connector. Otherwise replay them first: "
+                        + replayAdvice(sample));
+    }
+
+    private static StateFinding gap(Observation sample, Gap gap) {
+        return new StateFinding(
+                SlotState.OFFSET_GAP,
+                "the slot is at " + gap.slot() + ", beyond position " + gap.offset()
+                        + " that connector "
+                        + ConnectorCauses.name(sample) + " has stored: " + Words.bytes(gap.bytes())
+                        + " of WAL will never be delivered" + asLastSeen(sample),
+                "Do not restart the connector or delete its offset. Replay" + " the events: " + replayAdvice(sample));
+    }
+
+    /** How to replay. It advises a time, because the position of an advanced or recreated slot does not show what was delivered. */
+    private static String replayAdvice(Observation sample) {
+        return "outboxctl slot recover does that in one step."
+                + " Without Connect's REST API, use outboxctl slot recreate --replay-since TIME, where TIME is that of the last event known to be in"
+                + " Kafka minus your longest transaction"
+                + sample.memory()
+                        .lastActive()
+                        .filter(last -> !sample.isSlotActive())
+                        .map(last -> "; the slot was last read at " + last.truncatedTo(ChronoUnit.SECONDS))
+                        .orElse("")
+                + ".";
+    }
+
+    private static String asLastSeen(Observation sample) {
+        return sample.isOffsetKnown() ? "" : " (as last seen: the connector's current offset is unavailable)";
+    }
+}

@@ -1,0 +1,275 @@
+package io.outboxcdc.health.internal.state;
+
+import io.outboxcdc.admin.catalog.CatalogTable;
+import io.outboxcdc.admin.check.Checks;
+import io.outboxcdc.admin.check.Facts;
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.state.Cadence;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.OffsetCheck;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.SlotRegistration;
+import io.outboxcdc.admin.internal.state.StoredOffset;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One sample of one slot. The sampler reads the slot, then the offset, then the end of the WAL. Each is at or before the
+ * next, so concurrent progress cannot look like a mismatch.
+ *
+ * @param connector empty if not monitored; the inner value is empty if Connect has no such connector
+ * @param kafka empty if not monitored
+ * @param serverChange the evidence that this is not the expected server
+ * @param lag how late events reach Kafka
+ * @param memory includes this sample, except for its mismatches
+ */
+public record Observation(
+        Instant now,
+        ExpectedSlot expected,
+        Reading<ServerFacts> server,
+        Optional<Reading<Optional<ConnectorFacts>>> connector,
+        Optional<Lsn> headAfterOffset,
+        Optional<Reading<KafkaFacts>> kafka,
+        Optional<String> serverChange,
+        boolean beingDecoded,
+        TimeLag lag,
+        SlotMemory memory,
+        Cadence cadence) {
+
+    /** Heartbeats sent before a stall can arrive this much later. */
+    private static final Duration IN_FLIGHT = Duration.ofSeconds(10);
+
+    public Observation withLag(TimeLag other) {
+        return new Observation(
+                now,
+                expected,
+                server,
+                connector,
+                headAfterOffset,
+                kafka,
+                serverChange,
+                beingDecoded,
+                other,
+                memory,
+                cadence);
+    }
+
+    public Optional<SlotFacts> slot() {
+        return server.value().map(facts -> facts.slots().get(expected.slot()));
+    }
+
+    public boolean isSlotActive() {
+        return slot().filter(SlotFacts::active).isPresent();
+    }
+
+    public Optional<SlotFacts.Walsender> walsender() {
+        return slot().flatMap(SlotFacts::walsender);
+    }
+
+    public Optional<OutboxFacts> outbox() {
+        return server.value().map(facts -> facts.outboxes().get(expected.slot()));
+    }
+
+    /** Empty on a standby, whose copy may be outdated. */
+    Optional<SlotRegistration> registration() {
+        return server.value()
+                .filter(facts -> !facts.inRecovery())
+                .map(facts -> facts.registered().get(expected.slot()));
+    }
+
+    public Optional<PublicationFacts> publication() {
+        return server.value().map(facts -> facts.publications().get(expected.slot()));
+    }
+
+    public Optional<ConnectorFacts> connectorFacts() {
+        return connector.flatMap(Reading::value).flatMap(found -> found);
+    }
+
+    /** Whether the connector is known to be in one of these states. */
+    public boolean isConnector(String... states) {
+        return connectorFacts()
+                .map(ConnectorFacts::state)
+                .filter(List.of(states)::contains)
+                .isPresent();
+    }
+
+    public Optional<StoredOffset> storedOffset() {
+        return connectorFacts().flatMap(ConnectorFacts::storedOffset);
+    }
+
+    public Optional<Lsn> offsetPosition() {
+        return storedOffset().flatMap(StoredOffset::farthest);
+    }
+
+    public Optional<String> connectFailure() {
+        return connector.flatMap(Reading::reason);
+    }
+
+    public Optional<String> kafkaFailure() {
+        return kafka.flatMap(Reading::reason);
+    }
+
+    /** Whether neither the monitor nor Connect can read Kafka. One of them alone may have a wrong login or be slow. */
+    public boolean isKafkaDown() {
+        return kafkaFailure().isPresent() && !connectReadsKafka();
+    }
+
+    /** Whether the slot confirms that an unreadable Kafka stops delivery. */
+    public boolean isStalledByKafka() {
+        return isKafkaDown()
+                && slot().filter(found -> !found.active() || isStalledFor(Thresholds.USUAL.stalledAfter()))
+                        .isPresent();
+    }
+
+    /** Whether Kafka is the likely cause. If Kafka is not monitored, an unreadable offset is the only sign of an outage. */
+    boolean pointsToKafka() {
+        return isKafkaDown() || (kafka.isEmpty() && connectorFacts().isPresent() && !connectReadsKafka());
+    }
+
+    /** Whether Connect can reach Kafka. It reads offsets from there, so any answer to an offset request is proof. */
+    public boolean connectReadsKafka() {
+        return connectorFacts()
+                .map(facts -> facts.offset().value().isPresent())
+                .orElse(connector.flatMap(Reading::value).isPresent());
+    }
+
+    /** Whether a heartbeat has reached Kafka since the slot stalled, which shows that the producer and brokers work. */
+    boolean heartbeatsArrive() {
+        return kafka.flatMap(Reading::value)
+                .flatMap(KafkaFacts::newestHeartbeat)
+                .filter(beat -> beat.isAfter(
+                        memory.stalledSince().plus(cadence.offsetFlush()).plus(IN_FLIGHT)))
+                .isPresent();
+    }
+
+    /** How late the next heartbeat is; empty if none is expected or none was read. */
+    Optional<Duration> heartbeatOverdue() {
+        return kafka.flatMap(Reading::value)
+                .flatMap(KafkaFacts::newestHeartbeat)
+                .filter(beat -> !cadence.heartbeat().isZero())
+                .map(beat -> Duration.between(beat.plus(cadence.heartbeat()), now))
+                .map(late -> late.isNegative() ? Duration.ZERO : late);
+    }
+
+    /** Whether the slot's next advance is this late. If Kafka already shows a stall, the usual interval does not apply. */
+    boolean isStalledFor(Duration limit) {
+        boolean shownByKafka = isKafkaDown()
+                || heartbeatOverdue().filter(late -> late.compareTo(limit) >= 0).isPresent();
+        return standstill().compareTo(shownByKafka ? limit : limit.plus(cadence.confirmationInterval())) >= 0;
+    }
+
+    /** Whether decoding is what delays events. An open transaction can have spill files while the walsender is idle or blocked by its client. */
+    public boolean waitsForDecoding() {
+        return beingDecoded && walsender().filter(SlotFacts.Walsender::isBusy).isPresent();
+    }
+
+    /** Whether the offset request succeeded, even if it returned no offset. */
+    boolean isOffsetKnown() {
+        return connectorFacts()
+                .filter(facts -> facts.offset().value().isPresent())
+                .isPresent();
+    }
+
+    /** Whether the task is known to rewind or fail after a promotion or restore, and so skips nothing. */
+    public boolean taskChecksContinuity() {
+        return otherSlot().isEmpty()
+                && connectorFacts()
+                        .flatMap(facts -> storedOffset().filter(offset -> offset.isCheckedBy(facts.pipeline())))
+                        .isPresent();
+    }
+
+    /**
+     * Whether a lack of heartbeats explains why the slot does not advance: the task runs, Kafka responds, and the server has sent all
+     * WAL. That does not prove delivery.
+     */
+    public boolean isIdleWithoutHeartbeats() {
+        return otherSlot().isEmpty()
+                && !beingDecoded
+                && isOffsetKnown()
+                && kafkaFailure().isEmpty()
+                && connectorFacts()
+                        .filter(facts -> facts.saysRunning() && facts.lacksHeartbeats())
+                        .isPresent()
+                && walsender()
+                        .filter(sender -> sender.unsentBytes() < Thresholds.USUAL.unsentBytes())
+                        .isPresent()
+                && memory.writeWaits() == 0;
+    }
+
+    /** Whether the polling relay publishes the outbox, which then needs no slot. */
+    public boolean isRelayed() {
+        return slot().isEmpty()
+                && publication().stream()
+                        .flatMap(facts -> facts.catalog().tables().stream())
+                        .anyMatch(CatalogTable::ofRelay);
+    }
+
+    /** Whether the outbox is set up for Debezium Server, and no Connect cluster is named for the slot. */
+    public boolean usesDebeziumServer() {
+        return connector().isEmpty()
+                && outbox().filter(OutboxFacts::serverOffsets).isPresent();
+    }
+
+    /** Why a RUNNING task does not read yet, if the database shows it. */
+    public Optional<String> waitReason() {
+        if (waitsForDecoding()) {
+            return Optional.of(ConnectorCauses.DECODING);
+        }
+        if (server.value().filter(ServerFacts::inRecovery).isPresent()) {
+            return Optional.of("the server is a standby");
+        }
+        return publication().stream()
+                .flatMap(facts -> Checks.run(facts.pipeline(), Facts.none("").with(facts.catalog())).stream())
+                .filter(finding -> finding.code().equals(Checks.CUTOVER_PENDING) && finding.blocksDeployment())
+                .map(Finding::toString)
+                .findFirst();
+    }
+
+    /** Whether positions on this server are conclusive. A standby may lag, and another server has unrelated positions. */
+    public boolean isExpectedPrimary() {
+        return serverChange.isEmpty()
+                && !server.value().map(ServerFacts::inRecovery).orElse(true);
+    }
+
+    /** The comparison of the stored offset with the slot; empty unless both the database and the connector were read. */
+    Optional<OffsetCheck> offsetCheck() {
+        return server.value()
+                .flatMap(facts -> connectorFacts()
+                        .map(found -> new OffsetCheck(
+                                found.name(),
+                                found.pipeline(),
+                                slot().map(SlotFacts::slot),
+                                Optional.ofNullable(facts.registered().get(expected.slot())),
+                                storedOffset(),
+                                new OffsetCheck.History(
+                                        facts.systemIdentifier(),
+                                        isExpectedPrimary() ? facts.timeline() : 0,
+                                        headAfterOffset.orElse(facts.head())))));
+    }
+
+    /** The warning that Kafka may have events that the database lost. */
+    public Optional<Finding> divergence() {
+        return connectorFacts()
+                .flatMap(facts -> facts.divergence().map(found -> found.finding(facts.name())))
+                .filter(finding -> !expected.accepted().contains(finding.code()));
+    }
+
+    /** The slot that the connector reads in place of the expected one. */
+    public Optional<String> otherSlot() {
+        return connectorFacts().flatMap(facts -> facts.slotOtherThan(expected.slot()));
+    }
+
+    public Mismatch mismatch() {
+        return Mismatch.of(this, memory.mismatch().orElse(Mismatch.NONE));
+    }
+
+    /** The time without progress while WAL awaits confirmation. */
+    public Duration standstill() {
+        return Duration.between(memory.stalledSince(), now);
+    }
+}

@@ -1,0 +1,74 @@
+package io.outboxcdc.health.internal.state;
+
+import io.outboxcdc.admin.catalog.Catalog;
+import io.outboxcdc.admin.catalog.CatalogTable;
+import io.outboxcdc.admin.check.Checks;
+import io.outboxcdc.admin.check.Facts;
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.TableId;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A slot's pipeline, what the catalogs say about its objects, and the finding codes that the operator accepts. */
+public record PublicationFacts(Pipeline pipeline, Catalog catalog, Set<String> accepted) {
+
+    private static final int SHOWN = 5;
+
+    /** The publication's name. */
+    public String name() {
+        return pipeline.publication().orElse("");
+    }
+
+    /** Empty when the publication does not exist. */
+    public Optional<Long> oid() {
+        return catalog.publication().map(Catalog.Publication::oid);
+    }
+
+    /** Why outbox rows do not reach Kafka; empty when they do. */
+    public Optional<String> problem() {
+        return critical()
+                .limit(SHOWN)
+                .map(finding -> "[" + finding.code() + "] " + finding.problem())
+                .reduce((one, other) -> one + "; " + other);
+    }
+
+    /** The slot's outboxes, with the configured table first. If no outbox exists, returns just the configured table. */
+    public List<TableId> tables(ExpectedSlot slot) {
+        return catalog.tables().isEmpty()
+                ? List.of(slot.tableId())
+                : catalog.tables().stream()
+                        .map(CatalogTable::id)
+                        .sorted(Comparator.comparing(id -> !id.equals(slot.tableId())))
+                        .toList();
+    }
+
+    /** Whether rows of the slot's first outbox are being skipped. A fault of another table does not count. */
+    boolean skips(ExpectedSlot slot) {
+        TableId table = tables(slot).get(0);
+        return catalog.tables().stream().anyMatch(found -> found.id().equals(table))
+                && critical()
+                        .map(Finding::object)
+                        .anyMatch(object -> !object.startsWith("table ") || object.equals("table " + table));
+    }
+
+    String remedy() {
+        return "Stop the connector, so that new events do not overtake the skipped ones. "
+                + critical().limit(SHOWN).map(Finding::fix).distinct().collect(Collectors.joining(" "))
+                + " If the shipped scripts created the publication, reapply 30_publication.sql."
+                + " If outboxctl verify reports missing events, delete the connector's offsets and replay them with"
+                + " outboxctl slot recreate --replay-since. Then start the connector."
+                + " Never drop a publication that a slot reads.";
+    }
+
+    private Stream<Finding> critical() {
+        return Checks.run(pipeline, Facts.none("").with(catalog)).stream()
+                .filter(finding -> finding.severity() == Finding.Level.CRITICAL);
+    }
+}

@@ -1,0 +1,172 @@
+package io.outboxcdc.health.internal.state;
+
+import io.outboxcdc.admin.catalog.ServerSettings;
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.state.AuditFacts;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.SlotRegistration;
+import io.outboxcdc.admin.internal.state.Words;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * One sample of a server.
+ *
+ * @param timeline OIDs are stable within one
+ * @param promotion empty on the first timeline
+ * @param head the end of the written WAL
+ * @param checkpoint just after a start, the end of the recovered WAL
+ * @param slots this database's logical slots by name, which is also the key of the other maps
+ * @param holders largest first
+ * @param writers oldest first
+ * @param relay empty without a polling relay
+ */
+public record ServerFacts(
+        int majorVersion,
+        String systemIdentifier,
+        Instant started,
+        int timeline,
+        Optional<Promotion> promotion,
+        boolean inRecovery,
+        Lsn head,
+        Lsn flushed,
+        Lsn checkpoint,
+        ServerSettings settings,
+        Wal wal,
+        Map<String, SlotFacts> slots,
+        List<Holder> holders,
+        List<OpenWriter> writers,
+        List<StandbySlot> standbySlots,
+        List<Standby> standbys,
+        Map<String, PublicationFacts> publications,
+        Map<String, OutboxFacts> outboxes,
+        Map<String, SlotRegistration> registered,
+        Map<String, AuditFacts> audits,
+        Optional<Reading<RelayFacts>> relay) {
+
+    /** The WAL on disk. The sizes of its volume are empty if unknown. */
+    public record Wal(
+            long bytes, long readyToArchive, boolean archiverFailing, OptionalLong diskFree, OptionalLong diskTotal) {}
+
+    /**
+     * A slot or archiver that retains WAL.
+     *
+     * @param active whether the slot has a client, or the last archive attempt succeeded
+     * @param confirmedBytes confirmed, but retained for an open transaction
+     */
+    public record Holder(String name, Kind kind, boolean active, long retainedBytes, long confirmedBytes) {
+
+        public enum Kind {
+            LOGICAL_SLOT("logical slot"),
+            PHYSICAL_SLOT("physical slot"),
+            ARCHIVER("the archiver");
+
+            private final String words;
+
+            Kind(String words) {
+                this.words = words;
+            }
+        }
+
+        /** Such as "logical slot outbox (1.5 GB, inactive)". */
+        public String describe() {
+            return (kind.words + " " + name).strip() + " (" + Words.bytes(retainedBytes)
+                    + (active ? "" : kind == Kind.ARCHIVER ? ", failing" : ", inactive") + ")";
+        }
+    }
+
+    /** An open write transaction. {@code id} is its name if it is prepared, and otherwise its process id. */
+    public record OpenWriter(boolean prepared, String id, double seconds, Optional<String> application) {
+
+        String remedy() {
+            return prepared
+                    ? "End that transaction: COMMIT PREPARED " + literal() + " or ROLLBACK PREPARED " + literal()
+                            + ", in its database."
+                    : "End that transaction, if necessary with SELECT pg_terminate_backend(" + id + ").";
+        }
+
+        private String literal() {
+            return "'" + id.replace("'", "''") + "'";
+        }
+
+        String describe() {
+            return (prepared ? "prepared transaction " + literal() : "the transaction of pid " + id)
+                    + application.map(name -> " (" + name + ")").orElse("")
+                    + ", open for " + Words.duration(seconds);
+        }
+    }
+
+    /** A slot named in {@code synchronized_standby_slots} (PostgreSQL 17). */
+    public record StandbySlot(String name, boolean present, boolean active) {}
+
+    /** A standby's address without credentials, and the slots that would survive its promotion. */
+    public record Standby(String address, Reading<Set<String>> ready) {}
+
+    public ServerFacts with(List<Standby> all) {
+        return with(all, publications);
+    }
+
+    public ServerFacts with(Map<String, PublicationFacts> read) {
+        return with(standbys, read);
+    }
+
+    private ServerFacts with(List<Standby> all, Map<String, PublicationFacts> read) {
+        return new ServerFacts(
+                majorVersion,
+                systemIdentifier,
+                started,
+                timeline,
+                promotion,
+                inRecovery,
+                head,
+                flushed,
+                checkpoint,
+                settings,
+                wal,
+                slots,
+                holders,
+                writers,
+                standbySlots,
+                all,
+                read,
+                outboxes,
+                registered,
+                audits,
+                relay);
+    }
+
+    /** Whether invalidating slots would free space. A failing archiver retains WAL regardless. */
+    boolean isHeldBySlots() {
+        boolean slotHoldsMost =
+                holders.stream().findFirst().map(Holder::kind).orElse(Holder.Kind.LOGICAL_SLOT) != Holder.Kind.ARCHIVER;
+        boolean archiverFails = holders.stream()
+                .anyMatch(holder ->
+                        holder.kind() == Holder.Kind.ARCHIVER && !holder.active() && holder.retainedBytes() > 0);
+        return slotHoldsMost && !archiverFails;
+    }
+
+    /** The fraction of the WAL volume that is free or recyclable; 1 if unknown. */
+    public double roomRatio() {
+        if (wal.diskFree().isEmpty() || wal.diskTotal().orElse(0) == 0) {
+            return 1;
+        }
+        double room = wal.diskFree().getAsLong() + Math.max(0, wal.bytes() - heldBytes());
+        return Math.min(1, room / wal.diskTotal().getAsLong());
+    }
+
+    public List<Finding> tableFindings(String slot) {
+        return Optional.ofNullable(outboxes.get(slot))
+                .map(OutboxFacts::findings)
+                .orElse(List.of());
+    }
+
+    public long heldBytes() {
+        return holders.stream().mapToLong(Holder::retainedBytes).max().orElse(0);
+    }
+}

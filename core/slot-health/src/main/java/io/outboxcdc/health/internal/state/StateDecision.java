@@ -1,0 +1,121 @@
+package io.outboxcdc.health.internal.state;
+
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.Words;
+
+import java.util.Optional;
+
+/** Determines a slot's state, by checks in the order of {@link SlotState}. */
+public record StateDecision(Thresholds thresholds) {
+
+    private static final String RAISE_THE_LIMIT = "Raise max_slot_wal_keep_size now if the disk has space";
+
+    public StateFinding of(Observation sample) {
+        StateFinding finding = decide(sample);
+        return sample.usesDebeziumServer() ? DebeziumServerAdvice.adapt(finding, sample) : finding;
+    }
+
+    private StateFinding decide(Observation sample) {
+        if (sample.server() instanceof Reading.Unknown<ServerFacts> unknown) {
+            return new StateFinding(
+                    SlotState.UNKNOWN,
+                    "the database cannot be read: " + unknown.why(),
+                    "Check that the server is running and accepts the monitor's connection.");
+        }
+        ServerFacts server = sample.server().value().orElseThrow();
+        if (sample.slot().isEmpty()) {
+            return LossStates.missing(sample, server);
+        }
+        SlotFacts slot = sample.slot().get();
+        ProgressStates progress = new ProgressStates(sample, server, slot, thresholds);
+        return LossStates.isLost(sample, server, slot)
+                .or(() -> LossStates.isOffsetAhead(sample))
+                .or(() -> LossStates.hasOffsetGap(sample))
+                .or(() -> isPublicationBroken(sample, server, slot))
+                .or(() -> isUnreserved(sample, server, slot))
+                .or(progress::isBlockedByStandby)
+                .or(() -> isInactive(sample))
+                .or(progress::isHung)
+                .or(progress::isStalled)
+                .or(progress::isUnderBackpressure)
+                .or(progress::isHeldByTransaction)
+                .or(progress::isCatchingUp)
+                .orElseGet(() -> new StateFinding(SlotState.OK, "the connector is up to date", ""));
+    }
+
+    /** The finding also describes an UNRESERVED or INACTIVE slot, because this state would hide those. */
+    private static Optional<StateFinding> isPublicationBroken(Observation sample, ServerFacts server, SlotFacts slot) {
+        Optional<StateFinding> broken = whyNothingIsPublished(sample);
+        if (broken.isEmpty()) {
+            return broken;
+        }
+        String cause = broken.get().cause() + "; and ";
+        String next = broken.get().next();
+        return isUnreserved(sample, server, slot)
+                .map(hidden -> new StateFinding(
+                        SlotState.PUBLICATION_BROKEN,
+                        cause + hidden.cause(),
+                        RAISE_THE_LIMIT + ". " + next + " Then get the connector running."))
+                .or(() -> isInactive(sample)
+                        .map(hidden -> new StateFinding(
+                                SlotState.PUBLICATION_BROKEN,
+                                cause + hidden.cause(),
+                                next + " After that: " + hidden.next(),
+                                hidden.reason())))
+                .or(() -> broken);
+    }
+
+    private static Optional<StateFinding> whyNothingIsPublished(Observation sample) {
+        Optional<StateFinding> broken = sample.publication()
+                .flatMap(facts -> facts.problem()
+                        .map(problem -> new StateFinding(
+                                SlotState.PUBLICATION_BROKEN,
+                                ConnectorCauses.readsAnother(sample, facts) + problem,
+                                facts.remedy())));
+        if (broken.isPresent()) {
+            return broken;
+        }
+        return sample.memory()
+                .publicationMadeAnew()
+                .flatMap(position -> StateFinding.of(
+                        SlotState.PUBLICATION_BROKEN,
+                        "publication "
+                                + sample.publication()
+                                        .map(PublicationFacts::name)
+                                        .orElse(sample.expected().publication())
+                                + " was dropped and recreated, and the slot has not passed position " + position
+                                + " yet: earlier rows are stuck or skipped",
+                        "Run outboxctl verify and replay the missing events."));
+    }
+
+    private static Optional<StateFinding> isUnreserved(Observation sample, ServerFacts server, SlotFacts slot) {
+        if (!slot.walStatus().equals("unreserved")) {
+            return Optional.empty();
+        }
+        return StateFinding.of(
+                SlotState.UNRESERVED,
+                "the slot needs "
+                        + Words.bytes(slot.retainedBytes(server.head()))
+                        + " of WAL, more than max_slot_wal_keep_size: the next checkpoint may drop it"
+                        + (slot.active() ? "" : "; " + ConnectorCauses.whyInactive(sample)),
+                RAISE_THE_LIMIT + ", and get the connector running.");
+    }
+
+    private static Optional<StateFinding> isInactive(Observation sample) {
+        if (sample.isSlotActive()) {
+            return Optional.empty();
+        }
+        String why = ConnectorCauses.whyInactive(sample);
+        if (sample.otherSlot().isPresent()) {
+            return Optional.of(new StateFinding(SlotState.INACTIVE, why, ConnectorCauses.slotNameAdvice(sample), why));
+        }
+        return Optional.of(new StateFinding(
+                SlotState.INACTIVE,
+                why,
+                (sample.pointsToKafka() && !sample.isConnector("STOPPED", "PAUSED")
+                                ? "Check the Kafka brokers first, then get the connector running"
+                                : "Get the connector running")
+                        + "; until then the server keeps all WAL for it.",
+                why));
+    }
+}

@@ -1,0 +1,51 @@
+package io.outboxcdc.health.internal.state;
+
+import java.util.OptionalLong;
+
+/** Safe values of {@code max_slot_wal_keep_size} for the WAL volume. */
+final class WalAllowance {
+
+    private static final double USABLE_FRACTION = 0.6;
+    private static final long MB = 1024 * 1024;
+
+    private WalAllowance() {}
+
+    /** The current WAL plus the free space, if known. */
+    static OptionalLong room(ServerFacts server) {
+        OptionalLong free = server.wal().diskFree();
+        return free.isEmpty()
+                ? free
+                : OptionalLong.of(free.getAsLong() + server.wal().bytes());
+    }
+
+    /**
+     * The recommended limit. It leaves room for {@code max_wal_size}, because slots are invalidated only at checkpoints. Empty if
+     * no limit is safe.
+     */
+    static OptionalLong advised(ServerFacts server) {
+        OptionalLong room = room(server);
+        if (room.isEmpty()) {
+            return room;
+        }
+        long safe = largest(room.getAsLong()) - server.settings().maxWalBytes();
+        return safe < MB ? OptionalLong.empty() : OptionalLong.of(safe / MB * MB);
+    }
+
+    static long largest(long room) {
+        return (long) (USABLE_FRACTION * room);
+    }
+
+    static boolean keepsDiskFromFilling(ServerFacts server) {
+        OptionalLong limit = server.settings().maxSlotWalKeepBytes();
+        OptionalLong room = room(server);
+        return server.isHeldBySlots()
+                && limit.isPresent()
+                && room.isPresent()
+                && limit.getAsLong() + server.settings().maxWalBytes() <= room.getAsLong();
+    }
+
+    /** The SQL that sets the limit. It is two separate statements, because ALTER SYSTEM cannot run in a transaction. */
+    static String statement(long bytes) {
+        return "ALTER SYSTEM SET max_slot_wal_keep_size = '" + bytes / MB + "MB', and then SELECT pg_reload_conf()";
+    }
+}

@@ -1,0 +1,101 @@
+package io.outboxcdc.health.internal.verdict;
+
+import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.alert.MeasurementIndex;
+import io.outboxcdc.health.internal.alert.Severity;
+import io.outboxcdc.health.internal.alert.Subject;
+import io.outboxcdc.health.internal.metric.Measurement;
+import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.state.Observation;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+
+/** An alert rule whose condition holds now, and its effect on the verdict. */
+public record AlertCondition(String name, Health health, String summary, Map<String, String> labels) {
+
+    /** The rules that do not affect the verdict: advice, past events, and conditions that the stages already report per pipeline. */
+    private static final Set<AlertRule> IGNORED = EnumSet.of(
+            AlertRule.PREFLIGHT,
+            AlertRule.DEAD_LETTERS,
+            AlertRule.DEAD_LETTERS_UNRESOLVED,
+            AlertRule.AGGREGATES_HELD,
+            AlertRule.INBOX_PARKED,
+            AlertRule.CONNECT_UNREADABLE,
+            AlertRule.RELAY_LATE);
+
+    /** Forecasts and escalations, which count only once their alert fires. */
+    private static final Set<AlertRule> NEED_HISTORY = EnumSet.of(
+            AlertRule.DISK_FULL_IN_A_DAY,
+            AlertRule.DISK_FULL_IN_HOURS,
+            AlertRule.DISK_FULL_IN_MINUTES,
+            AlertRule.SLOT_LOST_IN_HOURS,
+            AlertRule.SLOT_LOST_SOON,
+            AlertRule.SLOT_INACTIVE_LONG,
+            AlertRule.STALLED_DOWNSTREAM_LONG,
+            AlertRule.READER_MISSING,
+            AlertRule.AUDIT_STALLED,
+            AlertRule.DEAD_LETTERS_MANY);
+
+    /** These page, but say nothing about delivery. */
+    private static final Set<AlertRule> UNREADABLE =
+            EnumSet.of(AlertRule.DATABASE_UNREADABLE, AlertRule.KAFKA_UNREADABLE);
+
+    private static final Set<AlertRule> NO_PROGRESS = EnumSet.of(
+            AlertRule.STALLED_DOWNSTREAM,
+            AlertRule.STALLED_DOWNSTREAM_LONG,
+            AlertRule.LAG_HIGH,
+            AlertRule.LAG_VERY_HIGH);
+
+    /** The conditions of a sample, worst first. {@code firing} tests a rule and its labels against the monitor's alerts. */
+    public static List<AlertCondition> of(
+            Snapshot snapshot,
+            List<Measurement> measurements,
+            Set<String> disabled,
+            BiPredicate<AlertRule, Map<String, String>> firing) {
+        MeasurementIndex index = new MeasurementIndex(measurements);
+        List<AlertCondition> found = new ArrayList<>();
+        for (AlertRule rule : AlertRule.values()) {
+            if (IGNORED.contains(rule) || disabled.contains(rule.alertName())) {
+                continue;
+            }
+            for (Subject subject : Subject.of(rule, index)) {
+                Map<String, String> labels = subject.labels();
+                if (subject.meets(rule.condition(), index)
+                        && (!NEED_HISTORY.contains(rule) || firing.test(rule, labels))
+                        && applies(rule, labels, snapshot)) {
+                    Health health = rule.severity() == Severity.PAGE ? Health.FAILING : Health.DEGRADED;
+                    found.add(new AlertCondition(
+                            rule.alertName(),
+                            UNREADABLE.contains(rule) ? Health.UNKNOWN : health,
+                            rule.summary(),
+                            labels));
+                }
+            }
+        }
+        found.sort(Comparator.comparing(AlertCondition::health).reversed());
+        return found;
+    }
+
+    private static boolean applies(AlertRule rule, Map<String, String> labels, Snapshot snapshot) {
+        Stream<Observation> samples =
+                snapshot.slotsOf(labels.get("database")).stream().map(SlotStatus::observation);
+        if (rule == AlertRule.RELAY_VERY_LATE) {
+            // A relay's alert counts only if the relay publishes this pipeline. Otherwise it belongs to another
+            // service.
+            return samples.allMatch(Observation::isRelayed);
+        }
+        return samples.filter(sample -> sample.expected().slot().equals(labels.get("slot")))
+                .allMatch(sample -> sample.isRelayed()
+                        ? rule.metrics().contains(Metric.OUTBOX_PARTITIONS_AHEAD_RATIO)
+                        : !(NO_PROGRESS.contains(rule) && sample.isIdleWithoutHeartbeats()));
+    }
+}

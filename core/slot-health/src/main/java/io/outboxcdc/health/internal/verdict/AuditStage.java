@@ -1,0 +1,96 @@
+package io.outboxcdc.health.internal.verdict;
+
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.health.AuditAdvice;
+import io.outboxcdc.admin.internal.state.AuditFacts;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.health.internal.state.Observation;
+
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+/** The audit's part of the verdict. What it could not verify is neither healthy nor a fault. */
+public final class AuditStage {
+
+    private static final String NAME = "Audit";
+
+    private AuditStage() {}
+
+    static Stage of(Observation sample) {
+        return sample.server()
+                .value()
+                .map(server -> server.audits().get(sample.expected().slot()))
+                .filter(audit -> !sample.isRelayed() || audit.missing().count() > 0)
+                .map(audit -> of(audit, sample.expected()))
+                .orElseGet(() -> notAudited(sample.isRelayed() ? AuditFacts.RELAYED : "the database cannot be read"));
+    }
+
+    public static Stage of(AuditFacts audit, ExpectedSlot slot) {
+        if (audit.missing().count() > 0) {
+            return new Stage(NAME, Health.FAILING, missing(audit, slot));
+        }
+        if (audit.duplicated().count() > 0) {
+            return new Stage(NAME, Health.DEGRADED, duplicated(audit));
+        }
+        if (audit.progress().isEmpty()) {
+            return notAudited(audit.obstacle().isEmpty() ? "starting" : audit.obstacle());
+        }
+        AuditFacts.Progress progress = audit.progress().get();
+        String detail = Words.count(progress.verified(), "event") + " verified from "
+                + progress.since().truncatedTo(ChronoUnit.SECONDS)
+                + " until " + Words.duration(progress.ageSeconds()) + " ago"
+                + (progress.notAuditable() > 0
+                        ? "; " + progress.notAuditable() + " not audited: " + progress.doubt()
+                        : "")
+                + reason(audit, progress).map("; "::concat).orElse("")
+                + (audit.isStalled() ? "; retention keeps later rows" : "")
+                + AuditAdvice.unverified(audit, Shard.of(slot.slot()), connector(slot))
+                        .map(kept -> "; " + kept.problem() + ". " + kept.fix())
+                        .orElse("");
+        boolean advancing = progress.ageSeconds() < AuditFacts.STALE_SECONDS && !audit.isBlocked();
+        return new Stage(
+                NAME,
+                advancing
+                                && progress.verified() > 0
+                                && !progress.doubtful()
+                                && audit.unverified().count() == 0
+                        ? Health.HEALTHY
+                        : Health.NOT_MONITORED,
+                detail);
+    }
+
+    private static Optional<String> reason(AuditFacts audit, AuditFacts.Progress progress) {
+        if (!audit.obstacle().isEmpty()) {
+            return Optional.of(audit.obstacle());
+        }
+        if (progress.ageSeconds() >= AuditFacts.STALE_SECONDS) {
+            return Optional.of("catching up after a long transaction, a backlog or a pause");
+        }
+        return progress.verified() + progress.unverified() == 0
+                ? Optional.of("no committed event has been compared yet")
+                : Optional.empty();
+    }
+
+    /** Names the events, the repair, and how to accept their loss. */
+    public static String missing(AuditFacts audit, ExpectedSlot slot) {
+        Finding finding = AuditAdvice.missing(audit, Shard.of(slot.slot()), connector(slot));
+        return finding.problem() + ". " + finding.fix();
+    }
+
+    private static String connector(ExpectedSlot slot) {
+        return slot.connector()
+                .map(ExpectedSlot.ConnectorRef::name)
+                .orElse(Shard.of(slot.slot()).base());
+    }
+
+    public static String duplicated(AuditFacts audit) {
+        return audit.duplicated().describe("duplicated event")
+                + " in the last hour, despite exactly-once delivery. Run outboxctl doctor.";
+    }
+
+    static Stage notAudited(String reason) {
+        return new Stage(NAME, Health.NOT_MONITORED, "not audited: " + reason);
+    }
+}

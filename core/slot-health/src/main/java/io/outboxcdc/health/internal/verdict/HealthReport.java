@@ -1,0 +1,84 @@
+package io.outboxcdc.health.internal.verdict;
+
+import io.outboxcdc.admin.internal.state.AuditFacts;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.GroupLag;
+import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.state.Backlog;
+import io.outboxcdc.health.internal.state.Observation;
+import io.outboxcdc.health.internal.state.ServerFacts;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The verdict of {@code outboxctl status}, the monitor's page and {@code /api/status}.
+ *
+ * @param pipelines the stages by {@link ExpectedSlot#key()}, or by the name of a database without slots
+ */
+public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertCondition> alerts) {
+
+    public static final HealthReport NONE = new HealthReport(Map.of(), List.of());
+
+    public static HealthReport of(Snapshot snapshot, Map<String, Backlog> backlogs, List<AlertCondition> alerts) {
+        Map<String, List<Stage>> pipelines = new LinkedHashMap<>();
+        for (SlotStatus slot : snapshot.slots()) {
+            String key = slot.expected().key();
+            Backlog backlog = Objects.requireNonNull(backlogs.get(key));
+            List<GroupLag> lags = slot.expected()
+                    .connector()
+                    .flatMap(connector -> snapshot.cluster(connector.cluster()))
+                    .map(Snapshot.ClusterStatus::lags)
+                    .orElse(List.of());
+            List<Stage> stages = new ArrayList<>(source(slot));
+            stages.add(Stage.topics(slot.observation(), backlog.deadLetters()).withHeld(backlog.held()));
+            stages.add(Stage.consumers(backlog.parked(), lags));
+            stages.add(AuditStage.of(slot.observation()));
+            pipelines.put(key, stages);
+        }
+        for (Snapshot.DatabaseStatus database : snapshot.databases()) {
+            if (snapshot.slotsOf(database.name()).isEmpty()) {
+                Backlog backlog = Objects.requireNonNull(backlogs.get(database.name()));
+                Optional<Stage> relay =
+                        database.reading().value().flatMap(ServerFacts::relay).map(Stage::relay);
+                List<Stage> stages = new ArrayList<>(List.of(Stage.database(database.reading())));
+                relay.ifPresent(stage -> stages.add(stage.withHeld(backlog.held())));
+                stages.add(Stage.consumers(backlog.parked(), List.of()));
+                relay.ifPresent(stage -> stages.add(AuditStage.notAudited(AuditFacts.RELAYED)));
+                pipelines.put(database.name(), stages);
+            }
+        }
+        return new HealthReport(pipelines, alerts);
+    }
+
+    /** The health of one shard: of the stages before Kafka. */
+    public static Health ofShard(SlotStatus slot) {
+        return Health.worst(source(slot).stream().map(Stage::health));
+    }
+
+    public Health verdict() {
+        return Health.worst(Stream.concat(
+                pipelines.values().stream().flatMap(List::stream).map(Stage::health),
+                alerts.stream().map(AlertCondition::health)));
+    }
+
+    private static List<Stage> source(SlotStatus slot) {
+        Observation sample = slot.observation();
+        Stage database = Stage.database(sample.server());
+        return sample.server()
+                .value()
+                .flatMap(ServerFacts::relay)
+                .filter(relay -> sample.isRelayed())
+                .map(relay -> List.of(database, Stage.relay(relay)))
+                .orElseGet(() -> List.of(
+                        database,
+                        Stage.slot(slot),
+                        Stage.connector(sample, slot.finding().state())));
+    }
+}

@@ -1,0 +1,83 @@
+package io.outboxcdc.health.internal.verdict;
+
+import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.connect.ConnectRestException;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.Shard;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds the pipelines that a command could mean when no connector is named. */
+public final class PipelineChoice {
+    public static final String DEFAULT = "outbox";
+
+    /** A publication outlives a lost slot, and has the same name. */
+    private static final String NAMES =
+            "SELECT slot_name FROM pg_replication_slots WHERE database = current_database() UNION SELECT pubname FROM pg_publication";
+
+    private PipelineChoice() {}
+
+    /**
+     * The connector names, without shard suffixes. It is only {@link #DEFAULT} if a connector or slot has that name, or if
+     * nothing is found. A source that cannot be read is left out, because the command reports that itself.
+     */
+    public static List<String> candidates(Optional<ConnectClient> connect, Optional<DatabaseAddress> database) {
+        Optional<Set<String>> slots = database.flatMap(PipelineChoice::slots);
+        if (slots.filter(names -> names.contains(DEFAULT)).isPresent()) {
+            return List.of(DEFAULT);
+        }
+        List<String> found = connect.flatMap(client -> deployed(client, slots))
+                .orElseGet(() -> slots.stream()
+                        .flatMap(Set::stream)
+                        .filter(slot -> slot.endsWith("_outbox"))
+                        .map(slot -> slot.replaceFirst("_outbox$", "").replace('_', '-'))
+                        .sorted()
+                        .toList());
+        return found.isEmpty() || found.contains(DEFAULT) ? List.of(DEFAULT) : found;
+    }
+
+    /** The outbox connectors, except those of other databases. */
+    private static Optional<List<String>> deployed(ConnectClient connect, Optional<Set<String>> slots) {
+        Set<String> names = new TreeSet<>();
+        try {
+            connect.connectors().properties().forEach(connector -> {
+                String name = Shard.of(connector.getKey()).base();
+                Pipeline pipeline =
+                        Pipeline.of(ConnectClient.settings(connector.getValue().at("/info/config")));
+                if (name.equals(DEFAULT)
+                        || (!pipeline.routers().isEmpty()
+                                && slots.map(known -> reads(pipeline, known)).orElse(true))) {
+                    names.add(name);
+                }
+            });
+            return Optional.of(List.copyOf(names));
+        } catch (ConnectRestException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean reads(Pipeline pipeline, Set<String> slots) {
+        return Stream.concat(pipeline.slot().stream(), pipeline.publication().stream())
+                .anyMatch(name -> slots.contains(Shard.of(name).base()));
+    }
+
+    private static Optional<Set<String>> slots(DatabaseAddress database) {
+        try (Connection connection = database.connect(Map.of("loginTimeout", "3", "socketTimeout", "3"))) {
+            return Optional.of(Sql.texts(connection, NAMES).stream()
+                    .map(name -> Shard.of(name).base())
+                    .collect(Collectors.toSet()));
+        } catch (SQLException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package io.outboxcdc.health.internal.verdict;
+
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.GroupLag;
+import io.outboxcdc.admin.internal.state.HeldCount;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.state.Backlog;
+import io.outboxcdc.health.internal.state.DebeziumServerAdvice;
+import io.outboxcdc.health.internal.state.Observation;
+import io.outboxcdc.health.internal.state.RelayFacts;
+import io.outboxcdc.health.internal.state.ServerFacts;
+import io.outboxcdc.health.internal.state.SlotState;
+import io.outboxcdc.health.internal.state.StateFinding;
+import io.outboxcdc.sql.internal.task.TaskCode;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import static io.outboxcdc.health.internal.verdict.Health.DEGRADED;
+import static io.outboxcdc.health.internal.verdict.Health.FAILING;
+import static io.outboxcdc.health.internal.verdict.Health.HEALTHY;
+import static io.outboxcdc.health.internal.verdict.Health.NOT_MONITORED;
+import static io.outboxcdc.health.internal.verdict.Health.UNKNOWN;
+
+/** One stage on an event's way. A fault is attributed to the stage that causes it. */
+public record Stage(String name, Health health, String detail) {
+    private static final int RELAY_LATE_SECONDS = 60;
+    private static final Map<TaskCode, String> TOPIC_FAILURES = Map.of(
+            TaskCode.TOPIC_MISSING, "a topic was deleted",
+            TaskCode.TOPIC_STALLED, "a topic acknowledges no writes",
+            TaskCode.RECORD_REFUSED, "a topic refuses a record",
+            TaskCode.RECORD_TOO_LARGE_FOR_KAFKA, "a record exceeds its topic's size limit");
+
+    public static Stage database(Reading<ServerFacts> server) {
+        return server.value()
+                .map(facts -> new Stage("Database", HEALTHY, "PostgreSQL " + facts.majorVersion()))
+                .orElseGet(() -> new Stage("Database", UNKNOWN, server.reason().orElse("")));
+    }
+
+    /** The slot's stage. It is unknown until the slot has caught up once, because a stalled connector looks healthy at first. */
+    static Stage slot(SlotStatus status) {
+        return status.finding().state() == SlotState.OK
+                        && status.measures().lag().atLeast()
+                ? new Stage(
+                        "Slot",
+                        UNKNOWN,
+                        "has not been seen to catch up"
+                                + status.observation()
+                                        .waitReason()
+                                        .map(reason -> ": " + reason)
+                                        .orElse(""))
+                : slot(status.finding());
+    }
+
+    public static Stage slot(StateFinding finding) {
+        Health health = switch (finding.state()) {
+            case OK -> HEALTHY;
+            case UNKNOWN -> UNKNOWN;
+            case MISSING, LOST, OFFSET_AHEAD, OFFSET_GAP, PUBLICATION_BROKEN, UNRESERVED, BLOCKED_BY_STANDBY -> FAILING;
+            case INACTIVE, HUNG_CLIENT, STALLED_DOWNSTREAM, BACKPRESSURE, HELD_BY_TRANSACTION, CATCHING_UP -> DEGRADED;
+        };
+        return new Stage("Slot", health, finding.state().name());
+    }
+
+    public static Stage connector(Observation sample, SlotState slot) {
+        boolean stalled = Set.of(SlotState.INACTIVE, SlotState.HUNG_CLIENT, SlotState.STALLED_DOWNSTREAM)
+                .contains(slot);
+        Optional<ConnectorFacts> facts = sample.connectorFacts();
+        if (facts.isEmpty()) {
+            Optional<String> unreachable = sample.connectFailure();
+            if (sample.connector().isEmpty()) {
+                return stalled
+                        ? new Stage("Connector", FAILING, "not delivering")
+                        : new Stage(
+                                "Connector",
+                                NOT_MONITORED,
+                                sample.usesDebeziumServer()
+                                        ? "Debezium Server, observed through its slot"
+                                        : "no Connect URL");
+            }
+            return new Stage(
+                    "Connector",
+                    unreachable.isPresent() && !stalled ? UNKNOWN : FAILING,
+                    unreachable.orElse("does not exist"));
+        }
+        ConnectorFacts connector = facts.get();
+        if (!connector.saysRunning()) {
+            return new Stage(
+                    "Connector",
+                    FAILING,
+                    connector
+                            .firstFailure()
+                            .map(failure -> "task FAILED: " + failure.cause())
+                            .orElse(connector.state().equals("RUNNING") ? "no running task" : connector.state()));
+        }
+        if (slot == SlotState.STALLED_DOWNSTREAM && sample.isIdleWithoutHeartbeats()) {
+            return new Stage("Connector", NOT_MONITORED, "RUNNING, without heartbeats");
+        }
+        if (stalled) {
+            return new Stage(
+                    "Connector",
+                    sample.isStalledByKafka() ? DEGRADED : FAILING,
+                    "RUNNING but not delivering"
+                            + sample.waitReason().map(reason -> ": " + reason).orElse(""));
+        }
+        if (connector.offset().value().filter(Optional::isEmpty).isPresent() && !connector.lacksHeartbeats()) {
+            // The task may be waiting while another client advances the slot.
+            return new Stage(
+                    "Connector",
+                    UNKNOWN,
+                    "RUNNING, but has stored no offset"
+                            + sample.slot()
+                                    .map(found -> "; the slot's client is "
+                                            + found.slot().client())
+                                    .orElse(""));
+        }
+        return new Stage("Connector", HEALTHY, "RUNNING");
+    }
+
+    public static Stage relay(Reading<RelayFacts> reading) {
+        return reading.value()
+                .map(relay -> new Stage(
+                        "Relay",
+                        relay.instances() == 0
+                                ? FAILING
+                                : relay.oldestSeconds() > RELAY_LATE_SECONDS ? DEGRADED : HEALTHY,
+                        relay.describe()))
+                .orElseGet(() -> new Stage("Relay", UNKNOWN, reading.reason().orElse("")));
+    }
+
+    /** The stage of the topics. {@code deadLetters} counts the unresolved dead letters, and is empty if Kafka is not configured. */
+    public static Stage topics(Observation sample, Optional<Reading<Long>> deadLetters) {
+        if (sample.usesDebeziumServer()) {
+            Stage stage = counted("Topics", deadLetters.orElse(Backlog.NOT_COUNTED), "unresolved dead letter");
+            return stage.health == DEGRADED
+                    ? new Stage(stage.name, DEGRADED, stage.detail + ". " + DebeziumServerAdvice.REDRIVE)
+                    : stage;
+        }
+        return sample.kafkaFailure()
+                .map(reason -> new Stage("Topics", sample.isStalledByKafka() ? FAILING : UNKNOWN, reason))
+                .or(() -> topicFailure(sample).map(reason -> new Stage("Topics", FAILING, reason)))
+                .or(() -> deadLetters
+                        .map(count -> counted("Topics", count, "unresolved dead letter"))
+                        .map(stage -> sample.connector().isEmpty() && stage.health == HEALTHY
+                                ? new Stage(stage.name, HEALTHY, stage.detail + " in the default topic")
+                                : stage))
+                .orElse(new Stage("Topics", NOT_MONITORED, "no Kafka brokers"));
+    }
+
+    private static Optional<String> topicFailure(Observation sample) {
+        return sample.connectorFacts()
+                .flatMap(ConnectorFacts::firstFailure)
+                .flatMap(failure -> TaskCode.of(failure.cause()))
+                .map(TOPIC_FAILURES::get);
+    }
+
+    public static Stage consumers(Reading<Long> parked, List<GroupLag> lags) {
+        Stage inbox = counted("Consumers", parked, "parked inbox message");
+        String lag = Words.count(lags.stream().mapToLong(GroupLag::records).sum(), "record");
+        if (lags.isEmpty() && inbox.health == HEALTHY) {
+            // The absence of parked messages does not prove that a consumer exists.
+            return new Stage(inbox.name, NOT_MONITORED, inbox.detail + "; no group observed");
+        }
+        return lags.isEmpty() ? inbox : new Stage(inbox.name, inbox.health, inbox.detail + "; lag " + lag);
+    }
+
+    /** Adds the held aggregates, unless there are none or the stage already says why nothing could be counted. */
+    Stage withHeld(Reading<HeldCount> held) {
+        if (held.value().map(HeldCount.NONE::equals).orElse(health == UNKNOWN || health == FAILING)) {
+            return this;
+        }
+        Health own = held.value().isPresent() ? DEGRADED : UNKNOWN;
+        String text = held.value()
+                .map(HeldCount::describe)
+                .orElse("held aggregates: " + held.reason().orElse(""));
+        return new Stage(name, Health.worst(Stream.of(health, own)), detail + "; " + text);
+    }
+
+    private static Stage counted(String name, Reading<Long> count, String noun) {
+        return count.value()
+                .map(number -> new Stage(name, number == 0 ? HEALTHY : DEGRADED, Words.count(number, noun)))
+                .orElseGet(() ->
+                        new Stage(name, UNKNOWN, noun + "s: " + count.reason().orElse("")));
+    }
+}

@@ -1,0 +1,110 @@
+package io.outboxcdc.health.internal.metric;
+
+import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.sample.SlotStatus.Measures;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.state.SampleBuilder;
+import io.outboxcdc.health.internal.state.SlotState;
+import io.outboxcdc.health.internal.state.StateFinding;
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+import static io.outboxcdc.health.internal.state.SampleBuilder.NOW;
+import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What would break: somebody is called for heartbeats that nobody has asked for, or not for those that are missing. */
+class KafkaHistoryTest {
+
+    private static final Instant LATER = NOW.plusSeconds(600);
+
+    @Test
+    void aConnectorWithoutHeartbeatsOwesNone() {
+        assertThat(ageLater(healthy().kafkaUp(0).config(Map.of()))).isZero();
+        assertThat(ageLater(healthy().kafkaUp(0).config(Map.of("heartbeat.interval.ms", "0"))))
+                .isZero();
+    }
+
+    @Test
+    void aConnectorWithoutHeartbeatsOwesNoneWhileConnectIsAway() {
+        KafkaHistory watch = new KafkaHistory();
+        watch.take(snapshot(NOW, healthy().kafkaUp(0).config(Map.of())));
+        watch.take(snapshot(LATER, healthy().kafkaUp(0).connectDown("refused")));
+
+        assertThat(watch.heartbeatAge("shop/outbox", LATER)).isZero();
+    }
+
+    @Test
+    void aConnectorThatNobodyHasSeenYetOwesNone() {
+        assertThat(ageLater(healthy().kafkaUp(0).connectDown("refused"))).isZero();
+    }
+
+    @Test
+    void oneWhoseHeartbeatNeverCameIsMissedFromTheFirstSampleOn() {
+        assertThat(ageLater(healthy().kafkaUp(0).config(Map.of("heartbeat.interval.ms", "5000"))))
+                .isEqualTo(600);
+    }
+
+    /** What would break: the alert is told as over while Kafka is still away, and again a minute later. */
+    @Test
+    void aMonitorThatIsStartedAnewWhileKafkaIsAwayGoesOnWithTheAge() {
+        KafkaHistory killed = new KafkaHistory();
+        killed.take(snapshot(NOW, beating().kafkaUp(0)));
+        killed.take(snapshot(LATER, beating().kafkaDown()));
+
+        KafkaHistory next = new KafkaHistory();
+        Instant restarted = LATER.plusSeconds(3600);
+        next.restore(killed.save(), Duration.between(LATER, restarted));
+        next.take(snapshot(restarted, beating().kafkaDown()));
+
+        assertThat(next.heartbeatAge("shop/outbox", restarted))
+                .as("without the time in which no monitor ran")
+                .isEqualTo(600);
+    }
+
+    @Test
+    void aMonitorThatIsStartedAnewWhileConnectIsAwayKnowsThatNoHeartbeatsAreOwed() {
+        KafkaHistory killed = new KafkaHistory();
+        killed.take(snapshot(NOW, healthy().kafkaUp(0).config(Map.of())));
+
+        KafkaHistory next = new KafkaHistory();
+        next.restore(killed.save(), Duration.ZERO);
+        next.take(snapshot(LATER, healthy().kafkaUp(0).connectDown("refused")));
+
+        assertThat(next.heartbeatAge("shop/outbox", LATER)).isZero();
+    }
+
+    private static SampleBuilder beating() {
+        return healthy().config(Map.of("heartbeat.interval.ms", "5000"));
+    }
+
+    /** What would break: after a restart the alert goes on for too long, and the next dead letter is nobody's news. */
+    @Test
+    void deadLettersFromBeforeTheFirstSampleAreNewsForTenMinutesSinceTheyCame() {
+        KafkaHistory watch = new KafkaHistory();
+        Instant restarted = NOW.plusSeconds(480);
+        watch.take(snapshot(restarted, healthy().kafkaUp(3)));
+        assertThat(watch.deadLettersRecently("shop/outbox", restarted)).isEqualTo(3);
+
+        watch.take(snapshot(LATER, healthy().kafkaUp(3)));
+        assertThat(watch.deadLettersRecently("shop/outbox", LATER)).isZero();
+        assertThat(watch.deadLetters("shop/outbox")).isEqualTo(3);
+    }
+
+    private static double ageLater(SampleBuilder sample) {
+        KafkaHistory watch = new KafkaHistory();
+        for (Instant time : List.of(NOW, LATER)) {
+            watch.take(snapshot(time, sample));
+        }
+        return watch.heartbeatAge("shop/outbox", LATER);
+    }
+
+    private static Snapshot snapshot(Instant time, SampleBuilder sample) {
+        SlotStatus slot = new SlotStatus(new StateFinding(SlotState.OK, "", ""), time, sample.build(), Measures.NONE);
+        return new Snapshot(time, Duration.ZERO, List.of(), List.of(slot), List.of());
+    }
+}

@@ -1,0 +1,89 @@
+package io.outboxcdc.health.internal.metric;
+
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.sample.SlotStatus.Measures;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.sample.Snapshot.ClusterStatus;
+import io.outboxcdc.health.internal.sample.Snapshot.DatabaseStatus;
+import io.outboxcdc.health.internal.state.Observation;
+import io.outboxcdc.health.internal.state.SampleBuilder;
+import io.outboxcdc.health.internal.state.SlotState;
+import io.outboxcdc.health.internal.state.StateFinding;
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+
+import static io.outboxcdc.health.internal.state.SampleBuilder.NOW;
+import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What would break: whoever looks at the metrics takes a fault for over because nobody can see it any more. */
+class MeasurementsTest {
+
+    private static final long GB = 1L << 30;
+
+    @Test
+    void aPublicationStaysBrokenWhileTheDatabaseCannotBeRead() {
+        Observation broken = healthy().publicationWithoutTable().build();
+        Observation silent = healthy().unreadable("refused");
+        DatabaseStatus database =
+                new DatabaseStatus("shop", silent.server(), broken.server().value(), OptionalDouble.empty(), List.of());
+        SlotStatus slot = new SlotStatus(new StateFinding(SlotState.UNKNOWN, "", ""), NOW, silent, Measures.NONE);
+
+        assertThat(measured(
+                        Metric.PUBLICATION_INTACT,
+                        new Snapshot(NOW, Duration.ZERO, List.of(database), List.of(slot), List.of())))
+                .isZero();
+    }
+
+    @Test
+    void aTaskStaysFailedWhileConnectCannotBeRead() {
+        ConnectorFacts failed =
+                healthy().taskFailure("no room").build().connectorFacts().orElseThrow();
+        ClusterStatus cluster = new ClusterStatus(
+                "main",
+                Reading.unknown("refused"),
+                Map.of("outbox", failed),
+                List.of("outbox"),
+                Optional.empty(),
+                List.of());
+
+        assertThat(measured(
+                        Metric.CONNECTOR_FAILED_TASKS,
+                        new Snapshot(NOW, Duration.ZERO, List.of(), List.of(), List.of(cluster))))
+                .isEqualTo(1);
+    }
+
+    /** What would break: one fault of the connector calls twice, or a standby that is gone for good fills the disk unseen. */
+    @Test
+    void whatAWatchedSlotHoldsIsNotHeldByOthers() {
+        assertThat(heldByOthers(healthy().retained(GB))).isZero();
+        assertThat(heldByOthers(healthy().retained(3 * GB).standbyHolds(2 * GB)))
+                .isEqualTo(2.0 * GB);
+    }
+
+    private static double heldByOthers(SampleBuilder builder) {
+        Observation sample = builder.build();
+        DatabaseStatus database =
+                new DatabaseStatus("shop", sample.server(), sample.server().value(), OptionalDouble.empty(), List.of());
+        SlotStatus slot = new SlotStatus(new StateFinding(SlotState.OK, "", ""), NOW, sample, Measures.NONE);
+        return measured(
+                Metric.WAL_HELD_BY_OTHERS_BYTES,
+                new Snapshot(NOW, Duration.ZERO, List.of(database), List.of(slot), List.of()));
+    }
+
+    private static double measured(Metric metric, Snapshot snapshot) {
+        ActionCounts none = new ActionCounts(Map.of(), Map.of(), Map.of());
+        return Measurements.of(snapshot, new Measurements.Extras(1, none, new KafkaHistory(), Map.of())).stream()
+                .filter(found -> found.metric() == metric)
+                .findFirst()
+                .orElseThrow()
+                .value();
+    }
+}

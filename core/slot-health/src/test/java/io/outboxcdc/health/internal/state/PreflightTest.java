@@ -1,0 +1,148 @@
+package io.outboxcdc.health.internal.state;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.admin.check.Facts;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.Reading;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import static io.outboxcdc.health.internal.state.SampleBuilder.MB;
+import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+class PreflightTest {
+
+    private static final Path SHIPPED = Path.of("../..", "connector-configs", "outbox-connector.json");
+
+    @Test
+    void theShippedConnectorHasNothingToMend() throws IOException {
+        assertThat(findings(shipped())).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "errors.tolerance, all, rows that fail are dropped",
+        "slot.drop.on.stop, true, [slot.drop.on.stop]",
+        "heartbeat.action.query, , no heartbeat.action.query",
+        "database.initial.statements, , [database.initial.statements]",
+        "database.initial.statements, SET lock_timeout = 1, [database.initial.statements]",
+        "publication.autocreate.mode, , publication.autocreate.mode=all_tables",
+        "publication.autocreate.mode, filtered, [publication.autocreate.mode]",
+        "heartbeat.action.query, UPDATE outbox_heartbeat SET at = now(), writes to no table of the slot's publication"
+    })
+    void aConnectorThatIsLessSafeIsToldWhy(String setting, String value, String finding) throws IOException {
+        Map<String, String> config = shipped();
+        if (value == null) {
+            config.remove(setting);
+        } else {
+            config.put(setting, value);
+        }
+
+        assertThat(findings(config)).singleElement().asString().contains("connector outbox: ", finding);
+    }
+
+    /** What would break: the connector was renamed, and nobody sees any more when its offset does not fit. */
+    @Test
+    void aSlotThatIsReadByAConnectorOfAnotherNameIsTold() {
+        assertThat(Preflight.ofWatch(healthy().noConnector().build()))
+                .hasValueSatisfying(finding -> assertThat(finding)
+                        .contains("no connector main/outbox", "database.shop.slot.outbox.connector"));
+        assertThat(Preflight.ofWatch(healthy().build())).isEmpty();
+        assertThat(Preflight.ofWatch(healthy().noConnector().inactive().build()))
+                .as("that is a state")
+                .isEmpty();
+    }
+
+    @Test
+    void aHeartbeatTableThatIsPublishedMovesTheSlot() throws IOException {
+        Map<String, String> config = shipped();
+        config.put("heartbeat.action.query", "UPDATE public.beat SET at = now()");
+
+        assertThat(findings(healthy().published("outbox", "beat"), "3.7.0.Final", config))
+                .isEmpty();
+    }
+
+    @Test
+    void aProducerThatMayReorderIsToldUnlessItIsIdempotent() throws IOException {
+        Map<String, String> config = shipped();
+        config.remove("exactly.once.support");
+        config.put("producer.override.max.in.flight.requests.per.connection", "5");
+        config.remove("producer.override.enable.idempotence");
+        assertThat(findings(config)).singleElement().asString().contains("a retry changes the order");
+
+        config.put("producer.override.enable.idempotence", "true");
+        assertThat(findings(config)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3.6.1.Final, true", "2.7.4.Final, true", "3.7.0.Final, false", "4.0.0.Final, false", "'', false"})
+    void aDebeziumThatLosesRowsIsNamed(String version, boolean loses) throws IOException {
+        assertThat(findings(healthy(), version, shipped())).hasSize(loses ? 1 : 0);
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void aServerThatIsLessSafeIsToldWhyAndWhatIsSafe(SampleBuilder server, String finding) {
+        assertThat(Preflight.of(server.server(), Map.of()))
+                .singleElement()
+                .asString()
+                .contains(finding);
+    }
+
+    static Stream<Arguments> servers() {
+        return Stream.of(
+                arguments(healthy(), "max_slot_wal_keep_size is -1"),
+                arguments(
+                        healthy().disk(100 * MB, 100 * MB),
+                        "ALTER SYSTEM SET max_slot_wal_keep_size = '88MB', and then SELECT pg_reload_conf()"),
+                arguments(healthy().slotLimit(150 * MB).disk(100 * MB, 100 * MB), "more than is safe on this disk"),
+                arguments(healthy().slotLimit(MB).disk(100 * MB, 100 * MB).maxWal(150 * MB), "max_wal_size is 150 MB"),
+                arguments(healthy().slotLimit(MB).walSenderTimeout(0), "wal_sender_timeout is 0"),
+                arguments(
+                        healthy().slotLimit(MB).publicationYoungerThanSlot(), "younger than the position of its slot"));
+    }
+
+    @Test
+    void aServerWithTheAdvisedLimitHasNothingToMend() {
+        assertThat(Preflight.of(
+                        healthy().slotLimit(88 * MB).disk(100 * MB, 100 * MB).server(), Map.of()))
+                .isEmpty();
+    }
+
+    private static List<String> findings(Map<String, String> config) {
+        return findings(healthy(), "3.7.0.Final", config);
+    }
+
+    private static List<String> findings(SampleBuilder server, String version, Map<String, String> config) {
+        ConnectorFacts connector =
+                new ConnectorFacts("outbox", version, "RUNNING", List.of(), config, Reading.known(Optional.empty()));
+        return Preflight.of(
+                        server.config(config).server(),
+                        Map.of(
+                                "outbox",
+                                new Facts(
+                                        "outbox", List.of(connector.forChecks()), Optional.empty(), Optional.empty())))
+                .stream()
+                .filter(each -> each.startsWith("connector "))
+                .toList();
+    }
+
+    private static Map<String, String> shipped() throws IOException {
+        return new HashMap<>(
+                new ObjectMapper().readValue(SHIPPED.toFile(), new TypeReference<Map<String, String>>() {}));
+    }
+}

@@ -1,0 +1,75 @@
+package io.outboxcdc.health.internal.verdict;
+
+import io.outboxcdc.admin.internal.state.GroupLag;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.health.internal.state.Observation;
+import io.outboxcdc.health.internal.state.RelayFacts;
+import io.outboxcdc.health.internal.state.StateDecision;
+import io.outboxcdc.health.internal.state.StateFinding;
+import io.outboxcdc.health.internal.state.Thresholds;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class StageTest {
+    @Test
+    void aFaultMarksTheStageThatCausesIt() {
+        assertThat(failing(healthy().build())).isEmpty();
+
+        assertThat(failing(healthy().publicationWithoutTable().build())).containsExactly("Slot");
+        assertThat(failing(healthy().connector("PAUSED", "PAUSED").build())).containsExactly("Connector");
+        assertThat(failing(healthy().inactive().build())).containsExactly("Connector");
+        assertThat(failing(healthy().inactive().kafkaDown().offsetUnreadable().build()))
+                .containsExactly("Topics");
+        // Connect reads Kafka, so only the monitor cannot.
+        assertThat(failing(healthy().inactive().kafkaDown().build())).containsExactly("Connector");
+        assertThat(failing(healthy().taskFailure("TOPIC_MISSING: gone").build()))
+                .containsExactly("Connector", "Topics");
+        assertThat(failing(healthy().taskFailure("STREAM_FAILED: reset").build()))
+                .containsExactly("Connector");
+    }
+
+    @Test
+    void whatCannotBeReadIsUnknownWhileTheSlotAdvances() {
+        assertThat(failing(healthy().unreadable("refused"))).isEmpty();
+        assertThat(Stage.database(Reading.unknown("refused")).health()).isEqualTo(Health.UNKNOWN);
+        assertThat(Stage.topics(healthy().kafkaDown().build(), Optional.empty()).health())
+                .isEqualTo(Health.UNKNOWN);
+    }
+
+    @Test
+    void unresolvedOrUnreadableCountsAreNotHealthy() {
+        assertThat(Stage.topics(healthy().build(), Optional.of(Reading.known(51L)))
+                        .health())
+                .isEqualTo(Health.DEGRADED);
+        assertThat(Stage.consumers(Reading.unknown("denied"), List.of()).health())
+                .isEqualTo(Health.UNKNOWN);
+        assertThat(Stage.relay(Reading.known(new RelayFacts(0, 0, 0, 0))).health())
+                .isEqualTo(Health.FAILING);
+    }
+
+    @Test
+    void consumersAreHealthyOnlyIfOneIsObserved() {
+        assertThat(Stage.consumers(Reading.known(0L), List.of()).health()).isEqualTo(Health.NOT_MONITORED);
+        assertThat(Stage.consumers(Reading.known(1L), List.of()).health()).isEqualTo(Health.DEGRADED);
+        assertThat(Stage.consumers(Reading.known(0L), List.of(new GroupLag("mail", "orders", 0)))
+                        .health())
+                .isEqualTo(Health.HEALTHY);
+    }
+
+    private static Stream<String> failing(Observation sample) {
+        StateFinding finding = new StateDecision(Thresholds.USUAL).of(sample);
+        return Stream.of(
+                        Stage.database(sample.server()),
+                        Stage.slot(finding),
+                        Stage.connector(sample, finding.state()),
+                        Stage.topics(sample, Optional.empty()))
+                .filter(stage -> stage.health() == Health.FAILING)
+                .map(Stage::name);
+    }
+}
