@@ -12,6 +12,7 @@ import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.WorkerSettings;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.sql.internal.task.GapRule;
+import io.outboxcdc.sql.internal.task.ListPosition;
 import io.outboxcdc.sql.internal.task.Safeguard;
 
 import java.time.Duration;
@@ -190,7 +191,8 @@ public final class ConnectReader {
                 Optional.of(json.path("outbox_timeline").asInt()).filter(timeline -> timeline > 0),
                 divergence(json),
                 flag(json, "delivery_guard"),
-                Optional.ofNullable(json.path("outbox_system_id").textValue()),
+                Optional.ofNullable(json.path(ListPosition.SYSTEM_ID).textValue())
+                        .map(ListPosition::systemId),
                 new WorkerSettings(
                         flag(json, "exactly_once"),
                         Optional.of(json.path("offset_flush_interval_ms").asLong())

@@ -9,6 +9,7 @@ public enum TaskCode {
     SLOT_MISSING(Remedy.RECOVER),
     SLOT_LOST(Remedy.RECOVER),
     OFFSET_GAP(Remedy.RECOVER),
+    LIST_UNREADABLE("Fix the SQL error in the message and restart the task, or [recover the slot](recover-a-slot.md)."),
     OFFSET_OF_ANOTHER_SERVER("Check `database.hostname`. If it is right, [recover the slot](recover-a-slot.md)."),
     SHARD_CUTOVER_GAP("[Replay the former shard's events](scale-out.md)."),
     CONTINUITY_UNCHECKED(Remedy.SUPPORTED_VERSIONS),
