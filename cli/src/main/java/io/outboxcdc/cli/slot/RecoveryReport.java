@@ -1,7 +1,9 @@
 package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.admin.internal.state.AuditFacts;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.console.CommandOutput;
+import io.outboxcdc.cli.console.TerminalText;
 import io.outboxcdc.cli.report.VerifyReport;
 import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.operations.checkpoint.Checkpoints;
@@ -13,16 +15,18 @@ import io.outboxcdc.operations.slot.RecoveryPlanner;
 import io.outboxcdc.operations.slot.RecoveryTarget;
 import io.outboxcdc.operations.slot.SlotReplay;
 import io.outboxcdc.operations.slot.SlotWatcher;
+import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.verify.VerifyResult;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
 /** The output of {@code slot recover}, as text or JSON. */
 record RecoveryReport(CommandOutput output) {
-    void plan(RecoveryTarget target, RecoveryPlanner.Planned planned) {
+    void plan(RecoveryTarget target, RecoveryPlanner.Planned planned, boolean undecided) {
         RecoveryPlan plan = planned.plan();
         SlotReport report = new SlotReport(output.text(), target.slot());
         report.found(target.address(), planned.context());
@@ -34,7 +38,11 @@ record RecoveryReport(CommandOutput output) {
             output.say(
                     "  The offset is from another server, or from before a restore or failover. It will be deleted.");
         }
-        output.say(plan.summary());
+        output.say(undecided ? "The connector is reading the slot, but events may be lost." : plan.summary());
+        if (plan.action().replays() && target.scope().tables().pipeline().takesSnapshot()) {
+            output.say(
+                    "  Sets the connector's snapshot.mode to no_data, because a snapshot would duplicate or skip events.");
+        }
         output.put("slot", target.slot());
         output.put("action", lowerCase(plan.action()));
         output.put("replayed", 0);
@@ -53,6 +61,24 @@ record RecoveryReport(CommandOutput output) {
             output.put("other_slots", rehearsal.otherSlots());
             output.put("possible_losses", plan.losses());
         });
+    }
+
+    void rowFilters(List<MappedTable> tables) {
+        for (MappedTable table : tables) {
+            table.rowFilter()
+                    .ifPresent(filter -> output.say(TerminalText.line("  Only the rows of " + table.name() + " WHERE "
+                            + filter.text() + " are published. If that filter is a mistake, correct it first.")));
+        }
+    }
+
+    /** Prints why absent rows may or may not be lost, and returns the exit code. */
+    int undecidedPlan(VerifyResult result) {
+        long absent = result.tally().count(Kind.NOT_RETAINED);
+        result.notes().forEach(note -> output.say("  " + TerminalText.line(note)));
+        output.say("Nothing was changed. Kafka shows no record of " + Words.count(absent, "row")
+                + ". Pass --removed-records=replay to risk duplicates, or --removed-records=skip to risk their loss.");
+        output.put("possibly_removed", absent);
+        return output.finish("undecided", VerifyResult.Verdict.UNDECIDED.exitCode());
     }
 
     void checkpoint(Checkpoints used) {

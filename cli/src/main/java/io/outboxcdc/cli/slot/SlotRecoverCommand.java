@@ -160,10 +160,11 @@ final class SlotRecoverCommand extends PipelineCommand {
         RecoveryPlan plan = planned.plan();
         RecoveryReport report = new RecoveryReport(output);
         SlotChange.refuse(planner.target().slot(), plan.blockers());
-        report.plan(planner.target(), planned);
+        report.plan(planner.target(), planned, planner.undecided().isPresent());
+        report.rowFilters(planner.tables());
         report.checkpoint(planner.checkpoints());
         if (plan.action() == RecoveryPlan.Action.NONE) {
-            return output.finish("nothing-to-do", 0);
+            return planner.undecided().map(report::undecidedPlan).orElseGet(() -> output.finish("nothing-to-do", 0));
         }
         if (confirmation.isDryRun()) {
             return output.finishDryRun(0);

@@ -94,8 +94,8 @@ record SlotReport(PrintWriter out, String name, boolean debeziumServer) {
                     + " rows share, and are duplicated so that the newest event comes last.");
         }
         if (rehearsal.removed().delivered() > 0) {
-            out.println("  Skips " + Words.count(rehearsal.removed().delivered(), "delivered event")
-                    + " that Kafka no longer shows. --removed-records=replay includes them.");
+            out.println("  Skips " + Words.count(rehearsal.removed().delivered(), "delivered or accepted event")
+                    + " that Kafka does not show. --removed-records=replay includes the delivered ones.");
         }
         if (rehearsal.removed().uncertain() > 0) {
             out.println("  " + Words.count(rehearsal.removed().uncertain(), "row")

@@ -91,7 +91,7 @@ class OneAnswerIT extends OperatedPipeline {
 
             routine.own.execute("UPDATE outbox SET event_type = 'migrated'");
 
-            assertNothingToRecover(routine);
+            assertNoReplay(routine, 4);
             routine.audit();
             assertThat(routine.findings("missing")).isEmpty();
             assertThat(routine.findings("unverified")).hasSameElementsAs(events);
@@ -100,7 +100,7 @@ class OneAnswerIT extends OperatedPipeline {
                             .path("status")
                             .asText())
                     .isEqualTo("unknown");
-            assertNothingToRecover(routine);
+            assertNoReplay(routine, 4);
             assertThat(routine.own.run("doctor").text()).contains("EVENTS_UNVERIFIED", "101 unverified");
             routine.own.run("replay " + events.get(0)).expect(0);
             routine.audit();
@@ -125,7 +125,7 @@ class OneAnswerIT extends OperatedPipeline {
                             .path("status")
                             .asText())
                     .isEqualTo("delivered");
-            assertNothingToRecover(routine);
+            assertNoReplay(routine, 0);
         }
     }
 
@@ -165,13 +165,8 @@ class OneAnswerIT extends OperatedPipeline {
         return routine.own.run(line).expect(exitCode).json();
     }
 
-    private static void assertNothingToRecover(RoutinePipeline routine) throws Exception {
-        assertThat(routine.own
-                        .run("slot recover")
-                        .expect(0)
-                        .json()
-                        .path("action")
-                        .asText())
+    private static void assertNoReplay(RoutinePipeline routine, int exitCode) throws Exception {
+        assertThat(report(routine, "slot recover", exitCode).path("action").asText())
                 .isEqualTo("none");
     }
 }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 import static io.outboxcdc.it.fixture.ConnectorVariant.ROUTER;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,6 +32,8 @@ final class RoutinePipeline implements AutoCloseable {
     final RoutineKafka kafka;
     /** Every event that the test itself has read from its destination or as a dead letter. */
     final Set<String> seen = new HashSet<>();
+
+    Predicate<String> acceptedFilters = filter -> false;
 
     private final Map<String, String> settings = new HashMap<>(Map.of("heartbeat.interval.ms", "300"));
     private String prefix;
@@ -118,7 +121,9 @@ final class RoutinePipeline implements AutoCloseable {
                         .config(own.name)
                         .orElseThrow());
         audit.round(
-                deployed, () -> new KafkaTopicLog(Map.of("bootstrap.servers", own.stack.bootstrapServers()), deployed));
+                deployed,
+                acceptedFilters,
+                () -> new KafkaTopicLog(Map.of("bootstrap.servers", own.stack.bootstrapServers()), deployed));
     }
 
     /** Runs rounds until all rows so far have been compared. */

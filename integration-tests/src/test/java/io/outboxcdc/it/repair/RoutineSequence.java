@@ -209,7 +209,7 @@ final class RoutineSequence {
         // A partition is reduced to its kept rows, and the tools agree with the audit about those.
         assertThat(pipeline.own.rowIds()).hasSameElementsAs(open);
         assertThat(pipeline.own
-                        .run("slot recover")
+                        .run("slot recover" + (open.isEmpty() ? "" : " --removed-records=skip"))
                         .expect(0)
                         .json()
                         .path("status")

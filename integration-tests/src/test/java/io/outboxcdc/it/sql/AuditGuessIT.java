@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -190,7 +191,7 @@ class AuditGuessIT extends AuditedDatabase {
         assertThat(stage().health()).isEqualTo(Health.NOT_MONITORED);
         assertThat(stage().detail()).contains("101 unverified", "outboxctl audit list");
         try (AuditedRecovery recovery = recovery()) {
-            assertThat(recovery.explainAbsences().uncertain()).isEqualTo(101);
+            assertThat(recovery.explainAbsences()).isEqualTo(new RemovedRecords.Counts(0, 0));
         }
         kafka.publish("moved.order", write("order", 3));
         settle();
@@ -303,13 +304,18 @@ class AuditGuessIT extends AuditedDatabase {
         Map<Fact, String> bits =
                 facts.stream().collect(Collectors.toMap(fact -> fact, fact -> "n & " + (1 << fact.ordinal()) + " > 0"));
 
-        List<String> outcomes = database.query(
-                "SELECT " + DeliveryRule.sql(bits) + " FROM generate_series(0, " + ((1 << facts.size()) - 1) + ") n");
+        // Six facts are enough for any three cases of the rule to compete.
+        List<Integer> sets = IntStream.range(0, 1 << facts.size())
+                .filter(n -> Integer.bitCount(n) <= 6)
+                .boxed()
+                .toList();
+        List<String> outcomes =
+                database.query("SELECT " + DeliveryRule.sql(bits) + " FROM unnest(ARRAY" + sets + ") n");
 
-        for (int n = 0; n < outcomes.size(); n++) {
+        for (int n = 0; n < sets.size(); n++) {
             Map<Fact, String> known = new EnumMap<>(Fact.class);
             for (Fact fact : facts) {
-                if ((n & (1 << fact.ordinal())) > 0) {
+                if ((sets.get(n) & (1 << fact.ordinal())) > 0) {
                     known.put(fact, "");
                 }
             }

@@ -96,6 +96,22 @@ class AuditLossIT extends AuditedDatabase {
     }
 
     @Test
+    void aTopicWithoutALeaderStallsTheAuditOnlyIfItHasThePipelinesEvents() throws Exception {
+        connector.put("transforms.outbox.route.topic.replacement", "${routedByValue}");
+        kafka.topic("foreign");
+        kafka.offline.add("foreign");
+        start();
+        kafka.publish("order", write("order", 2));
+        List<String> lost = write("order", 1);
+        assertThat(missing()).isEqualTo(lost);
+
+        kafka.offline.add("order");
+        assertThatThrownBy(this::settle).hasMessageContaining("order");
+        kafka.offline.clear();
+        assertThat(missing()).isEqualTo(lost);
+    }
+
+    @Test
     void aLongTransactionIsAwaitedWithItsSubtransactions() throws Exception {
         start();
         List<String> lost;

@@ -60,7 +60,7 @@ final class AuditedRecovery implements AutoCloseable {
 
     /** Also skips the absent rows that were delivered. */
     RemovedRecords.Counts explainAbsences() throws Exception {
-        replay.skip(incident.removedRecords(Optional.empty(), false, false));
+        replay.skip(incident.removedRecords(Optional.empty(), false, RemovedRecords.Mode.MANUAL));
         return replay.rehearse(Instant.EPOCH).removed();
     }
 

@@ -7,6 +7,7 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -46,6 +47,7 @@ final class MemoryTopics implements TopicLog {
 
     final Map<String, Topic> visible = new HashMap<>();
     final Set<String> hidden = new HashSet<>();
+    final Set<String> offline = new HashSet<>();
     long recordsRead;
     Duration nextReadTakes = Duration.ZERO;
 
@@ -79,6 +81,19 @@ final class MemoryTopics implements TopicLog {
         visible.forEach((name, topic) ->
                 ranges.add(new Range(name + "/" + topic.id, new TopicPartition(name, 0), topic.start, topic.end)));
         return ranges;
+    }
+
+    @Override
+    public List<Range> ranges(Set<String> names) throws InterruptedException {
+        if (names.stream().anyMatch(offline::contains)) {
+            throw new TimeoutException("no leader: " + offline);
+        }
+        return TopicLog.super.ranges(names);
+    }
+
+    @Override
+    public Set<String> offline() {
+        return offline;
     }
 
     /** A topic without settings stands for one that the user may not describe. */

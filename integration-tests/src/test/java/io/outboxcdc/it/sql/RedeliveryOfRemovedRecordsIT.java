@@ -63,7 +63,7 @@ class RedeliveryOfRemovedRecordsIT extends EachPostgresVersion {
                     Map.of(),
                     later,
                     contiguous,
-                    false));
+                    RemovedRecords.Mode.MANUAL));
 
             SlotReplay.Rehearsal plan = redelivery.rehearse(Instant.EPOCH);
 

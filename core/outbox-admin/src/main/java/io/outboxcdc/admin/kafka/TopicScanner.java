@@ -11,8 +11,10 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -30,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads ranges of committed records, without a consumer group. Failures are {@link KafkaException}s. Not thread-safe. */
@@ -114,6 +117,16 @@ public final class TopicScanner implements AutoCloseable {
 
     public Set<String> topics() {
         return consumer.listTopics().keySet();
+    }
+
+    /** The topics that have a partition without a leader. */
+    public Set<String> offlineTopics() {
+        return consumer.listTopics().values().stream()
+                .flatMap(List::stream)
+                .filter(partition ->
+                        partition.leader() == null || partition.leader().isEmpty())
+                .map(PartitionInfo::topic)
+                .collect(Collectors.toSet());
     }
 
     /** All that the topics hold now. A topic that does not exist is empty; one that may not be described is an error. */
@@ -222,8 +235,22 @@ public final class TopicScanner implements AutoCloseable {
     }
 
     private List<Range> rangesOf(List<TopicPartition> partitions, UnaryOperator<String> topicId) {
-        Map<TopicPartition, Long> starts = consumer.beginningOffsets(partitions);
-        Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
+        Map<TopicPartition, Long> starts;
+        Map<TopicPartition, Long> ends;
+        try {
+            starts = consumer.beginningOffsets(partitions);
+            ends = consumer.endOffsets(partitions);
+        } catch (TimeoutException e) {
+            // The consumer's message names no topic.
+            List<String> offline = partitions.stream()
+                    .map(TopicPartition::topic)
+                    .distinct()
+                    .filter(offlineTopics()::contains)
+                    .toList();
+            throw offline.isEmpty()
+                    ? e
+                    : new TimeoutException("a partition of topic " + String.join(", ", offline) + " has no leader");
+        }
         return partitions.stream()
                 .map(each -> new Range(
                         topicId.apply(each.topic()), each, starts.getOrDefault(each, 0L), ends.getOrDefault(each, 0L)))

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -60,11 +61,22 @@ public final class Audit {
         this.smallTableBytes = smallTableBytes;
     }
 
-    /** Runs one round. A failure is recorded for {@code status} where possible, and then thrown. */
+    /** Runs a round in which every row is expected in Kafka. */
     public void round(Pipeline pipeline, Supplier<TopicLog> kafka) throws SQLException, InterruptedException {
+        round(pipeline, filter -> false, kafka);
+    }
+
+    /**
+     * Runs one round. A failure is recorded for {@code status} where possible, and then thrown.
+     *
+     * @param acceptsFilter whether the operator has accepted a row filter of the publication, given as the server prints it. The
+     *     rows that any other filter excludes are missing, which protects them from retention
+     */
+    public void round(Pipeline pipeline, Predicate<String> acceptsFilter, Supplier<TopicLog> kafka)
+            throws SQLException, InterruptedException {
         try (Connection connection = database.connect(SESSION)) {
             AuditStore.configure(connection);
-            AuditScope scope = AuditScope.read(connection, pipeline);
+            AuditScope scope = AuditScope.read(connection, pipeline, acceptsFilter);
             AuditStore store =
                     new AuditStore(connection, AuditFindingsTable.of(connection, scope.home(connection, name), name));
             try (TopicLog log = kafka.get()) {
@@ -102,7 +114,9 @@ public final class Audit {
                 throw new OperationException(
                         "no topic of the connector is visible; check the monitor's brokers and ACLs");
             }
-            store.begin(LogPositions.NONE.advance(log.ranges(topics), Map.of()), scope.bytes(connection) > 0);
+            store.begin(
+                    LogPositions.NONE.advance(log.ranges(topics, needed -> false), Map.of()),
+                    scope.bytes(connection) > 0);
         } else {
             Optional<Mark> due = due(connection, history);
             Optional<String> obstacle =

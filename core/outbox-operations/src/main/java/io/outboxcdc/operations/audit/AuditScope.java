@@ -16,6 +16,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /** A connector's tables, and whether they can be audited. */
 record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
@@ -27,7 +28,8 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
             SELECT format('GRANT %s TO %s', audit.relowner::regrole, upkeep.relowner::regrole) FROM pg_class audit, pg_class upkeep
             WHERE audit.oid = ?::regclass AND upkeep.oid = to_regclass(?) AND NOT pg_has_role(upkeep.relowner, audit.relowner, 'USAGE')""";
 
-    static AuditScope read(Connection connection, Pipeline pipeline) throws SQLException {
+    static AuditScope read(Connection connection, Pipeline pipeline, Predicate<String> acceptsFilter)
+            throws SQLException {
         if (pipeline.routers().isEmpty()) {
             throw new OperationException("the connector has no outbox router");
         }
@@ -35,7 +37,12 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
         if (tables.isEmpty()) {
             throw new OperationException(AuditFacts.TABLE_FREE);
         }
-        return new AuditScope(pipeline, tables);
+        return new AuditScope(
+                pipeline,
+                tables.stream()
+                        .map(table -> table.withRowFilter(
+                                table.rowFilter().filter(filter -> acceptsFilter.test(filter.text()))))
+                        .toList());
     }
 
     List<TableId> ids() {

@@ -71,7 +71,7 @@ final class FindingWriter implements FindingSink {
         String state = switch (row.verdict().outcome()) {
             case MISSING -> "missing";
             case UNVERIFIED -> "unverified";
-            case WITHHELD -> row.verdict().reason().equals(Fact.HELD.text()) ? "held" : "";
+            case WITHHELD -> row.verdict().isDecidedBy(Fact.HELD) ? "held" : "";
             case DELIVERED, NOT_AUDITABLE -> "";
         };
         if (!state.isEmpty()) {

@@ -82,7 +82,8 @@ record WindowAudit(
 
     /** After a truncation, other records have taken the offsets of an older checkpoint. */
     private LogPositions intact(LogPositions positions) throws SQLException, InterruptedException {
-        LogPositions lost = positions.lostIn(log, log.ranges(options.topics()), options.topics(), Set.of());
+        LogPositions lost = positions.lostIn(
+                log, log.ranges(options.topics(), positions.readTopics()::contains), options.topics(), Set.of());
         return positions.rewind(lost, LogPositions.NONE);
     }
 
@@ -99,18 +100,21 @@ record WindowAudit(
         try (WindowComparison comparison = new WindowComparison(options, log, routes, search)) {
             long again = addRows(comparison, released, exhaustive);
             List<Route> open = findings.openRoutes(routes);
-            List<Range> ranges = comparison.addRecords(connection, window.end().xid(), open, (range, batch) -> {
-                read.put(range.partition(), LogPositions.Entry.after(batch.get(batch.size() - 1)));
-                // Only a partition's latest batch can show it intact, because the log may be truncated between fetches.
-                intact.remove(range.partition());
-                if (before.hasLastRecordIn(range, batch)) {
-                    intact.add(range.partition());
-                }
-                List<ConsumerRecord<byte[], byte[]>> current = earlier.removeFrom(range, batch);
-                long unread = before.afterLastRecord(range);
-                findings.clear(open, options.topics(), current.stream().filter(record -> record.offset() >= unread));
-                return current;
-            });
+            List<Range> ranges =
+                    comparison.addRecords(connection, window.end().xid(), open, before.readTopics(), (range, batch) -> {
+                        read.put(range.partition(), LogPositions.Entry.after(batch.get(batch.size() - 1)));
+                        // Only a partition's latest batch can show it intact, because the log may be truncated between
+                        // fetches.
+                        intact.remove(range.partition());
+                        if (before.hasLastRecordIn(range, batch)) {
+                            intact.add(range.partition());
+                        }
+                        List<ConsumerRecord<byte[], byte[]>> current = earlier.removeFrom(range, batch);
+                        long unread = before.afterLastRecord(range);
+                        findings.clear(
+                                open, options.topics(), current.stream().filter(record -> record.offset() >= unread));
+                        return current;
+                    });
             // The new positions certify all earlier records, so check that Kafka lost none of those during the
             // comparison.
             if (!before.lostIn(log, ranges, options.topics(), intact).isEmpty()) {
@@ -158,6 +162,7 @@ record WindowAudit(
         long again = 0;
         for (MappedTable table : scope.tables()) {
             Map<Fact, String> facts = evidence.about(AuditEvidence.Row.of(table));
+            table.rowFilter().ifPresent(filter -> facts.put(Fact.EXCLUDED, filter.excludes()));
             long since = loss.isEmpty()
                     ? window.first().xid()
                     : Math.min(loss.since(), window.first().xid());
@@ -169,11 +174,8 @@ record WindowAudit(
                 comparison.addRows(connection, rows);
             }
             if (!loss.isEmpty()) {
-                // Any row may have been verified by a dead letter.
-                boolean letters = loss.lost().names().stream()
-                        .anyMatch(topic -> Destination.matches(options.topics().deadLetters(), topic));
-                String affected = facts.get(Fact.LOST_BY_KAFKA)
-                        + (letters ? " OR " + Transactions.since("xmin", loss.since()) : "");
+                String affected =
+                        facts.get(Fact.LOST_BY_KAFKA) + " OR " + facts.getOrDefault(Fact.LETTERS_LOST, "false");
                 String selected = "(" + affected + ") AND " + others + " AND NOT " + released.contains(table);
                 again += comparison.addRows(connection, new Rows(table, selected, facts, replays, Optional.empty()));
             }
@@ -191,7 +193,8 @@ record WindowAudit(
                 window.end().time(),
                 window.sweep(),
                 Math.max(0, previous.verified() + newRows - unverified - missing - absences.count(Outcome.WITHHELD)),
-                previous.unverified() + unverified,
+                // No checkpoint vouches for excluded rows, so a recovery finds them once the filter is corrected.
+                previous.unverified() + unverified + absences.decidedBy(Fact.EXCLUDED),
                 previous.listed() + absences.count(Outcome.UNVERIFIED),
                 previous.missing() + missing + absences.held());
     }

@@ -42,11 +42,11 @@ public final class AuditEvidence {
         }
     }
 
-    /** The findings that are a fact about their row. Only an unverified event has a reason. */
+    /** The findings that are a fact about their row. */
     private static final Map<Fact, String> FINDINGS = Map.of(
-            Fact.FOUND_MISSING, "state = 'missing' OR state = 'accepted' AND reason IS NULL",
+            Fact.FOUND_MISSING, "state = 'missing'",
             Fact.FOUND_UNVERIFIED, "state = 'unverified'",
-            Fact.ACCEPTED, "state = 'accepted' AND reason IS NOT NULL");
+            Fact.ACCEPTED, "state = 'accepted'");
 
     private final Map<Fact, Function<Row, String>> conditions = new EnumMap<>(Fact.class);
     private Search search = Search.ALL;
@@ -154,6 +154,11 @@ public final class AuditEvidence {
         Checkpoints compared = Checkpoints.ofAnyRouting(connection, tables, findings.pipeline());
         if (!loss.isEmpty()) {
             conditions.put(Fact.LOST_BY_KAFKA, lostRows(connection, pipeline, tables, findings, loss));
+            if (loss.lost().names().stream()
+                    .anyMatch(topic -> Destination.matches(pipeline.deadLetterTopics(), topic))) {
+                // Any row may have been verified by a dead letter.
+                conditions.put(Fact.LETTERS_LOST, row -> Transactions.since(row.xact(), loss.since()));
+            }
         }
         if (!compared.isEmpty()) {
             search = compared.search();
@@ -170,6 +175,14 @@ public final class AuditEvidence {
                 Fact.REWRITTEN,
                 row -> routing.isSpannedBy(row.xact(), row.time(), MappedTable.clockMargin(tables)) + " AND ("
                         + row.xact() + " IN (" + repairs + ")) IS NOT TRUE");
+        if (!compared.isEmpty()) {
+            // A finding says nothing about a replay that the audit has not compared yet.
+            Function<Row, String> notReplayed = row ->
+                    " AND (%s AND %s IN (%s)) IS NOT TRUE".formatted(compared.precede(row.xact()), row.xact(), repairs);
+            for (Fact fact : List.of(Fact.ACCEPTED, Fact.FOUND_UNVERIFIED)) {
+                conditions.computeIfPresent(fact, (same, listed) -> row -> listed.apply(row) + notReplayed.apply(row));
+            }
+        }
     }
 
     /** The rows that were verified in the lost part of their own topic. Released events count from their release. */

@@ -42,7 +42,7 @@ public record LogLoss(LogPositions lost, long since, long until, LogPositions st
         long last = newestFirst.get(0);
         // Read the checkpoint first, so that the ranges are not older than it.
         LogPositions latest = positions(connection, home, pipeline, "ends", last);
-        List<Range> ranges = log.ranges(topics);
+        List<Range> ranges = log.ranges(topics, latest.readTopics()::contains);
         LogPositions lost = latest.lostIn(log, ranges, topics, Set.of());
         if (lost.isEmpty()) {
             return NONE;

@@ -158,6 +158,11 @@ public record LogPositions(Map<String, Map<Integer, Entry>> topics) {
         return topics.keySet().stream().map(LogPositions::name).collect(Collectors.toSet());
     }
 
+    /** The topics that can lose a record which was read. */
+    public Set<String> readTopics() {
+        return filter((id, partition, entry) -> entry.digest() != 0).names();
+    }
+
     /** The positions of the partitions that {@code others} has too. */
     public LogPositions within(LogPositions others) {
         return filter((id, partition, entry) -> others.has(id, partition));

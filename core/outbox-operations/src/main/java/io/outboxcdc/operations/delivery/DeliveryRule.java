@@ -2,6 +2,7 @@ package io.outboxcdc.operations.delivery;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 import static io.outboxcdc.operations.delivery.Outcome.DELIVERED;
@@ -13,8 +14,17 @@ import static io.outboxcdc.operations.delivery.Outcome.WITHHELD;
 /** Decides a row's outcome from its facts. The Java and the SQL form come from the same table. */
 public final class DeliveryRule {
 
-    /** An outcome, and the description of the fact that decided it. */
-    public record Verdict(Outcome outcome, String reason) {}
+    /**
+     * An outcome and its cause.
+     *
+     * @param fact the deciding fact; empty if nothing explains a row's absence
+     * @param reason that fact in words, for messages only
+     */
+    public record Verdict(Outcome outcome, Optional<Fact> fact, String reason) {
+        public boolean isDecidedBy(Fact candidate) {
+            return fact.equals(Optional.of(candidate));
+        }
+    }
 
     private record Case(Outcome outcome, List<Fact> facts) {}
 
@@ -26,9 +36,11 @@ public final class DeliveryRule {
             when(WITHHELD, Fact.DISCARDED),
             when(WITHHELD, Fact.FILTERED),
             when(WITHHELD, Fact.ACCEPTED),
-            // No explanation applies to a known loss.
-            when(MISSING, Fact.LOST_BY_KAFKA),
+            // The audit finds an excluded row missing unless the operator has accepted the row filter.
             when(MISSING, Fact.FOUND_MISSING),
+            when(WITHHELD, Fact.EXCLUDED),
+            // None of the following explanations applies to a known loss.
+            when(MISSING, Fact.LOST_BY_KAFKA),
             when(UNVERIFIED, Fact.FOUND_UNVERIFIED),
             // A checkpoint vouches only for a record that can no longer be looked up. In a compacted topic it does
             // not, because a lost record looks like a compacted one there.
@@ -40,9 +52,12 @@ public final class DeliveryRule {
             when(NOT_AUDITABLE, Fact.COMPACTED),
             when(UNVERIFIED, Fact.REMOVED),
             when(UNVERIFIED, Fact.REROUTED),
-            when(UNVERIFIED, Fact.REWRITTEN));
+            when(UNVERIFIED, Fact.REWRITTEN),
+            when(MISSING, Fact.LETTERS_LOST),
+            // The topic was retired. If it had still held the record, the audit would know of a loss.
+            when(DELIVERED, Fact.VERIFIED, Fact.NO_TOPIC));
 
-    private static final Verdict UNEXPLAINED = new Verdict(MISSING, "nothing explains its absence");
+    private static final Verdict UNEXPLAINED = new Verdict(MISSING, Optional.empty(), "nothing explains its absence");
 
     private DeliveryRule() {}
 
@@ -51,7 +66,8 @@ public final class DeliveryRule {
         for (Case each : CASES) {
             if (facts.keySet().containsAll(each.facts())) {
                 Fact deciding = each.facts().get(0);
-                return new Verdict(each.outcome(), facts.getOrDefault(deciding, deciding.text()));
+                return new Verdict(
+                        each.outcome(), Optional.of(deciding), facts.getOrDefault(deciding, deciding.text()));
             }
         }
         return UNEXPLAINED;

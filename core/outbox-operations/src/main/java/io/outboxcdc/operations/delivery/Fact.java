@@ -7,7 +7,8 @@ public enum Fact {
     HELD("it waits for an earlier dead letter of its aggregate"),
     DISCARDED("an operator discarded its dead letter"),
     FILTERED("a transform drops all events of its type"),
-    ACCEPTED("an operator accepted that it is unverified"),
+    ACCEPTED("an operator has accepted its absence"),
+    EXCLUDED("the publication's row filter excludes it"),
     LOST_BY_KAFKA("Kafka has lost the records among which the audit found it"),
     FOUND_MISSING("the audit found it missing"),
     FOUND_UNVERIFIED("the audit could not verify it"),
@@ -18,7 +19,9 @@ public enum Fact {
     COMPACTED("its topic may be compacted"),
     REMOVED("its topic has dropped its oldest records"),
     REROUTED("the connector's transforms or filters have changed"),
-    REWRITTEN("an old row was updated or reinserted, and its first delivery cannot be traced");
+    REWRITTEN("an old row was updated or reinserted, and its first delivery cannot be traced"),
+    NO_TOPIC("its topic does not exist"),
+    LETTERS_LOST("Kafka has lost dead letters that the audit had read");
 
     private final String text;
 

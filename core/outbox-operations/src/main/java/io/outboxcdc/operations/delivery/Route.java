@@ -22,4 +22,9 @@ public record Route(String type, Set<String> topics, boolean exact, Map<Fact, St
     public boolean accepts(String topic) {
         return !exact || expects(topic);
     }
+
+    /** Whether the route has topics, and none of them is among the existing ones. */
+    public boolean hasNoTopicIn(Set<String> existing) {
+        return !topics.isEmpty() && existing.stream().noneMatch(this::expects);
+    }
 }

@@ -87,11 +87,11 @@ public record TopicCleanup(Compaction compaction, Optional<Instant> removedUntil
                 .reduce(NONE, TopicCleanup::or);
     }
 
-    /** The cleanup of a route's topics, or of all that it accepts if none of those exists. */
-    public static TopicCleanup of(Map<String, TopicCleanup> byTopic, Route route) {
+    /** The cleanup of a route's topics, or of all event topics that it accepts if none of those exists. */
+    public static TopicCleanup of(Map<String, TopicCleanup> byTopic, Route route, Predicate<String> deadLetters) {
         return byTopic.keySet().stream().anyMatch(route::expects)
                 ? of(byTopic, route::expects)
-                : of(byTopic, route::accepts);
+                : of(byTopic, deadLetters.negate().and(route::accepts));
     }
 
     public boolean mayHaveRemoved(Instant created) {

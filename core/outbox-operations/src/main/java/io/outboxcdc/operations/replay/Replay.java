@@ -46,7 +46,10 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
         Sql.execute(connection, ReplayMarker.CREATE_PARSER);
         connection.setAutoCommit(false);
         ReplayQueue queue = new ReplayQueue(connection, tables);
-        queue.select(order -> selection.condition(order.table()), marker::refusal);
+        queue.select(
+                order -> selection.condition(order.table()) + " AND "
+                        + order.table().published(),
+                marker::refusal);
         queue.analyze();
         HoldTables holds = HoldTables.of(connection, MappedTable.ids(tables)::contains, false);
         if (!holds.isEmpty()) {

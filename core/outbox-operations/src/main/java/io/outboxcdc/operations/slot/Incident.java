@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -46,6 +47,7 @@ public final class Incident {
     private boolean trustsCheckpoints;
     private List<Route> routes = List.of();
     private EventTopics searched;
+    private Set<String> offline = Set.of();
 
     private boolean scanned;
 
@@ -69,7 +71,8 @@ public final class Incident {
                 connection,
                 tables,
                 order -> since.map(time -> MissingEvents.isCandidate(order, slot, time, oldestOpen))
-                        .orElse(Shard.of(slot).filter()));
+                        .orElse(Shard.of(slot).filter() + " AND "
+                                + order.table().published()));
         this.affected = new AffectedRows(connection, tables);
     }
 
@@ -97,8 +100,10 @@ public final class Incident {
     /** Reads Kafka, and the outbox unless that has been done. Returns the event topics that were read. */
     List<String> compare() throws SQLException, InterruptedException {
         List<String> topicsRead;
-        evidence = kafka.read(
-                kafka.topics(), log -> AuditEvidence.read(connection, outbox, List.of(slot), log, trustsCheckpoints));
+        evidence = kafka.read(kafka.topics(), log -> {
+            offline = log.offline();
+            return AuditEvidence.read(connection, outbox, List.of(slot), log, trustsCheckpoints);
+        });
         do {
             if (!scanned) {
                 kafka.progress().say("reading the outbox");
@@ -148,7 +153,7 @@ public final class Incident {
     }
 
     /** What explains the absence of surveyed rows. The other arguments are those of {@link RemovedRecords}. */
-    public RemovedRecords removedRecords(Optional<Instant> offsetTime, boolean contiguous, boolean skipUncertain)
+    public RemovedRecords removedRecords(Optional<Instant> offsetTime, boolean contiguous, RemovedRecords.Mode mode)
             throws SQLException, InterruptedException {
         Map<String, TopicCleanup> byTopic = kafka.read(
                 searched,
@@ -169,7 +174,22 @@ public final class Incident {
                     : TopicCleanup.of(byTopic, route::expects);
             byType.merge(route.type(), cleanup, TopicCleanup::or);
         }
-        return new RemovedRecords(byType, evidence.about(RemovedRecords.ROW), offsetTime, contiguous, skipUncertain);
+        Map<Fact, String> facts = evidence.about(RemovedRecords.ROW);
+        if (evidence.vouches()) {
+            List<String> retired = routes.stream()
+                    .filter(route -> route.hasNoTopicIn(byTopic.keySet()))
+                    .map(Route::type)
+                    .toList();
+            facts.put(Fact.NO_TOPIC, RemovedRecords.ROW.type() + Sql.isAnyOf(retired, "text"));
+        }
+        return new RemovedRecords(byType, facts, offsetTime, contiguous, mode);
+    }
+
+    /** Skips only the rows whose absence an operator has accepted. */
+    RemovedRecords acceptedRecords() {
+        Map<Fact, String> facts = evidence.about(RemovedRecords.ROW);
+        facts.keySet().retainAll(Set.of(Fact.ACCEPTED));
+        return new RemovedRecords(Map.of(), facts, Optional.empty(), false, RemovedRecords.Mode.MANUAL);
     }
 
     /** Whether verifying only the affected rows is less work than verifying all. */
@@ -230,7 +250,7 @@ public final class Incident {
     }
 
     private EventTopics topicsOfRows() throws SQLException {
-        return outbox.narrow(connection, kafka.topics(), false, survey::types);
+        return outbox.narrow(connection, kafka.topics().avoiding(offline), false, survey::types);
     }
 
     private static boolean same(EventTopics one, EventTopics other) {

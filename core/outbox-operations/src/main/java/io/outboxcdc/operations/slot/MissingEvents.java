@@ -52,7 +52,8 @@ record MissingEvents(
 
     static String isCandidate(RowOrder order, String slot, Instant since, long oldestOpen) {
         // The row of another shard would be delivered twice.
-        return Shard.of(slot).filter() + " AND (" + order.since(since) + OR_OPEN_SINCE + oldestOpen + ")";
+        return Shard.of(slot).filter() + " AND " + order.table().published() + " AND (" + order.since(since)
+                + OR_OPEN_SINCE + oldestOpen + ")";
     }
 
     /** Marks the queued rows as affected, so that the verification includes those that writers added during the replay. */

@@ -12,6 +12,7 @@ import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.checkpoint.Checkpoints;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.operations.slot.RecoveryFacts.SlotStatus;
+import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.verify.FindingSink;
 import io.outboxcdc.operations.verify.Focus;
@@ -47,6 +48,7 @@ public final class RecoveryPlanner {
     private final RecoveryOptions options;
     private final ProgressLog progress;
     private @Nullable Incident incident;
+    private Optional<VerifyResult> undecided = Optional.empty();
 
     public RecoveryPlanner(
             Connection connection, RecoveryTarget target, RecoveryOptions options, ProgressLog progress) {
@@ -64,9 +66,18 @@ public final class RecoveryPlanner {
         return target;
     }
 
+    public List<MappedTable> tables() throws SQLException {
+        return target.scope().tables().selected(connection);
+    }
+
     /** The usable checkpoints. The comparisons so far have started from the last one. */
     public Checkpoints checkpoints() {
         return incident == null ? Checkpoints.NONE : incident.checkpoints();
+    }
+
+    /** The plan's comparison, if it found no loss but absent rows that may be one, and no option decides about them. */
+    public Optional<VerifyResult> undecided() {
+        return undecided;
     }
 
     /** {@code stoppedByRecovery} says whether a stopped connector is the work of an unattended recovery. */
@@ -134,6 +145,9 @@ public final class RecoveryPlanner {
             facts = facts.withSlot(SlotStatus.UNDECODABLE);
         }
         RecoveryPlan plan = RecoveryPlan.of(facts, options).withRisks(blockers, List.of());
+        if (!mustReplay && plan.action().replays() && plan.blockers().isEmpty()) {
+            plan = plan.withRisks(new RecoveryPreflight(connection, target, found).problems(options), List.of());
+        }
         return plan.action().replays() && plan.blockers().isEmpty()
                 ? planReplay(found, facts)
                 : new Planned(found, facts, plan, List.of(), Optional.empty());
@@ -151,7 +165,7 @@ public final class RecoveryPlanner {
     private Planned planReplay(SlotContext found, RecoveryFacts facts) throws SQLException, InterruptedException {
         OutboxTables tables = target.scope().tables();
         RecoveryRisks risks = new RecoveryRisks(connection, tables.pipeline());
-        List<String> blockers = risks.blockers(target.slot());
+        List<String> blockers = risks.blockers(target.slot(), tables.selected(connection));
         RecoveryPlan plan = RecoveryPlan.of(facts, options)
                 .withRisks(blockers, risks.possibleLosses(target.slot(), tables.selected(connection)));
         if (!(options.unattended() ? plan.refusals() : plan.blockers()).isEmpty()) {
@@ -172,11 +186,19 @@ public final class RecoveryPlanner {
                     && facts.deliveryWasContiguous(
                             target.connector().stopsAtGaps(),
                             target.database(connection).mayHavePassedGap());
-            replay.skip(incident()
-                    .removedRecords(offsetTime, contiguous, options.removed().isPresent()));
+            replay.skip(incident().removedRecords(offsetTime, contiguous, skipMode()));
+        } else {
+            replay.skip(incident().acceptedRecords());
         }
         return new Planned(
                 found, facts, plan.withRehearsal(replay.rehearse(options.start())), topics, Optional.of(replay));
+    }
+
+    private RemovedRecords.Mode skipMode() {
+        if (options.unattended()) {
+            return RemovedRecords.Mode.UNATTENDED;
+        }
+        return options.removed().isPresent() ? RemovedRecords.Mode.SKIP_UNCERTAIN : RemovedRecords.Mode.MANUAL;
     }
 
     /**
@@ -202,6 +224,11 @@ public final class RecoveryPlanner {
                     + Words.count(tally.count(Kind.ON_THE_WAY), "event is", "events are") + " pending or lost: slot "
                     + target.slot() + " has not confirmed all rows. Retry with a longer --wait. Nothing was changed.");
         }
-        return tally.count(Kind.LOST) > 0;
+        if (tally.count(Kind.LOST) > 0) {
+            return true;
+        }
+        boolean doubtful = tally.count(Kind.NOT_RETAINED) > 0;
+        undecided = doubtful && options.removed().isEmpty() ? Optional.of(result) : Optional.empty();
+        return doubtful && options.removed().equals(Optional.of(RecoveryOptions.Removed.REPLAY));
     }
 }

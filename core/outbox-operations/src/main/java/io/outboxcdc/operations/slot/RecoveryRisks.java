@@ -50,7 +50,7 @@ record RecoveryRisks(Connection connection, Pipeline pipeline) {
      * The problems that prevent a recovery. A replay that is not published would release the rows to retention without delivering
      * them.
      */
-    List<String> blockers(String slot) throws SQLException {
+    List<String> blockers(String slot, List<MappedTable> tables) throws SQLException {
         Catalog catalog = new CatalogReader(connection).read(pipeline);
         boolean inserts = catalog.publication()
                 .filter(found -> found.operations().contains("insert"))
@@ -61,21 +61,23 @@ record RecoveryRisks(Connection connection, Pipeline pipeline) {
         for (CatalogTable table : catalog.tables()) {
             boolean routed = viaRoot || table.leaves().stream().allMatch(leaf -> pipeline.isOutbox(leaf.id()));
             boolean logged = table.leaves().stream().allMatch(CatalogTable.Relation::logged);
+            boolean knownFilter = !catalog.shards().isEmpty()
+                    || tables.stream()
+                            .anyMatch(each -> each.id().equals(table.id())
+                                    && each.rowFilter().isPresent());
             if (!inserts
                     || !table.published()
                     || !routed
                     || !logged
-                    || (table.rowFilter().isPresent() && catalog.shards().isEmpty())) {
+                    || (table.rowFilter().isPresent() && !knownFilter)) {
                 blockers.add("publication " + pipeline.publication().orElse("") + " does not deliver all inserts of "
-                        + table.id() + ". Fix that first; outboxctl deploy names the statement.");
+                        + table.id() + ". Fix that first; outboxctl doctor names the statement.");
             }
         }
         Checks.run(pipeline, Facts.none("").with(catalog)).stream()
                 .filter(found -> found.blocksDeployment() && SHARD_BLOCKERS.contains(found.code()))
                 .forEach(found -> blockers.add(found.toString()));
-        if (pipeline.takesSnapshot()) {
-            blockers.add(SlotPreconditions.SNAPSHOT);
-        }
+
         return blockers;
     }
 

@@ -26,19 +26,28 @@ import java.util.stream.Stream;
  * @param audit the conditions of {@link AuditEvidence} for a {@link #ROW}
  * @param offsetTime the commit time in the connector's offset
  * @param contiguous whether the connector stopped at the gap, so that a delivered event vouches for those committed before it
- * @param skipUncertain whether to also skip the rows that may be either
  */
 public record RemovedRecords(
         Map<String, TopicCleanup> cleanup,
         Map<Fact, String> audit,
         Optional<Instant> offsetTime,
         boolean contiguous,
-        boolean skipUncertain) {
+        Mode mode) {
+
+    /** Which rows are skipped besides the delivered ones, and those that the audit lists as accepted or unverified. */
+    public enum Mode {
+        /** No others. */
+        MANUAL,
+        /** Those that may or may not have been delivered. */
+        SKIP_UNCERTAIN,
+        /** The audit's missing events that a delivered one has overtaken. Their replay causes duplicates, so it needs an operator. */
+        UNATTENDED
+    }
 
     /**
      * Rows that are absent from Kafka.
      *
-     * @param delivered those that were provably delivered before
+     * @param delivered those that were provably delivered before, or whose absence was accepted
      * @param uncertain those that may or may not have been
      */
     public record Counts(long delivered, long uncertain) {
@@ -65,7 +74,7 @@ public record RemovedRecords(
                         OR commit_time + interval '10 seconds' < %2$s
                             AND commit_time < (SELECT max(commit_time) FROM event WHERE witness) AS passed
                 FROM event WINDOW later AS (PARTITION BY aggregate_type, aggregate_id ORDER BY %1$s))
-            SELECT at, %3$s AS outcome
+            SELECT at, %3$s AS outcome, %6$s AS stays_open
             FROM evidence LEFT JOIN cleanup USING (aggregate_type), LATERAL (SELECT least(written, committed) <= expired_until AS expired) AS age
             WHERE NOT known""";
 
@@ -101,16 +110,30 @@ public record RemovedRecords(
         Sql.execute(
                 connection,
                 CLASSIFY.formatted(
-                        newestFirst, time(offsetTime), DeliveryRule.sql(facts), queue.table(), PublishedIdTable.TABLE));
-        Map<String, Long> counts = Sql.counts(connection, "SELECT outcome, count(*) FROM absent GROUP BY 1");
+                        newestFirst,
+                        time(offsetTime),
+                        DeliveryRule.sql(facts),
+                        queue.table(),
+                        PublishedIdTable.TABLE,
+                        staysOpen()));
+        Map<String, Long> counts =
+                Sql.counts(connection, "SELECT outcome, count(*) FROM absent WHERE NOT stays_open GROUP BY 1");
         List<Outcome> settled = List.of(Outcome.DELIVERED, Outcome.WITHHELD);
         List<Outcome> uncertain = List.of(Outcome.NOT_AUDITABLE, Outcome.UNVERIFIED);
         List<String> skipped = Stream.concat(
-                        settled.stream(), uncertain.stream().filter(each -> skipUncertain))
+                        settled.stream(), uncertain.stream().filter(each -> mode == Mode.SKIP_UNCERTAIN))
                 .map(Outcome::name)
                 .toList();
-        queue.removeIf("ctid IN (SELECT at FROM absent WHERE outcome" + Sql.isAnyOf(skipped, "text") + ")");
+        queue.removeIf(
+                "ctid IN (SELECT at FROM absent WHERE stays_open OR outcome" + Sql.isAnyOf(skipped, "text") + ")");
         return new Counts(sum(counts, settled), sum(counts, uncertain));
+    }
+
+    /** The condition for an older finding that the recovery leaves to the operator. Retention keeps its row meanwhile. */
+    private String staysOpen() {
+        String missing = mode == Mode.UNATTENDED ? audit.getOrDefault(Fact.FOUND_MISSING, "false") : "false";
+        return "(%s OR superseded AND %s) IS TRUE"
+                .formatted(audit.getOrDefault(Fact.FOUND_UNVERIFIED, "false"), missing);
     }
 
     private static long sum(Map<String, Long> counts, List<Outcome> outcomes) {

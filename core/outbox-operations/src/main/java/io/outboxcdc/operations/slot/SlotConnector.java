@@ -12,6 +12,7 @@ import io.outboxcdc.operations.PostgresOnly;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 
 import java.net.URI;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -54,6 +55,30 @@ public record SlotConnector(String name, URI url, ConnectClient client, Supplier
     boolean stopsAtGaps() {
         JsonNode offsets = client.offsets(name);
         return offsets.findValue("outbox_system_id") != null && offsets.findValue("outbox_slot_may_lead") == null;
+    }
+
+    /** What the worker finds wrong with the settings that a recovery leaves behind. It also tries the connector's login. */
+    List<String> validationErrors() {
+        return client.validate(name, withoutSnapshot())
+                .valueStream()
+                .map(setting -> setting.path("value"))
+                .flatMap(value -> value.path("errors")
+                        .valueStream()
+                        .map(error -> value.path("name").asText() + ": " + error.asText()))
+                .toList();
+    }
+
+    /** Keeps the connector from taking a snapshot once its offset is deleted, which would duplicate or skip events. */
+    void disableSnapshot() {
+        client.put(name, withoutSnapshot());
+    }
+
+    private Map<String, String> withoutSnapshot() {
+        Map<String, String> settings = new HashMap<>(client.config(name).orElseThrow(this::missing));
+        if (Pipeline.of(settings).takesSnapshot()) {
+            settings.put("snapshot.mode", "no_data");
+        }
+        return settings;
     }
 
     /** The connector's current state and offset. */

@@ -14,7 +14,7 @@ public final class SlotPreconditions {
 
     public static final String SNAPSHOT =
             "without an offset the connector takes a snapshot, which duplicates or skips replayed events."
-                    + " Set snapshot.mode=no_data first.";
+                    + " Use outboxctl slot recover instead, which sets snapshot.mode=no_data.";
 
     /** The advice for when something else has undone a stop or a resume. */
     static final String RECONCILIATION =

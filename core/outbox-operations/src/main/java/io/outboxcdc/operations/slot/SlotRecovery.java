@@ -50,6 +50,10 @@ public final class SlotRecovery {
                 database.recordUnattendedStop(true);
             }
             stopConnector();
+            if (connector.pipeline().takesSnapshot()) {
+                progress.accept("Setting snapshot.mode=no_data. Make the same change in the connector's file.");
+                connector.disableSnapshot();
+            }
             HeldRows.commitStoredSteps(planner.connection(), planner.target());
             result = Optional.of(replay(planner.replan()));
         } else if (plan.action() == Action.RESTART) {

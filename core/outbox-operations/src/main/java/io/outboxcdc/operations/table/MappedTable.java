@@ -26,8 +26,10 @@ import java.util.stream.Stream;
  *
  * @param name the name for SQL and for messages, quoted and qualified where needed
  * @param columns by name, in table order
+ * @param rowFilter what the publication deliberately selects of the table
  */
-public record MappedTable(TableId id, String name, Router router, Map<String, Column> columns) {
+public record MappedTable(
+        TableId id, String name, Router router, Map<String, Column> columns, Optional<RowFilter> rowFilter) {
     private static final String TIMESTAMPTZ = "timestamp with time zone";
     private static final Set<String> INTEGERS = Set.of("smallint", "integer", "bigint");
 
@@ -35,6 +37,19 @@ public record MappedTable(TableId id, String name, Router router, Map<String, Co
             "SELECT has_column_privilege(attrelid, attnum, 'SELECT') FROM pg_attribute WHERE attrelid = ?::regclass AND attname = 'xmin'";
     /** What common frameworks call a row's creation time. */
     private static final Pattern CREATION_TIME = Pattern.compile("(?i)(created|inserted)_?(at|on|date|time)?(_?utc)?");
+
+    public MappedTable(TableId id, String name, Router router, Map<String, Column> columns) {
+        this(id, name, router, columns, Optional.empty());
+    }
+
+    public MappedTable withRowFilter(Optional<RowFilter> filter) {
+        return new MappedTable(id, name, router, columns, filter);
+    }
+
+    /** The SQL condition that the row filter, if any, passes a row. */
+    public String published() {
+        return rowFilter.map(RowFilter::includes).orElse("true");
+    }
 
     public static boolean hasTimeZone(Column column) {
         return column.type().equals(TIMESTAMPTZ);
@@ -108,11 +123,13 @@ public record MappedTable(TableId id, String name, Router router, Map<String, Co
 
     /** The names of the columns that every comparison with Kafka reads. */
     public List<String> comparedColumns() {
-        return Stream.concat(
+        Stream<String> mapped = Stream.concat(
                         Stream.of(ColumnRole.ID, ColumnRole.AGGREGATE_TYPE, ColumnRole.KEY)
                                 .map(this::column),
                         timeColumn().stream())
-                .map(Column::name)
+                .map(Column::name);
+        return Stream.concat(mapped, rowFilter.stream().flatMap(filter -> filter.columns().stream()))
+                .distinct()
                 .toList();
     }
 

@@ -156,7 +156,9 @@ public record OutboxTables(Optional<Pipeline> connector, List<String> named) {
             catalog.columns(row.getLong(1)).forEach(column -> columns.put(column.name(), column));
             Router router =
                     pipeline().routerOf(id).orElseGet(() -> pipeline().routers().get(0));
-            return new MappedTable(id, row.getString(4), router, columns);
+            MappedTable mapped = new MappedTable(id, row.getString(4), router, columns);
+            return mapped.withRowFilter(
+                    RowFilter.read(connection, pipeline().publication().orElse(""), row.getLong(1), mapped));
         };
         return Sql.first(connection, RESOLVE, table, name)
                 .orElseThrow(() -> new OperationException(

@@ -64,6 +64,13 @@ public record EventTopics(Pattern events, Set<String> deadLetters, Origin origin
         return new EventTopics(Pattern.compile(any), deadLetters, Origin.GIVEN);
     }
 
+    /** If the router's pattern matches one of these topics, marks it as too wide, so that only the rows' own topics are read. */
+    public EventTopics avoiding(Set<String> offline) {
+        return origin == Origin.ROUTER && offline.stream().anyMatch(this::contains)
+                ? new EventTopics(events, deadLetters, Origin.ANY)
+                : this;
+    }
+
     /** Adds the existing topics that a dead-letter name with {@code *} stands for. */
     public EventTopics expanded(Set<String> existing) {
         Set<String> all = new TreeSet<>(deadLetters);

@@ -45,10 +45,20 @@ public interface TopicLog extends AutoCloseable {
                 .toList();
     }
 
-    /** What the visible ones among these topics hold now. */
-    default List<Range> ranges(EventTopics some) throws InterruptedException {
-        return ranges(topics().stream().filter(some::contains).collect(Collectors.toSet()));
+    /**
+     * What the visible ones among these topics hold now. A pattern can match other teams' topics, so an {@link #offline} topic is
+     * omitted unless it is {@code needed}.
+     */
+    default List<Range> ranges(EventTopics some, Predicate<String> needed) throws InterruptedException {
+        Set<String> offline = offline();
+        return ranges(topics().stream()
+                .filter(some::contains)
+                .filter(topic -> !offline.contains(topic) || needed.test(topic))
+                .collect(Collectors.toSet()));
     }
+
+    /** The topics that have a partition without a leader. */
+    Set<String> offline();
 
     /** Waits for the transactions that are open in the matching topics. Fails if one stays open. */
     default void awaitTransactions(Predicate<String> topics) throws InterruptedException {}
@@ -58,7 +68,7 @@ public interface TopicLog extends AutoCloseable {
         return ranges;
     }
 
-    /** Omits the topics whose settings cannot be read. */
+    /** Omits the topics that do not exist, or whose settings ACLs hide. Any other failure is thrown. */
     Map<String, Config> configs(Set<String> topics) throws InterruptedException;
 
     /** The time of each partition's oldest record. Omits empty partitions. */

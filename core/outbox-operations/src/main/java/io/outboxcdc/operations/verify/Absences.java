@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Explains the rows without a record in one evaluation of a {@link Comparison}, and sums them up. Not thread-safe. */
@@ -39,28 +40,36 @@ public final class Absences {
     private final Map<String, Exposure> exposures = new HashMap<>();
     private final Map<Outcome, Long> counts = new EnumMap<>(Outcome.class);
     private final Map<Outcome, Set<String>> reasons = new EnumMap<>(Outcome.class);
+    private final Map<Fact, Long> decided = new EnumMap<>(Fact.class);
     private final Set<String> topics = new HashSet<>();
     private Optional<Logs> logs = Optional.empty();
     private Instant oldest = Instant.MAX;
-    private long held;
 
     /** Kafka is asked only once a row is absent, so that the answer covers what it removed during the comparison. */
     Absences(Supplier<Logs> reader) {
         this.reader = reader;
     }
 
-    Absence explain(String id, Route route, Set<Fact> ofRow, Optional<Instant> created) {
+    /** {@code hadLetter} tells whether the database knows of a dead letter for an id. */
+    Absence explain(String id, Route route, Set<Fact> ofRow, Optional<Instant> created, Predicate<String> hadLetter) {
         Exposure exposure = exposure(route);
         Map<Fact, String> facts = new HashMap<>(exposure.facts());
         ofRow.forEach(fact -> facts.put(fact, fact.text()));
         Instant time = created.orElse(Instant.MIN);
         if (exposure.events().mayHaveRemoved(time)) {
             facts.put(Fact.REMOVED, name(route.topics()) + " has dropped its oldest records");
-        } else if (exposure.letters().mayHaveRemoved(time)) {
-            facts.put(Fact.REMOVED, name(logs().deadLetters()) + " has dropped its oldest records");
+        }
+        // What a dead-letter topic has removed explains only the rows that can have been there.
+        if (!exposure.letters().equals(TopicCleanup.NONE)
+                && (route.topics().isEmpty() || ofRow.contains(Fact.VERIFIED) || hadLetter.test(id))) {
+            compaction(exposure.letters(), logs().deadLetters())
+                    .ifPresent(reason -> facts.putIfAbsent(Fact.COMPACTED, reason));
+            if (exposure.letters().mayHaveRemoved(time)) {
+                facts.putIfAbsent(Fact.REMOVED, name(logs().deadLetters()) + " has dropped its oldest records");
+            }
         }
         Verdict verdict = DeliveryRule.decide(facts);
-        held += ofRow.contains(Fact.HELD) ? 1 : 0;
+        verdict.fact().ifPresent(fact -> decided.merge(fact, 1L, Long::sum));
         counts.merge(verdict.outcome(), 1L, Long::sum);
         Set<String> known = reasons.computeIfAbsent(verdict.outcome(), first -> new LinkedHashSet<>());
         if (known.size() < MAX_REASONS) {
@@ -90,7 +99,11 @@ public final class Absences {
 
     /** How many of the withheld rows wait after a dead letter. */
     public long held() {
-        return held;
+        return decidedBy(Fact.HELD);
+    }
+
+    public long decidedBy(Fact fact) {
+        return decided.getOrDefault(fact, 0L);
     }
 
     /** The topics of the missing and unverified rows. */
@@ -105,14 +118,16 @@ public final class Absences {
 
     private Exposure exposure(Route route) {
         return exposures.computeIfAbsent(route.topics() + " " + route.exact() + " " + route.facts(), first -> {
-            Set<String> deadLetters = logs().deadLetters();
-            TopicCleanup events = TopicCleanup.of(logs().cleanup(), route);
-            TopicCleanup letters = TopicCleanup.of(logs().cleanup(), topic -> Destination.matches(deadLetters, topic));
+            Predicate<String> deadLetters = topic -> Destination.matches(logs().deadLetters(), topic);
+            TopicCleanup events = TopicCleanup.of(logs().cleanup(), route, deadLetters);
+            TopicCleanup letters = TopicCleanup.of(logs().cleanup(), deadLetters);
             Map<Fact, String> facts = new HashMap<>(route.facts());
             logs().letterDoubt().ifPresent(doubt -> facts.putIfAbsent(Fact.NOT_SEARCHED, doubt));
-            compaction(events, route.topics())
-                    .or(() -> compaction(letters, deadLetters))
-                    .ifPresent(reason -> facts.put(Fact.COMPACTED, reason));
+            compaction(events, route.topics()).ifPresent(reason -> facts.put(Fact.COMPACTED, reason));
+
+            if (route.hasNoTopicIn(logs().cleanup().keySet())) {
+                facts.put(Fact.NO_TOPIC, Fact.NO_TOPIC.text());
+            }
             return new Exposure(events, letters, facts);
         });
     }

@@ -109,7 +109,7 @@ final class Evaluation implements RowLabels {
         if (untraceable.contains(id) && !redriven) {
             facts.add(Fact.REWRITTEN);
         }
-        Absences.Absence absence = absences.explain(id, row.route(), facts, created);
+        Absences.Absence absence = absences.explain(id, row.route(), facts, created, withheld::hadLetter);
         sink.absent(absence);
         Optional<Kind> kind = switch (absence.verdict().outcome()) {
             case DELIVERED, WITHHELD -> Optional.of(Kind.ON_THE_WAY).filter(pending -> facts.contains(Fact.HELD));

@@ -22,7 +22,7 @@ public final class EventTrace implements FindingSink {
     public enum Status {
         DELIVERED(0, ""),
         DEAD_LETTERED(3, "Run outboxctl deadletters list, then redrive or discard it."),
-        FILTERED(3, "The row is in the outbox, and a transform of the connector drops its event."),
+        FILTERED(3, "The row is in the outbox, and a transform or the publication's row filter drops its event."),
         DISCARDED(3, "It was dead-lettered, and an operator chose not to publish it."),
         LOST(
                 3,
@@ -72,7 +72,8 @@ public final class EventTrace implements FindingSink {
     public void absent(Absences.Absence row) {
         absence = Optional.of(row.verdict());
         delivered = row.verdict().outcome() == Outcome.DELIVERED;
-        discarded = row.verdict().reason().equals(Fact.DISCARDED.text());
+        discarded = row.verdict().isDecidedBy(Fact.DISCARDED);
+        filtered |= row.verdict().isDecidedBy(Fact.EXCLUDED);
     }
 
     @Override

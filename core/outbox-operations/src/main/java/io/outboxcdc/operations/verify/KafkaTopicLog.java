@@ -12,7 +12,6 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -66,6 +65,11 @@ public final class KafkaTopicLog implements TopicLog {
     @Override
     public Set<String> topics() {
         return kafka.topics();
+    }
+
+    @Override
+    public Set<String> offline() {
+        return kafka.offlineTopics();
     }
 
     /** Whether ACLs deny describing the topic. Listings omit such a topic without an error. */
@@ -123,7 +127,7 @@ public final class KafkaTopicLog implements TopicLog {
 
     @Override
     public Map<String, Config> configs(Set<String> names) throws InterruptedException {
-        return KafkaClients.configs(kafka.admin(), ConfigResource.Type.TOPIC, names);
+        return KafkaClients.permittedTopicConfigs(kafka.admin(), names);
     }
 
     @Override

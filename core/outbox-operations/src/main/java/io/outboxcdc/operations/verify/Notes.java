@@ -3,6 +3,7 @@ package io.outboxcdc.operations.verify;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.client.ledger.Tally;
+import io.outboxcdc.operations.delivery.Fact;
 import io.outboxcdc.operations.delivery.Outcome;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.verify.OutboxDatabase.RowsRead;
@@ -95,6 +96,14 @@ final class Notes {
                 absences.count(Outcome.DELIVERED) > 0,
                 "Kafka no longer shows " + Words.count(absences.count(Outcome.DELIVERED), "event")
                         + " that the audit has verified. Such events count as delivered.");
+        add(
+                absences.decidedBy(Fact.ACCEPTED) > 0,
+                "An operator has accepted the absence of " + Words.count(absences.decidedBy(Fact.ACCEPTED), "event")
+                        + ".");
+        add(
+                absences.decidedBy(Fact.EXCLUDED) > 0,
+                "The publication's row filter excludes " + Words.count(absences.decidedBy(Fact.EXCLUDED), "row")
+                        + ". If that is a mistake, correct the filter and run outboxctl slot recover.");
         add(
                 comparison.filtered() > 0,
                 "Rows not compared, because transform " + String.join(", ", comparison.filters())

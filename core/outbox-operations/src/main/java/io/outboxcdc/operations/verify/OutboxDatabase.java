@@ -4,6 +4,7 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.checkpoint.AuditEvidence;
+import io.outboxcdc.operations.delivery.Fact;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.ReplayCount;
 import io.outboxcdc.operations.topic.EventTopics;
@@ -83,12 +84,12 @@ public final class OutboxDatabase implements AutoCloseable {
         return connection;
     }
 
-    EventTopics topics(Focus focus) throws SQLException {
+    EventTopics topics(Focus focus, Set<String> offline) throws SQLException {
         try {
             return options.tables()
                     .narrow(
                             connection,
-                            options.topics(),
+                            options.topics().avoiding(offline),
                             options.eventId().isPresent(),
                             table -> table.types(focus.rows().apply(table)));
         } catch (SQLException e) {
@@ -185,14 +186,12 @@ public final class OutboxDatabase implements AutoCloseable {
                 options.tables().connector().isPresent() && MappedTable.showTransactions(connection, List.of(mapped))
                         ? ReplayCount.ofRepaired(connection, mapped, "true")
                         : "0";
+        Map<Fact, String> facts = evidence.about(AuditEvidence.Row.of(mapped));
+        mapped.rowFilter().ifPresent(filter -> facts.put(Fact.EXCLUDED, filter.excludes()));
         try {
             Sql.forEach(
                     connection,
-                    table.query(
-                            order,
-                            choice,
-                            mapped.isRelayed() ? Map.of() : evidence.about(AuditEvidence.Row.of(mapped)),
-                            replays),
+                    table.query(order, choice, mapped.isRelayed() ? Map.of() : facts, replays),
                     row -> {
                         comparison.addRow(mapped, row);
                         if (row.getBoolean(7)) {

@@ -86,7 +86,7 @@ public record Verification(VerifyOptions options, ProgressLog progress, FindingS
                     ? AuditEvidence.read(database.connection(), options.tables(), options.slots(), log, !full)
                     : AuditEvidence.none();
             List<MappedTable> tables = options.tables().selectedIfAny(database.connection());
-            log.include(database.topics(focus));
+            log.include(database.topics(focus, log.offline()));
             Routes routes = new Routes(options.tables(), options.topics(), log.topics(), log::isHidden);
             try (Comparison comparison = new Comparison(
                     options, sink, routes, () -> TopicCleanup.read(log, log.names(), evidence.search(), tables))) {
@@ -113,7 +113,7 @@ public record Verification(VerifyOptions options, ProgressLog progress, FindingS
         Map<TopicPartition, Long> beginningsBefore = log.beginnings();
         RowsRead rows = database.readInto(comparison, evidence, focus);
         // The snapshot may contain the first row of a new aggregate type.
-        log.include(database.topics(focus));
+        log.include(database.topics(focus, log.offline()));
         SlotScope scope = SlotScope.read(database.connection(), options, rows);
         DeliveryState slots = scope.await(database.connection(), rows, options.grace(), progress);
         comparison.readWithheld(database.connection(), rows.tables(), rows.beforeXid());
@@ -122,8 +122,10 @@ public record Verification(VerifyOptions options, ProgressLog progress, FindingS
         Unread unread = new Unread(DetachedPartitions.read(database.connection(), rows.tables(), options), unreadable);
         boolean mayBeFirstEvent = options.eventId().isPresent() && slots == DeliveryState.BEHIND;
         // After a change of routing, no topic exists until the next event.
-        boolean explained =
-                mayBeFirstEvent || evidence.vouches() || !focus.offsets().isEmpty();
+        boolean explained = mayBeFirstEvent
+                || evidence.vouches()
+                || evidence.listedIds().isPresent()
+                || !focus.offsets().isEmpty();
         if (log.ends().isEmpty() && rows.rows() > comparison.filtered() && !explained) {
             throw new CannotVerifyException(
                     "No topic matches " + options.topics()

@@ -95,17 +95,20 @@ public final class WindowComparison implements AutoCloseable {
 
     /**
      * Reads the dead-letter topics, the destinations of the rows, and those of {@code others}. No other topic is read or awaited.
-     * Call it once, after the rows, in auto-commit mode. Returns all of the pipeline's partitions as it found them.
+     * Call it once, after the rows, in auto-commit mode. Returns the pipeline's available partitions as it found them.
      *
      * @param beforeXid the first transaction whose rows were not read
+     * @param verified the topics with verified records, which must be available too
      */
-    public List<Range> addRecords(Connection connection, long beforeXid, List<Route> others, Observer observer)
+    public List<Range> addRecords(
+            Connection connection, long beforeXid, List<Route> others, Set<String> verified, Observer observer)
             throws SQLException, InterruptedException {
         comparison.readWithheld(connection, tables, beforeXid);
         Set<String> destinations = new HashSet<>(options.topics().deadLetters());
         Stream.concat(comparison.routes().stream(), others.stream())
                 .forEach(route -> destinations.addAll(route.topics()));
-        List<Range> ranges = log.ranges(options.topics());
+        List<Range> ranges = log.ranges(
+                options.topics(), topic -> verified.contains(topic) || Destination.matches(destinations, topic));
         read = ranges.stream()
                 .map(range -> range.partition().topic())
                 .distinct()

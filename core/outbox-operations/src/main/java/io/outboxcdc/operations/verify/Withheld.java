@@ -12,6 +12,7 @@ import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.Transactions;
 import io.outboxcdc.operations.topic.EventId;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -44,6 +45,11 @@ final class Withheld {
     /** For each event with dead letters, whether all of them were redriven. */
     private final Map<UUID, Boolean> redriven = new HashMap<>();
 
+    private final List<TableId> outboxes;
+
+    /** The ids with an unresolved dead letter, like {@link #held}. */
+    private long @Nullable [] rejected;
+
     private boolean discardsRead;
 
     /** Only redrives before {@code beforeXid} count. The rows of later ones were not compared. */
@@ -51,20 +57,14 @@ final class Withheld {
             throws SQLException {
         this.connection = connection;
         this.beforeXid = beforeXid;
-        List<TableId> outboxes = tables.stream().map(MappedTable::id).distinct().toList();
+        this.outboxes = tables.stream().map(MappedTable::id).distinct().toList();
         HoldTables holds = HoldTables.of(
                 connection, outboxes::contains, options.tables().pipeline().holdsAggregates());
-        LongStream.Builder found = LongStream.builder();
-        if (!holds.isEmpty()) {
-            // The driver streams rows only inside a transaction.
-            connection.setAutoCommit(false);
-            Sql.forEach(
-                    connection,
-                    "SELECT event_id FROM " + holds.waiting(options.slots()) + " AS waiting WHERE reason IS NULL",
-                    row -> found.add(digest(row.getString(1))));
-            connection.setAutoCommit(true);
-        }
-        held = found.build().sorted().toArray();
+        held = digests(
+                holds.isEmpty()
+                        ? List.of()
+                        : List.of("SELECT event_id FROM " + holds.waiting(options.slots())
+                                + " AS waiting WHERE reason IS NULL"));
         for (TableId outbox : outboxes) {
             DeadLetterJournal journal = DeadLetterJournal.of(connection, outbox);
             if (journal.exists() && new CatalogReader(connection).isReadable(journal.table())) {
@@ -75,6 +75,14 @@ final class Withheld {
 
     boolean isHeld(String id) {
         return held.length > 0 && Arrays.binarySearch(held, digest(id)) >= 0;
+    }
+
+    /** Whether the database knows of an unresolved dead letter of this event. */
+    boolean hadLetter(String id) {
+        if (rejected == null) {
+            rejected = readRejected();
+        }
+        return Arrays.binarySearch(rejected, digest(id)) >= 0;
     }
 
     /** The facts about a row without a record. A row that was created after its event's discard is a new attempt. */
@@ -135,6 +143,37 @@ final class Withheld {
         } catch (SQLException e) {
             throw new CannotVerifyException("Cannot read the dead-letter journal: " + SqlErrors.firstLine(e), e);
         }
+    }
+
+    private long[] readRejected() {
+        List<String> queries = new ArrayList<>();
+        journals.forEach(journal ->
+                queries.add("SELECT event_id FROM " + journal.table().sql() + " WHERE state = 'unresolved'"));
+        try {
+            for (TableId outbox : outboxes) {
+                TableId kept = Sql.related(outbox, "kept_row");
+                if (Sql.exists(connection, kept, "kept_at") && new CatalogReader(connection).isReadable(kept)) {
+                    queries.add("SELECT event_id FROM " + kept.sql());
+                }
+            }
+            return digests(queries);
+        } catch (SQLException e) {
+            throw new CannotVerifyException(
+                    "Cannot read which events were dead-lettered: " + SqlErrors.firstLine(e), e);
+        }
+    }
+
+    /** The sorted digests of the queries' event ids. */
+    private long[] digests(List<String> queries) throws SQLException {
+        LongStream.Builder found = LongStream.builder();
+        boolean autoCommit = connection.getAutoCommit();
+        // The driver streams rows only inside a transaction.
+        connection.setAutoCommit(false);
+        for (String query : queries) {
+            Sql.forEach(connection, query, row -> found.add(digest(row.getString("event_id"))));
+        }
+        connection.setAutoCommit(autoCommit);
+        return found.build().sorted().toArray();
     }
 
     private static long digest(String id) {

@@ -32,6 +32,12 @@ class DeliveryRuleTest {
             PASSED COMPACTED,                    DELIVERED
             MAY_BE_DROPPED REROUTED,             NOT_AUDITABLE
             NOT_SEARCHED REMOVED,                NOT_AUDITABLE
+            VERIFIED NO_TOPIC,                   DELIVERED
+            VERIFIED NO_TOPIC LOST_BY_KAFKA,     MISSING
+            VERIFIED NO_TOPIC LETTERS_LOST,      MISSING
+            NO_TOPIC,                            MISSING
+            EXCLUDED LOST_BY_KAFKA,              WITHHELD
+            EXCLUDED FOUND_MISSING,              MISSING
             REMOVED,                             UNVERIFIED
             REROUTED,                            UNVERIFIED
             REWRITTEN,                           UNVERIFIED

@@ -9,6 +9,9 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 import java.time.Duration;
@@ -107,17 +110,44 @@ public final class KafkaClients {
                 + KafkaAcls.missing(client, e).map(" "::concat).orElse("");
     }
 
-    /** The settings by name, without those that cannot be read, usually for lack of an ACL. */
+    /** The settings by name, without those that cannot be read for any reason. */
     public static Map<String, Config> configs(Admin admin, ConfigResource.Type type, Collection<String> names)
             throws InterruptedException {
+        return configs(admin, type, names, failure -> true);
+    }
+
+    /**
+     * The settings by name, without the topics that do not exist or that ACLs deny. Any other failure may be transient, and is
+     * thrown as a {@link KafkaException}, because unknown settings can excuse an absent record.
+     */
+    public static Map<String, Config> permittedTopicConfigs(Admin admin, Collection<String> names)
+            throws InterruptedException {
+        return configs(
+                admin,
+                ConfigResource.Type.TOPIC,
+                names,
+                failure -> failure.getCause() instanceof AuthorizationException
+                        || failure.getCause() instanceof UnknownTopicOrPartitionException
+                        || failure.getCause() instanceof UnsupportedVersionException);
+    }
+
+    private static Map<String, Config> configs(
+            Admin admin, ConfigResource.Type type, Collection<String> names, Predicate<ExecutionException> tolerated)
+            throws InterruptedException {
+        List<ConfigResource> resources =
+                names.stream().map(name -> new ConfigResource(type, name)).toList();
         Map<String, Config> configs = new HashMap<>();
-        for (Map.Entry<ConfigResource, KafkaFuture<Config>> resource : admin.describeConfigs(names.stream()
-                        .map(name -> new ConfigResource(type, name))
-                        .toList())
-                .values()
-                .entrySet()) {
-            answer(resource.getValue())
-                    .ifPresent(config -> configs.put(resource.getKey().name(), config));
+        for (Map.Entry<ConfigResource, KafkaFuture<Config>> request :
+                admin.describeConfigs(resources).values().entrySet()) {
+            String name = request.getKey().name();
+            try {
+                configs.put(name, request.getValue().get());
+            } catch (ExecutionException e) {
+                if (!tolerated.test(e)) {
+                    throw new KafkaException(
+                            "the request for the settings of " + name + " failed: " + e.getMessage(), e);
+                }
+            }
         }
         return configs;
     }

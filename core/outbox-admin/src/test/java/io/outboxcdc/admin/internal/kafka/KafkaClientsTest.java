@@ -1,5 +1,6 @@
 package io.outboxcdc.admin.internal.kafka;
 
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.junit.jupiter.api.Test;
 
@@ -7,6 +8,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -26,6 +30,17 @@ class KafkaClientsTest {
             assertThatThrownBy(() -> KafkaClients.check(client))
                     .isInstanceOf(KafkaException.class)
                     .hasMessageContaining("not a Kafka broker");
+        }
+    }
+
+    @Test
+    void aTimeoutIsNotTakenForSettingsThatAclsHide() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+                Admin admin = Admin.create(KafkaClients.withTimeout(
+                        Map.of("bootstrap.servers", "127.0.0.1:" + silent.getLocalPort()), Duration.ofMillis(100)))) {
+            assertThatThrownBy(() -> KafkaClients.permittedTopicConfigs(admin, List.of("orders")))
+                    .isInstanceOf(KafkaException.class)
+                    .hasMessageContaining("orders");
         }
     }
 
