@@ -133,6 +133,19 @@
       <version>${spring-modulith.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- The reference of ModulithMigrationIT. It runs on the Modulith core of the modules above. -->
+    <dependency>
+      <groupId>org.springframework.modulith</groupId>
+      <artifactId>spring-modulith-events-kafka</artifactId>
+      <version>2.0.3</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.springframework.modulith</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-r2dbc</artifactId>

@@ -103,6 +103,19 @@
       <version>${spring-modulith.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- The reference of ModulithMigrationIT. It runs on the Modulith core of the modules above. -->
+    <dependency>
+      <groupId>org.springframework.modulith</groupId>
+      <artifactId>spring-modulith-events-kafka</artifactId>
+      <version>1.4.7</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.springframework.modulith</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-r2dbc</artifactId>
@@ -117,6 +130,20 @@
       <groupId>com.fasterxml.jackson.module</groupId>
       <artifactId>jackson-module-kotlin</artifactId>
       <scope>test</scope>
+    </dependency>
+    <!-- For the build order only: a test runs ./outboxctl up. -->
+    <dependency>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>outbox-dev-cli</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 

@@ -4,6 +4,7 @@ import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import org.springframework.context.support.AbstractApplicationContext;
@@ -30,7 +31,7 @@ final class AggregateEventListener implements ApplicationListener<ApplicationEve
     private final SingletonSupplier<OutboxPublisher> publisher;
     private final SingletonSupplier<ExternalizedEvents> externalized;
 
-    AggregateEventListener(ApplicationContext context) {
+    AggregateEventListener(ConfigurableApplicationContext context) {
         this.context = context;
         this.externalized = SingletonSupplier.of(() -> new ExternalizedEvents(context));
         this.publisher = SingletonSupplier.of(
@@ -50,6 +51,12 @@ final class AggregateEventListener implements ApplicationListener<ApplicationEve
         } catch (RuntimeException e) {
             preventCommitIfSwallowed(e);
             throw e;
+        }
+    }
+
+    void checkAtStartup() {
+        if (MODULITH) {
+            externalized.obtain().checkAtStartup();
         }
     }
 

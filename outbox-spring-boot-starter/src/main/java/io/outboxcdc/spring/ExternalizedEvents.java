@@ -1,25 +1,23 @@
 package io.outboxcdc.spring;
 
 import io.outboxcdc.client.outbox.OutboxEvent;
+import io.outboxcdc.client.outbox.Payload;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.context.ApplicationContext;
-import org.springframework.context.expression.BeanFactoryResolver;
-import org.springframework.expression.Expression;
-import org.springframework.expression.ParserContext;
-import org.springframework.expression.spel.standard.SpelExpressionParser;
-import org.springframework.expression.spel.support.StandardEvaluationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.modulith.events.EventExternalizationConfiguration;
 import org.springframework.modulith.events.RoutingTarget;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ConcurrentLruCache;
+import org.springframework.util.function.SingletonSupplier;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Maps the events that Spring Modulith would externalize to outbox events. Loaded only if Modulith's API is present. */
@@ -31,27 +29,47 @@ final class ExternalizedEvents {
     private static final List<String> EXTERNALIZERS =
             List.of("EventExternalizationSupport", "EventExternalizerSupport", "OutboxEventExternalizer");
 
-    private final EventExternalizationConfiguration configuration;
-    private final StandardEvaluationContext evaluation = new StandardEvaluationContext();
-    private final ConcurrentLruCache<String, Expression> expressions = new ConcurrentLruCache<>(
-            256, text -> new SpelExpressionParser().parseExpression(text, ParserContext.TEMPLATE_EXPRESSION));
+    private static final boolean KAFKA = ClassUtils.isPresent(
+            "org.springframework.kafka.core.KafkaTemplate", ExternalizedEvents.class.getClassLoader());
 
-    ExternalizedEvents(ApplicationContext context) {
-        this.configuration = configuration(context);
-        evaluation.setBeanResolver(new BeanFactoryResolver(context));
+    private final ConfigurableApplicationContext context;
+    private final boolean enabled;
+    private final boolean replacesKafka;
+    private final EventExternalizationConfiguration configuration;
+    private final RoutingExpressions expressions;
+    private final SingletonSupplier<ModulithKafkaFormat> kafkaFormat;
+
+    ExternalizedEvents(ConfigurableApplicationContext context) {
+        this.context = context;
+        this.enabled = isEnabled(context);
+        this.replacesKafka = ModulithKafkaSwitch.isOn(context.getEnvironment());
+        this.configuration = enabled ? configuration(context) : EventExternalizationConfiguration.disabled();
+        this.expressions = new RoutingExpressions(context);
+        this.kafkaFormat = SingletonSupplier.of(() -> kafkaFormat(context));
     }
 
-    private static EventExternalizationConfiguration configuration(ApplicationContext context) {
+    private static boolean isEnabled(ApplicationContext context) {
         if (!context.getEnvironment()
                 .getProperty("spring.modulith.events.externalization.enabled", Boolean.class, true)) {
-            return EventExternalizationConfiguration.disabled();
+            return false;
         }
         List<String> others = otherExternalizers(context);
         if (!others.isEmpty()) {
             LOG.warn("@Externalized events bypass the outbox, because Modulith sends them with " + others
-                    + ". To use the outbox, remove Modulith's broker module, such as spring-modulith-events-kafka.");
-            return EventExternalizationConfiguration.disabled();
+                    + ". To use the outbox, set " + ModulithKafkaSwitch.PROPERTY
+                    + "=true, and remove Modulith's modules for other brokers." + ModulithKafkaSwitch.MANUAL);
         }
+        return others.isEmpty();
+    }
+
+    private static ModulithKafkaFormat kafkaFormat(ApplicationContext context) {
+        Optional<ModulithKafkaFormat> format = KAFKA ? ModulithKafkaFormat.of(context) : Optional.empty();
+        return format.orElseThrow(() -> new IllegalStateException(ModulithKafkaSwitch.PROPERTY
+                + " needs one KafkaTemplate bean to format the records. Keep the dependency spring-modulith-events-kafka."
+                + ModulithKafkaSwitch.MANUAL));
+    }
+
+    private static EventExternalizationConfiguration configuration(ApplicationContext context) {
         return context.getBeanProvider(EventExternalizationConfiguration.class)
                 .getIfAvailable(() -> EventExternalizationConfiguration.defaults(
                                 AutoConfigurationPackages.has(context)
@@ -76,36 +94,49 @@ final class ExternalizedEvents {
         return !event.getClass().getName().startsWith("org.springframework.") && configuration.supports(event);
     }
 
-    /** The routing target becomes the aggregate type, and the routing key the aggregate id. */
-    OutboxEvent toEvent(Object event) {
-        String subject = "Cannot publish " + event.getClass().getName() + ": its routing key";
-        RoutingTarget target = configuration.determineTarget(event);
-        String template = Objects.toString(target.getKey(), "");
-        Object key = template.isBlank() ? null : evaluate(template, event);
-        if (key == null) {
-            throw new IllegalArgumentException(subject + " is missing or null, but the outbox orders events by key."
-                    + " Add one, as in @Externalized(\"order::#{orderId}\").");
+    /** Reports what would otherwise show only with the first event. */
+    void checkAtStartup() {
+        if (!enabled) {
+            return;
         }
-        Object payload = configuration.map(event);
-        Map<String, Object> headers = configuration.getHeadersFor(payload);
-        Assert.isTrue(
-                ClassUtils.getAllInterfacesAsSet(payload).stream()
-                        .noneMatch(type -> type.getName().equals("org.springframework.messaging.Message")),
-                () -> "Cannot publish " + event.getClass().getName()
-                        + " as a Message. Map it to its payload, and set headers(...) in the EventExternalizationConfiguration.");
-        OutboxEvent result = OutboxEvent.of(
-                        Objects.toString(evaluate(target.getTarget(), event), ""), AggregateIds.text(key, subject))
-                .withEventType(EventDescriptor.of(event.getClass())
-                        .map(EventDescriptor::eventType)
-                        .orElse(event.getClass().getSimpleName()))
-                .withPayload(payload);
-        for (Map.Entry<String, Object> header : headers.entrySet()) {
-            result = result.withHeader(header.getKey(), header.getValue());
+        if (replacesKafka) {
+            kafkaFormat.obtain();
         }
-        return result;
+        try {
+            new ExternalizedClassCheck(context).run();
+            if (KAFKA) {
+                new PlainListenerCheck(context.getBeanFactory(), replacesKafka).run();
+            }
+        } catch (RuntimeException | LinkageError e) {
+            // A class that cannot be inspected must not stop the application.
+            LOG.info("The checks of @Externalized events and their listeners are incomplete: " + e);
+        }
     }
 
-    private @Nullable Object evaluate(String template, Object event) {
-        return template.contains("#{") ? expressions.get(template).getValue(evaluation, event) : template;
+    OutboxEvent toEvent(Object event) {
+        RoutingTarget route = configuration.determineTarget(event);
+        Object payload = configuration.map(event);
+        String target = Objects.toString(evaluate(route.getTarget(), route, event, payload), "");
+        String template = Objects.toString(route.getKey(), "");
+        Object key = template.isBlank() ? null : evaluate(template, route, event, payload);
+        boolean isMessage = ClassUtils.getAllInterfacesAsSet(payload).stream()
+                .anyMatch(type -> type.getName().equals("org.springframework.messaging.Message"));
+        Assert.isTrue(
+                replacesKafka || !isMessage,
+                () -> "Cannot publish " + event.getClass().getName()
+                        + " as a Message. Map it to its payload, and set headers(...) in the EventExternalizationConfiguration.");
+        Map<String, Object> headers = isMessage ? Map.of() : configuration.getHeadersFor(payload);
+        ExternalizedRecord record = replacesKafka
+                ? kafkaFormat.obtain().convert(target, key, payload, headers)
+                : new ExternalizedRecord(target, key, new Payload.Value(payload), headers);
+        return record.toEvent(event.getClass());
+    }
+
+    /** Modulith evaluates on the mapped event, and only a route with a part that starts with an expression. */
+    private @Nullable Object evaluate(String text, RoutingTarget route, Object event, Object payload) {
+        if (replacesKafka) {
+            return route.hasExpression() ? expressions.evaluate(text, payload, event) : text;
+        }
+        return expressions.evaluate(text, event, payload);
     }
 }

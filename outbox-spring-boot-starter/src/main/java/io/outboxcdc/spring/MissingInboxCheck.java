@@ -10,7 +10,7 @@ import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.util.ReflectionUtils;
 
 import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.Method;
+import java.util.stream.Stream;
 
 /** Warns about a listener of typed events that names no container factory. Spring's default one skips a message that fails. */
 final class MissingInboxCheck implements BeanPostProcessor {
@@ -19,23 +19,29 @@ final class MissingInboxCheck implements BeanPostProcessor {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        Class<?> type = AopUtils.getTargetClass(bean);
-        for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
-            AnnotatedElement annotated =
-                    AnnotatedElementUtils.hasAnnotation(method, KafkaHandler.class) ? type : method;
-            ListenerMethod listener = new ListenerMethod(bean, method, false);
-            if (usesDefaultFactory(annotated) && listener.isTyped()) {
-                LOG.warn(
-                        listener
-                                + " takes an @AggregateEvent without the inbox, so event types are not dispatched and failed"
-                                + " messages are skipped. Add containerFactory = \"inboxContainerFactory\" to its @KafkaListener.");
-            }
-        }
+        onDefaultFactory(bean)
+                .filter(ListenerMethod::isTyped)
+                .forEach(
+                        listener -> LOG.warn(
+                                listener
+                                        + " takes an @AggregateEvent without the inbox, so event types are not dispatched and failed"
+                                        + " messages are skipped. Add containerFactory = \"inboxContainerFactory\" to its @KafkaListener."));
         return bean;
     }
 
-    private static boolean usesDefaultFactory(AnnotatedElement element) {
-        return AnnotatedElementUtils.findMergedRepeatableAnnotations(element, KafkaListener.class).stream()
-                .anyMatch(listener -> listener.containerFactory().isEmpty());
+    /** The bean's listener methods that name no container factory. */
+    static Stream<ListenerMethod> onDefaultFactory(Object bean) {
+        return Stream.of(ReflectionUtils.getUniqueDeclaredMethods(
+                        AopUtils.getTargetClass(bean), ReflectionUtils.USER_DECLARED_METHODS))
+                .map(method -> new ListenerMethod(bean, method, false))
+                .filter(listener -> annotations(listener)
+                        .anyMatch(annotation -> annotation.containerFactory().isEmpty()));
+    }
+
+    static Stream<KafkaListener> annotations(ListenerMethod listener) {
+        AnnotatedElement annotated = AnnotatedElementUtils.hasAnnotation(listener.method(), KafkaHandler.class)
+                ? listener.beanClass()
+                : listener.method();
+        return AnnotatedElementUtils.findMergedRepeatableAnnotations(annotated, KafkaListener.class).stream();
     }
 }

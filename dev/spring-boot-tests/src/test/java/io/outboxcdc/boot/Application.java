@@ -14,10 +14,13 @@ class Application {
             "spring.autoconfigure.exclude=org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration,"
                     + "org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration";
 
+    /** Off unless a test needs it, because the faulty events of this package would be reported at every start. */
+    static final String EXTERNALIZATION = "spring.modulith.events.externalization.enabled=";
+
     static SpringApplicationBuilder on(String url, String... properties) {
         return new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
-                .properties("spring.datasource.url=" + url)
+                .properties("spring.datasource.url=" + url, EXTERNALIZATION + false)
                 .properties(properties);
     }
 }

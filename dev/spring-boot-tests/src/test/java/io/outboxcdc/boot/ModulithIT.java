@@ -1,5 +1,6 @@
 package io.outboxcdc.boot;
 
+import io.outboxcdc.client.outbox.InvalidEventException;
 import io.outboxcdc.spring.AggregateEvent;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -12,6 +13,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.modulith.events.EventExternalizationConfiguration;
 import org.springframework.modulith.events.Externalized;
 import org.springframework.modulith.events.RoutingTarget;
@@ -21,8 +23,10 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -52,6 +56,40 @@ class ModulithIT {
     record NullKey(@Nullable String key) {}
 
     record Internal() {}
+
+    @Externalized
+    record Bare() {}
+
+    @Externalized("shop::orders.new")
+    record ConstantKey() {}
+
+    @Externalized("order::#{@environment.getProperty('region')}-#{T(java.lang.Math).abs(id)}-#{name}")
+    record Declared(int id, String name) {}
+
+    record Named(String name, long id, AtomicInteger counter) {}
+
+    static class Computed {
+        @Bean
+        EventExternalizationConfiguration externalization() {
+            return EventExternalizationConfiguration.externalizing()
+                    .select(event -> true)
+                    .mapping(Internal.class, event -> new OrderCompleted(8))
+                    .routeMapped()
+                    .mapping(OrderCompleted.class, event -> new OrderCompleted(-1))
+                    .headers(event -> Map.of("request", new UUID(0, 1)))
+                    .route(
+                            NullKey.class,
+                            event -> RoutingTarget.forTarget(event.key()).andKey("k"))
+                    .route(Named.class, event -> RoutingTarget.forTarget("user").withoutKey())
+                    .routeKey(Named.class, Named::name)
+                    .build();
+        }
+    }
+
+    static class JsonListener {
+        @KafkaListener(topics = "order", groupId = "json", autoStartup = "false")
+        void on(OrderCompleted event) {}
+    }
 
     static class Mapped {
         @Bean
@@ -130,14 +168,105 @@ class ModulithIT {
         assertThat(events()).isEmpty();
     }
 
-    private ConfigurableApplicationContext start(Class<?> source, String property) {
+    @Test
+    @Tag("ci")
+    void eventDataNeverRunsAsCode() {
+        AtomicInteger counter = new AtomicInteger();
+        List<String> texts = List.of("user-#{T(java.lang.Math).abs(-5)}", "tag#{", "#{id}-#{id}", "${region}", "a::b");
+        List<String> reads = List.of("#{id}", "#{#this.id()}", "#{id.toString()}", "#{'' + id}");
+        List<String> refused = List.of(
+                "#{T(java.lang.Math).abs(-5)}",
+                "#{@environment}",
+                "#{new String('a')}",
+                "#{class.name}",
+                "#{getClass()}",
+                "#{counter.incrementAndGet()}",
+                "#{counter.incrementAndGet}",
+                "#{counter.andIncrement}",
+                "#{counter['incrementAndGet']}",
+                "#{id = 1}",
+                "#{name matches 'a'}",
+                "#{ }",
+                "#{'}");
+        try (var context = start(Computed.class, "region=eu")) {
+            for (String name : texts) {
+                raise(context, new Named(name, 7, counter));
+                assertThat(events()).last().isEqualTo("user " + name + " Named");
+            }
+            for (String name : reads) {
+                raise(context, new Named(name, 7, counter));
+                assertThat(events()).last().isEqualTo("user 7 Named");
+            }
+            assertThat(refused)
+                    .allSatisfy(name -> assertThatThrownBy(() -> raise(context, new Named(name, 7, counter)))
+                            .hasMessageContaining(Named.class.getName())
+                            .hasMessageNotContaining(name)
+                            .hasNoCause());
+            assertThatThrownBy(() -> raise(context, new NullKey("topic-#{1 + 1}")))
+                    .isInstanceOf(InvalidEventException.class);
+            raise(context, new Declared(-5, "#{1 + 1}"));
+        }
+
+        assertThat(counter).hasValue(0);
+        assertThat(events()).last().isEqualTo("order eu-5-#{1 + 1} Declared");
+    }
+
+    @Test
+    void byDefaultTheOriginalEventGivesTheKeyWhereItCanAndNoTypeHeaderIsAdded() {
+        try (var context = start(Computed.class)) {
+            raise(context, new OrderCompleted(1), new Internal());
+        }
+
+        assertThat(events()).containsExactly("order 1 OrderCompleted", "order 8 Internal");
+        assertThat(database.queryForList("SELECT headers::text FROM outbox", String.class))
+                .containsOnly("{\"request\": \"" + new UUID(0, 1) + "\"}");
+    }
+
+    @Test
+    void startupNamesTheClassesWithAMissingOrLockedConstantKey(CapturedOutput log) {
+        start(Application.class, "outbox.lock=never").close();
+        assertThat(log)
+                .containsPattern("MODULITH_KEY_MISSING.*Bare")
+                .containsPattern("MODULITH_KEY_MISSING.*Keyless")
+                .doesNotContain("MODULITH_KEY_CONSTANT");
+
+        start(Application.class).close();
+        assertThat(log)
+                .containsPattern("MODULITH_KEY_CONSTANT.*ConstantKey.*outbox.lock")
+                .doesNotContain("OrderCompleted", "OrderPaid");
+    }
+
+    @Test
+    void startupNamesTheListenersThatAMigrationWouldBreak(CapturedOutput log) {
+        String replace = "outbox.modulith.replace-kafka=true";
+        String withoutKafka = Application.WITHOUT_JPA
+                + ",org.springframework.boot.kafka.autoconfigure.KafkaAutoConfiguration,org.springframework.boot.autoconfigure.kafka.KafkaAutoConfiguration";
+
+        start(JsonListener.class, OptionalLibraries.WITH_MODULITH_KAFKA, replace)
+                .close();
+        assertThat(log)
+                .containsPattern("MODULITH_READ_UNCOMMITTED.*JsonListener")
+                .doesNotContain("MODULITH_NO_CONVERTER", "MODULITH_LISTENER_NOT_STARTED");
+
+        start(JsonListener.class).close();
+        assertThat(log).containsPattern("MODULITH_NO_CONVERTER.*JsonListener");
+
+        start(JsonListener.class, withoutKafka).close();
+        assertThat(log).containsPattern("MODULITH_LISTENER_NOT_STARTED.*JsonListener");
+
+        assertThatThrownBy(() -> start(JsonListener.class, withoutKafka, replace))
+                .hasMessageContaining("spring-modulith-events-kafka");
+    }
+
+    private ConfigurableApplicationContext start(Class<?> source, String... properties) {
         return Application.on(
                         url,
                         Application.WITHOUT_JPA,
-                        property,
+                        Application.EXTERNALIZATION + true,
                         "outbox.sql.init=without-slot",
                         "spring.flyway.enabled=false",
                         "spring.modulith.events.jdbc.schema-initialization.enabled=true")
+                .properties(properties)
                 .sources(source)
                 .run("--spring.datasource.hikari.auto-commit=true");
     }

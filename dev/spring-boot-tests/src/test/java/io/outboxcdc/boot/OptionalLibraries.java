@@ -12,12 +12,15 @@ final class OptionalLibraries implements AutoConfigurationImportFilter, Environm
 
     static final String WITH_MODULITH = "test.modulith=true";
 
+    static final String WITH_MODULITH_KAFKA = "test.modulith=kafka";
+
     private Pattern excluded = Pattern.compile("r2dbc|modulith");
 
     @Override
     public void setEnvironment(Environment environment) {
         if (environment.containsProperty("test.modulith")) {
-            excluded = Pattern.compile("r2dbc");
+            excluded = Pattern.compile(
+                    "kafka".equals(environment.getProperty("test.modulith")) ? "r2dbc" : "r2dbc|modulith.events.kafka");
         }
     }
 
