@@ -13,6 +13,7 @@ import io.debezium.pipeline.spi.Offsets;
 import io.debezium.schema.DatabaseSchema;
 import io.debezium.spi.snapshot.Snapshotter;
 import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
+import io.outboxcdc.router.internal.connector.continuity.ShutdownWatch;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
 import io.outboxcdc.router.internal.connector.delivery.DeliveryGuard;
 import io.outboxcdc.router.internal.connector.delivery.DeliveryMode;
@@ -54,6 +55,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     private volatile Optional<DeliveryGuard> guard = Optional.empty();
     private volatile Optional<EngineOffsets> engine = Optional.empty();
     private volatile Optional<StreamTuning> tuning = Optional.empty();
+    private volatile Optional<ShutdownWatch> shutdown = Optional.empty();
     private volatile Optional<SlotConfirmer> confirmer = Optional.empty();
     private volatile Map<String, String> sourcePartition = Map.of();
     private volatile boolean exactlyOnce;
@@ -92,6 +94,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
             throw errors.classify(StreamErrors.retriableIfDisconnected(e, confirmer.isPresent()));
         }
         tuning = StreamTuning.apply(started, config);
+        shutdown = Optional.of(ShutdownWatch.start(config, started));
         confirmer = Optional.of(new SlotConfirmer(
                 config.getString(PostgresConnectorConfig.SLOT_NAME),
                 () -> continuity.confirmable(committedOffset()),
@@ -171,6 +174,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
             super.doStop();
         } finally {
             tuning.ifPresent(StreamTuning::stop);
+            shutdown.ifPresent(ShutdownWatch::stop);
             link.stop();
             continuity.stop();
         }
@@ -245,6 +249,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     }
 
     private List<SourceRecord> readStream() throws InterruptedException {
+        shutdown.ifPresent(ShutdownWatch::polled);
         try {
             return continuity.undelivered(tuning.isPresent() ? tuning.get().poll() : super.doPoll());
         } catch (RuntimeException e) {

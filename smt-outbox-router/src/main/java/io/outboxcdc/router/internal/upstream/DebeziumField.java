@@ -21,7 +21,8 @@ public enum DebeziumField implements PrivateField {
     QUEUE_HAS_BATCH("io.debezium.connector.base.ChangeEventQueue", "isFull"),
     QUEUE_BATCH_SIZE("io.debezium.connector.base.ChangeEventQueue", "maxBatchSize"),
 
-    // The reader waits on its socket instead of sleeping. Debezium 3.2 has no getter for the streaming source.
+    // The reader waits on its socket instead of sleeping, and is disconnected when PostgreSQL shuts down.
+    // Debezium 3.2 has no getter for the streaming source.
     STREAMING_SOURCE("io.debezium.pipeline.ChangeEventSourceCoordinator", "streamingSource"),
     REPLICATION_CONNECTION(
             "io.debezium.connector.postgresql.PostgresStreamingChangeEventSource", "replicationConnection"),

@@ -1,0 +1,111 @@
+package io.outboxcdc.it.faults;
+
+import io.outboxcdc.it.fixture.OperatedPipeline;
+import io.outboxcdc.it.fixture.OutboxRow;
+import io.outboxcdc.it.fixture.RepairPipeline;
+import io.outboxcdc.stack.StackProcess;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** A task that is not polled lets PostgreSQL shut down cleanly, and delivers everything afterwards. */
+@Tag("full")
+class DatabaseShutdownIT extends OperatedPipeline {
+    @BeforeAll
+    static void deploy() {
+        pipeline.deployConnector();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 40_000})
+    void whileTheConnectorIsPaused(int count) throws Exception {
+        String type = "paused" + count;
+        delivered(OutboxRow.of(type));
+        assertThat(run(0, "pause").everything()).doesNotContain("warning");
+        write(type, count);
+        if (count > 10) {
+            awaitBlockedReader();
+        }
+
+        restartDatabase();
+
+        run(0, "resume");
+        assertDelivered(type);
+    }
+
+    @Test
+    void whileKafkaHangs() throws Exception {
+        delivered(OutboxRow.of("stalled"));
+        pipeline.stack().kafkaProcess().freeze();
+        try {
+            write("stalled", 60_000);
+            awaitBlockedReader();
+            restartDatabase();
+        } finally {
+            pipeline.stack().kafkaProcess().thaw();
+        }
+
+        assertDelivered("stalled");
+    }
+
+    @Test
+    void pausingDebeziumsClassWarns() throws Exception {
+        Map<String, String> stock = Map.of("connector.class", "io.debezium.connector.postgresql.PostgresConnector");
+        try (RepairPipeline own = new RepairPipeline(pipeline.stack(), "stock", RepairPipeline.Layout.SHIPPED, stock)) {
+            own.awaitRunning(own.shards.get(0));
+
+            assertThat(run(0, "pause --connector=stock").everything())
+                    .contains("warning", "outboxctl stop --connector stock");
+            own.stop(own.shards.get(0));
+        }
+    }
+
+    private static void write(String type, int count) throws SQLException {
+        outbox.execute(
+                "INSERT INTO outbox (aggregate_type, aggregate_id, payload, created_at) SELECT '%s', '%s', to_jsonb(repeat('x', 1000)), clock_timestamp() FROM generate_series(1, %d)"
+                        .formatted(type, OutboxRow.of(type).aggregateId(), count));
+    }
+
+    private static void awaitBlockedReader() {
+        await().atMost(SOON)
+                .during(Duration.ofSeconds(3))
+                .until(() -> outbox.text(
+                                "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'WalSenderWriteData'")
+                        .equals("1"));
+    }
+
+    /** The stack kills a server whose shutdown hangs, which then needs crash recovery. */
+    private static void restartDatabase() throws IOException {
+        StackProcess postgres = pipeline.stack().postgresProcess().orElseThrow();
+        int logged = Files.readString(postgres.log()).length();
+        long start = System.nanoTime();
+        postgres.stop();
+        postgres.start();
+        System.out.println("PostgreSQL restarted in " + Duration.ofNanos(System.nanoTime() - start));
+        assertThat(Files.readString(postgres.log()).substring(logged))
+                .contains("database system was shut down")
+                .doesNotContain("replication timeout");
+    }
+
+    private static void assertDelivered(String type) throws SQLException {
+        delivered(OutboxRow.of(type));
+        String written = outbox.text(
+                "SELECT string_agg(id::text, ',' ORDER BY created_at, ctid) FROM outbox WHERE aggregate_type = '" + type
+                        + "'");
+        assertThat(topics.idsOf("outbox.event." + type))
+                .isEqualTo(Stream.of(written.split(",")).map(UUID::fromString).toList());
+    }
+}
