@@ -1,11 +1,14 @@
 package io.outboxcdc.cli.connector;
 
+import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.arguments.ConnectorArgument;
 import io.outboxcdc.cli.arguments.DatabaseCommand;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.Confirmation;
 import io.outboxcdc.operations.deploy.ConnectorControl;
+import io.outboxcdc.operations.deploy.FormerConnectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,6 +23,11 @@ public abstract class ControlCommand extends DatabaseCommand {
 
     abstract ConnectorControl.Summary change(ConnectorControl control, String name);
 
+    /** The connectors that a name stands for: the one that has it, or else all shards. */
+    List<String> select(ConnectorControl control, String name, List<String> all) {
+        return all.contains(name) ? List.of(name) : all;
+    }
+
     /** Whether to change these connectors. It is asked once, before the first change. */
     boolean proceeds(List<String> names) {
         return true;
@@ -29,9 +37,7 @@ public abstract class ControlCommand extends DatabaseCommand {
     public Integer call() {
         ConnectorControl control = new ConnectorControl(connect.client(), connect::reader, database.optional());
         String pipeline = connect.name();
-        List<String> all = control.connect().withShards(pipeline);
-        // While a pipeline is resharded, its name means the former connector.
-        List<String> names = all.contains(pipeline) ? List.of(pipeline) : all;
+        List<String> names = select(control, pipeline, control.connect().withShards(pipeline));
         if (names.isEmpty()) {
             throw new CommandFailure(
                     "There is no connector " + pipeline + " at " + connect.url() + ". Run outboxctl list.");
@@ -77,6 +83,14 @@ public abstract class ControlCommand extends DatabaseCommand {
         @Override
         ConnectorControl.Summary change(ConnectorControl control, String name) {
             control.pause(name);
+            control.connect()
+                    .config(name)
+                    .map(Pipeline::of)
+                    .filter(pipeline -> !pipeline.usesOutboxConnector() && !pipeline.readsBinlog())
+                    .ifPresent(pipeline -> output.say(
+                            "warning: while Debezium's connector class is paused, a shutdown of PostgreSQL can hang and refuse all connections."
+                                    + " Before you restart the database, run outboxctl stop"
+                                    + CommandHints.option("--connector", name) + "."));
             return control.summary(name);
         }
     }
@@ -100,6 +114,25 @@ public abstract class ControlCommand extends DatabaseCommand {
 
         @Mixin
         private Confirmation confirmation = new Confirmation();
+
+        /** While the number of shards changes, the pipeline's name means its former connectors. */
+        @Override
+        List<String> select(ConnectorControl control, String name, List<String> all) {
+            if (!FormerConnectors.mayBeAmong(all)) {
+                return all;
+            }
+            List<String> former = new FormerConnectors(control.connect(), control.database()).among(all);
+            if (!former.isEmpty()) {
+                output.say("The number of shards has changed, so this applies only to the former connectors.");
+                return former;
+            }
+            if ((deleteOffset || deleteConnector) && !all.contains(name)) {
+                throw new CommandFailure(
+                        "Cannot tell which of " + String.join(", ", all)
+                                + " are the former connectors. Check --jdbc-url, or name one with --connector. Nothing was changed.");
+            }
+            return super.select(control, name, all);
+        }
 
         @Override
         boolean proceeds(List<String> names) {
