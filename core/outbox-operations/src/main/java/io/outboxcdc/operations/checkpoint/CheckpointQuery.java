@@ -11,50 +11,96 @@ import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.Transactions;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
-import java.util.stream.Collectors;
+import java.util.UUID;
 
-/** Reads {@code outbox_audit_mark}. */
+/** Reads a pipeline's rows of {@code outbox_audit_mark}, whose columns {@code sql/57_audit.sql} describes. */
 final class CheckpointQuery {
-
-    /** Selects checkpoints. Very old ones are omitted, because rows store only 32 bits of their transaction id. */
-    private static final String SELECT = """
-            WITH repair (xact) AS MATERIALIZED (%s)
-            SELECT before_xid, taken_at, complete, before_xid + age(before_xid::text::xid8::xid) - age(written_xid), stored_at,
-                unverified + missing + (SELECT count(*) FROM repair WHERE age(xact) > age(before_xid::text::xid8::xid)),
-                unverified - %s, starts, ends
-            FROM %s AS mark JOIN %s AS state USING (pipeline)
-            WHERE pipeline = ? AND mark.xmin = written_xid
-                AND pg_snapshot_xmax(pg_current_snapshot())::text::bigint - before_xid BETWEEN 0 AND %s AND %s
-            ORDER BY 1""";
+    /**
+     * A checkpoint, and what decides whether a command may use it.
+     *
+     * @param hasVerified whether the audit had found any event by then
+     * @param sameTables whether no table was renamed or attached since, which brings in rows of old transactions that the audit has not seen
+     * @param routing the digest of the routing that the audit last saw, if that already applied to this checkpoint
+     */
+    record Candidate(Stored stored, boolean hasVerified, boolean sameTables, Optional<UUID> routing) {}
 
     /**
-     * Excludes checkpoints from before a table change. A rename, or attaching an existing table, brings in rows of old
-     * transactions that the audit has not seen.
+     * Omits the checkpoints that a logical restore has copied, and very old ones, because rows store only 32 bits of their transaction
+     * id. The table of 0.4.0 has no column {@code listed}.
      */
-    private static final String SAME_TABLE = """
-             AND NOT EXISTS (
-                SELECT FROM (
-                    SELECT xmin FROM pg_type WHERE typrelid = %1$s::regclass
-                    UNION ALL
-                    SELECT i.xmin FROM pg_partition_tree(%1$s::regclass) JOIN pg_inherits i ON inhrelid = relid
-                    JOIN pg_attribute a ON attrelid = relid AND attnum = -1 WHERE i.xmin <> a.xmin) AS change (xact)
-                WHERE age(xact) BETWEEN 0 AND age(before_xid::text::xid8::xid))""";
-
-    static final String NO_REPAIRS = "SELECT NULL::xid";
+    private static final String SELECT = """
+            WITH repair AS (SELECT unnest(?::text[])::xid AS xact),
+            outbox AS (SELECT unnest(?::text[])::regclass AS root),
+            table_change AS MATERIALIZED (
+                SELECT pg_type.xmin AS xact FROM outbox JOIN pg_type ON typrelid = root
+                UNION ALL
+                SELECT i.xmin FROM outbox, pg_partition_tree(root) JOIN pg_inherits i ON inhrelid = relid
+                    JOIN pg_attribute a ON attrelid = relid AND attnum = -1
+                WHERE i.xmin <> a.xmin)
+            SELECT before_xid, taken_at, complete, stored_at, starts, ends,
+                before_xid + mark_age - age(written_xid) AS stored_by,
+                unverified + missing + (SELECT count(*) FROM repair WHERE age(xact) > mark_age) AS unproven,
+                unverified - coalesce((to_jsonb(mark) ->> 'listed')::bigint, 0) AS unlisted,
+                verified > 0 AS has_verified,
+                NOT EXISTS (SELECT FROM table_change WHERE age(xact) BETWEEN 0 AND mark_age) AS same_tables,
+                CASE WHEN before_xid >= routed_xid THEN routing END AS routing
+            FROM %s AS mark JOIN %s AS state USING (pipeline), age(before_xid::text::xid8::xid) AS mark_age
+            WHERE pipeline = ? AND mark.xmin = written_xid
+                AND pg_snapshot_xmax(pg_current_snapshot())::text::bigint - before_xid BETWEEN 0 AND ?
+            ORDER BY before_xid""";
 
     private CheckpointQuery() {}
+
+    /** Reads the checkpoints, oldest first. Each transaction of {@code repairs} counts as unproven. */
+    static List<Candidate> read(Connection connection, List<MappedTable> tables, String slot, List<String> repairs)
+            throws SQLException {
+        Optional<TableId> home = AuditReading.home(connection, MappedTable.ids(tables), slot);
+        if (home.isEmpty()) {
+            return List.of();
+        }
+        return Sql.list(
+                connection,
+                SELECT.formatted(
+                        Sql.related(home.get(), "audit_mark").sql(),
+                        Sql.related(home.get(), "audit_state").sql()),
+                CheckpointQuery::candidate,
+                repairs.toArray(String[]::new),
+                tables.stream().map(table -> table.id().sql()).toArray(String[]::new),
+                Shard.of(slot).base(),
+                Transactions.MAX_AGE);
+    }
+
+    /**
+     * The checkpoints whose totals describe their transactions. An incomplete one that a complete one follows does not, because the
+     * backdated rows that it skipped are counted only in the later one.
+     */
+    static List<Stored> countable(List<Candidate> candidates) {
+        List<Stored> all = candidates.stream()
+                .filter(Candidate::sameTables)
+                .map(Candidate::stored)
+                .toList();
+        long swept = all.stream()
+                .filter(Stored::complete)
+                .mapToLong(Stored::xid)
+                .max()
+                .orElse(0);
+        return all.stream()
+                .filter(each -> each.complete() || each.xid() > swept)
+                .toList();
+    }
 
     /**
      * A query for the transactions that reinserted rows. They do not count as verified, because the audit can mistake an earlier
      * record or dead letter for their delivery.
      */
     static String repairs(Connection connection, List<MappedTable> tables) throws SQLException {
-        StringJoiner query = new StringJoiner(" UNION ").add(NO_REPAIRS);
+        StringJoiner query = new StringJoiner(" UNION ").add("SELECT NULL::xid");
         for (MappedTable table : tables) {
             DeadLetterJournal journal = DeadLetterJournal.of(connection, table.id());
             if (journal.exists()) {
@@ -68,54 +114,21 @@ final class CheckpointQuery {
         return query.toString();
     }
 
-    /**
-     * Reads the checkpoints of these very tables, without the incomplete ones that a complete one follows. The backdated rows that they skipped are counted only in that
-     * one, so their own totals do not describe their transactions.
-     */
-    static List<Stored> countable(
-            Connection connection, List<MappedTable> tables, String slot, String repairs, String condition)
-            throws SQLException {
-        String sameTables = tables.stream()
-                .map(table -> " " + SAME_TABLE.formatted(Sql.literal(table.id().sql())))
-                .collect(Collectors.joining());
-        List<Stored> all = read(connection, tables, slot, repairs, condition + sameTables);
-        long swept = all.stream()
-                .filter(Stored::complete)
-                .mapToLong(Stored::xid)
-                .max()
-                .orElse(0);
-        return all.stream()
-                .filter(each -> each.complete() || each.xid() > swept)
-                .toList();
-    }
-
-    static List<Stored> read(
-            Connection connection, List<MappedTable> tables, String slot, String repairs, String condition)
-            throws SQLException {
-        Optional<TableId> home = AuditReading.home(connection, MappedTable.ids(tables), slot);
-        if (home.isEmpty()) {
-            return List.of();
-        }
-        TableId marks = Sql.related(home.get(), "audit_mark");
-        return Sql.list(
-                connection,
-                SELECT.formatted(
-                        repairs,
-                        Sql.exists(connection, marks, "listed") ? "listed" : "0",
-                        marks.sql(),
-                        Sql.related(home.get(), "audit_state").sql(),
-                        Transactions.MAX_AGE,
-                        condition),
-                row -> new Stored(
-                        row.getLong(1),
-                        row.getObject(2, OffsetDateTime.class).toInstant(),
-                        row.getBoolean(3),
-                        row.getLong(4),
-                        row.getObject(5, OffsetDateTime.class).toInstant(),
-                        row.getLong(6),
-                        row.getLong(7),
-                        row.getString(8),
-                        row.getString(9)),
-                Shard.of(slot).base());
+    private static Candidate candidate(ResultSet row) throws SQLException {
+        Stored stored = new Stored(
+                row.getLong("before_xid"),
+                row.getObject("taken_at", OffsetDateTime.class).toInstant(),
+                row.getBoolean("complete"),
+                row.getLong("stored_by"),
+                row.getObject("stored_at", OffsetDateTime.class).toInstant(),
+                row.getLong("unproven"),
+                row.getLong("unlisted"),
+                row.getString("starts"),
+                row.getString("ends"));
+        return new Candidate(
+                stored,
+                row.getBoolean("has_verified"),
+                row.getBoolean("same_tables"),
+                Optional.ofNullable(row.getObject("routing", UUID.class)));
     }
 }

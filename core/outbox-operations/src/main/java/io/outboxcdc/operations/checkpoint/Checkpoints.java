@@ -5,6 +5,7 @@ import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.operations.checkpoint.CheckpointQuery.Candidate;
 import io.outboxcdc.operations.delivery.Search;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.Transactions;
@@ -70,22 +71,27 @@ public final class Checkpoints {
     public static Checkpoints read(Connection connection, List<MappedTable> tables, List<String> slots)
             throws SQLException {
         return slots.stream().map(slot -> Shard.of(slot).base()).distinct().count() == 1
-                ? new Checkpoints(CheckpointQuery.read(
-                        connection, tables, slots.get(0), CheckpointQuery.NO_REPAIRS, "verified > 0"))
+                ? new Checkpoints(CheckpointQuery.read(connection, tables, slots.get(0), List.of()).stream()
+                        .filter(Candidate::hasVerified)
+                        .map(Candidate::stored)
+                        .toList())
                 : NONE;
     }
 
     /** Reads the checkpoints by which a recovery may skip rows: only those taken of these same tables, with the current routing. */
     public static Checkpoints ofCurrentRouting(
             Connection connection, List<MappedTable> tables, String slot, Pipeline pipeline) throws SQLException {
-        String routing = "routing = '" + routing(pipeline, tables) + "' AND before_xid >= routed_xid";
-        return new Checkpoints(CheckpointQuery.countable(
-                connection, tables, slot, CheckpointQuery.repairs(connection, tables), routing));
+        Optional<UUID> current = Optional.of(routing(pipeline, tables));
+        List<String> repairs = Sql.texts(connection, CheckpointQuery.repairs(connection, tables));
+        return new Checkpoints(
+                CheckpointQuery.countable(CheckpointQuery.read(connection, tables, slot, repairs).stream()
+                        .filter(each -> each.routing().equals(current))
+                        .toList()));
     }
 
     /** Reads the checkpoints that vouch for rows of these tables. */
     static Checkpoints ofAnyRouting(Connection connection, List<MappedTable> tables, String slot) throws SQLException {
-        return new Checkpoints(CheckpointQuery.countable(connection, tables, slot, CheckpointQuery.NO_REPAIRS, "true"));
+        return new Checkpoints(CheckpointQuery.countable(CheckpointQuery.read(connection, tables, slot, List.of())));
     }
 
     /** The digest with which the audit notices a change of routing. */

@@ -70,7 +70,8 @@ public final class Routes {
 
     /**
      * Fills the temporary table {@code route} for the aggregate types of each table's query, and returns their routes. Its
-     * {@code target} is the table's index. A type that cannot be published has no row.
+     * {@code target} is the table's index, and {@code topics} lists the existing topics of its {@code aggregate_type}, or is NULL
+     * if any topic counts. A type that cannot be published has no row.
      */
     public List<Route> load(Connection connection, List<MappedTable> outboxes, Function<MappedTable, String> types)
             throws SQLException {

@@ -28,7 +28,17 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
     private static final List<ColumnRole> IDENTIFYING =
             List.of(ColumnRole.AGGREGATE_TYPE, ColumnRole.KEY, ColumnRole.PAYLOAD);
 
-    /** Finds each event's first dead letter. An event that is rejected again keeps the place of its first letter. */
+    /**
+     * Creates {@code history}, with a row for each event that has or had a dead letter. An event that is rejected again keeps the
+     * place of its first letter.
+     *
+     * <ul>
+     *   <li>{@code target} and {@code event}: the outbox's index, and what identifies the event in it
+     *   <li>{@code origin} and {@code millis}: the offset and the time of its first letter
+     *   <li>{@code repeated}: whether it has several letters
+     *   <li>{@code published}: whether it has been redriven or delivered since
+     * </ul>
+     */
     private static final String HISTORY = """
             CREATE TEMPORARY TABLE history AS
             SELECT target, event, min(record_offset) AS origin, min(record_millis) AS millis, count(*) > 1 AS repeated,
@@ -39,6 +49,17 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
     private static final String RESOLVED = " UNION ALL SELECT %s, event_id, record_offset, record_millis, state FROM %s"
             + " WHERE state <> 'unresolved' AND topic_id IN (SELECT topic_id FROM letter)";
 
+    /**
+     * Creates {@code plan}. Besides the columns from {@code history}, it has:
+     *
+     * <ul>
+     *   <li>{@code number}: the event's turn
+     *   <li>{@code event_id}, {@code aggregate_type}, {@code aggregate_id} and {@code record_key}: the values after corrections
+     *   <li>{@code original_type}, {@code original_key} and {@code body}: the letter's values, and its copy of the row
+     *   <li>{@code from_relid}, {@code place} and {@code entry}: the row's table, position and queue entry; NULL without a row
+     *   <li>{@code facts} and {@code outcome}: names of {@link Fact} and {@link RedriveOutcome}
+     * </ul>
+     */
     private static final String CREATE = """
             CREATE TEMPORARY TABLE plan AS
             SELECT row_number() OVER (ORDER BY origin, record_partition) AS number, target, event, event_id, origin, millis, repeated,
@@ -47,6 +68,12 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
             FROM (SELECT DISTINCT ON (target, event) * FROM letter WHERE selected ORDER BY target, event, body IS NULL, record_offset DESC) AS newest
             JOIN history USING (target, event);
             ANALYZE plan""";
+
+    /** Creates {@code neighbour}: all rows of the planned aggregates, with columns of the queue and their {@code rank} in commit order. */
+    private static final String NEIGHBOURS = """
+            CREATE TEMPORARY TABLE neighbour AS
+            SELECT target, id, aggregate_type, aggregate_id, written, from_relid, place, row_number() OVER (ORDER BY %s) AS rank FROM %s;
+            ANALYZE neighbour""";
 
     private static final String ATTACH_ROWS = """
             UPDATE plan SET entry = found.entry, from_relid = found.from_relid, place = found.place,
@@ -105,26 +132,23 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
         source.execute(HISTORY.formatted(resolved));
         source.execute(CREATE);
         findRows();
-        PublishedEvents published = new PublishedEvents(source);
 
         Checkpoints start = candidates
                 .beforeOffset(
                         source.topics().deadLetters(), Sql.number(source.connection(), "SELECT min(origin) FROM plan"))
                 .validIn(source.log(), source.topics());
-        published.load(start);
-        mark(Fact.IN_TOPIC, PublishedEvents.DELIVERED);
+        PublishedEvents published = PublishedEvents.read(source, start);
+        published.markInTopic();
         source.execute(
                 "UPDATE history SET published = true FROM plan WHERE 'IN_TOPIC' = ANY (facts) AND (plan.target, plan.event) = (history.target, history.event)");
         if (!new OtherPipelines(source).slots().isEmpty()) {
             mark(Fact.SHARED, "'IN_TOPIC' = ANY (facts)");
         }
-        mark(Fact.UNROUTABLE, "event_id = '' OR aggregate_id !~ '[^[:space:]]' OR NOT " + PublishedEvents.HAS_ROUTE);
-
+        published.markUnroutable();
         mark(Fact.ROW_DELETED, "entry IS NULL");
         mark(Fact.PARTIAL_LETTER, "entry IS NULL AND body IS NULL");
         if (!options.outOfOrder()) {
-            mark(Fact.OVERTAKEN, PublishedEvents.LATER_ROWS);
-            mark(Fact.OVERTAKEN, published.laterRecords());
+            published.markOvertaken();
             mark(Fact.FOLLOWERS_HELD, HeldLetters.of(source).holdsItsAggregate());
         }
         decide();
@@ -191,10 +215,7 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
                 "UPDATE plan SET record_key = encode(convert_to(aggregate_id, 'UTF8'), 'hex') WHERE aggregate_id <> original_key; ANALYZE plan");
         queue.select(order -> order.table().text(ColumnRole.KEY) + " IN (SELECT aggregate_id FROM plan)"
                 + " AND NOT EXISTS (SELECT FROM plan WHERE from_relid = event.tableoid AND place = event.ctid)");
-        source.execute(
-                "CREATE TEMPORARY TABLE neighbour AS SELECT target, id, aggregate_type, aggregate_id, written, from_relid, place,"
-                        + " row_number() OVER (ORDER BY " + RowOrder.COLUMNS
-                        + ") AS rank FROM " + queue.table() + "; ANALYZE neighbour");
+        source.execute(NEIGHBOURS.formatted(RowOrder.COLUMNS, queue.table()));
         // Commits, so that no transaction stays open while Kafka is read or the operator decides.
         source.connection().setAutoCommit(true);
     }

@@ -163,7 +163,7 @@ public final class StagedLetters {
                 selected,
                 row.text(ColumnRole.AGGREGATE_TYPE),
                 row.text(ColumnRole.KEY),
-                PublishedEvents.key(record),
+                SentRecords.key(record),
                 selected ? body.apply(letter, row) : "",
                 RecordText.header(record.headers(), "outbox.source.lsn").orElse(""));
     }
