@@ -42,7 +42,7 @@ import java.util.TreeMap;
             "0:redriven, or nothing to do",
             "1:failed",
             "2:invalid arguments",
-            "3:some selected letters cannot be redriven"
+            "3:some selected letters cannot be redriven, or were rejected again"
         })
 final class RedriveCommand extends LetterCommand {
 
@@ -131,19 +131,20 @@ final class RedriveCommand extends LetterCommand {
         if (confirmation.isDryRun()) {
             return output.finishDryRun(blocked ? 3 : 0);
         }
+        boolean rejected = false;
         if (planned + delivered > 0) {
             confirmation.require();
             arrivals.start();
             long redriven = redrive.apply(plan, output::say);
             output.put("redriven", redriven);
             if (redriven > 0) {
-                report.arrived(redriven, arrivals.awaitAll(Redrive.IDS, record -> true, slots, wait));
+                rejected = report.arrived(redriven, arrivals.awaitAll(Redrive.IDS, record -> true, slots, wait));
             }
             if (redriven < planned) {
                 blocked = reportBlocked(redrive.outcomes());
             }
         }
-        return blocked ? output.finish("incomplete", 3) : output.finish("redriven", 0);
+        return blocked || rejected ? output.finish("incomplete", 3) : output.finish("redriven", 0);
     }
 
     private boolean reportBlocked(RedrivePlan plan) {

@@ -127,12 +127,12 @@ public final class ReplayCommand extends PipelineCommand {
         arrivals.start();
         long replayed = replay.apply(plan, output::say);
         output.put("replayed", replayed);
-        report.arrived(replayed, arrivals.awaitAll(Replay.IDS, replay.marker()::isOn, slots, wait));
+        boolean rejected = report.arrived(replayed, arrivals.awaitAll(Replay.IDS, replay.marker()::isOn, slots, wait));
         if (replayed < planned) {
             output.say("The other events were rejected, or their rows were updated or deleted during the replay.");
             return output.finish("incomplete", 3);
         }
-        return finish("replayed", plan);
+        return rejected ? output.finish("incomplete", 3) : finish("replayed", plan);
     }
 
     private int finish(String status, ReplayPlan plan) {

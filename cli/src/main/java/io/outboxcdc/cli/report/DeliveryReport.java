@@ -27,10 +27,11 @@ public record DeliveryReport(CommandOutput output) {
         }
     }
 
-    public void arrived(long reinserted, Optional<Arrivals.Counts> counts) {
+    /** Reports what became of the reinserted events, and returns whether any became a dead letter. */
+    public boolean arrived(long reinserted, Optional<Arrivals.Counts> counts) {
         if (counts.isEmpty()) {
             output.say("The rows are reinserted. Their delivery was not checked, which needs access to Kafka.");
-            return;
+            return false;
         }
         Arrivals.Counts seen = counts.get();
         long pending = reinserted - seen.delivered() - seen.deadLettered() - seen.held();
@@ -48,5 +49,6 @@ public record DeliveryReport(CommandOutput output) {
         if (pending > 0) {
             output.say("Not in Kafka yet: " + pending + ". They stay queued; run outboxctl status to see why.");
         }
+        return seen.deadLettered() > 0;
     }
 }

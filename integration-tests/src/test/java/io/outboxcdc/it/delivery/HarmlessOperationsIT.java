@@ -57,7 +57,7 @@ class HarmlessOperationsIT extends OperatedPipeline {
         // A new task has published nothing that would vouch for its configuration.
         pipeline.stack().connect().restart(table);
         await().atMost(SOON).until(() -> outbox.slotIsRead(table));
-        shop.run("deadletters redrive --all --yes --connector=" + table);
+        run(3, "deadletters redrive --all --yes --connector=" + table);
 
         assertFlows();
         assertThat(topics.idsOf(shop.letters())).hasSize(events / 5);

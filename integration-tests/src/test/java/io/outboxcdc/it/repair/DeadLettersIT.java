@@ -149,7 +149,7 @@ class DeadLettersIT extends OperatedPipeline {
 
         assertThat(blocked("--all --set aggregate_type=bill")).isEqualTo("HELD_BACK:1,ROW_REJECTED:1");
         outbox.execute("ALTER TABLE outbox DROP CONSTRAINT newer");
-        run(0, REDRIVE + first + " --set aggregate_type=bill --set headers=[]");
+        run(3, REDRIVE + first + " --set aggregate_type=bill --set headers=[]");
         awaitUnresolved(2);
         run(0, REDRIVE + "--all --set aggregate_type=bill --set-null headers");
 

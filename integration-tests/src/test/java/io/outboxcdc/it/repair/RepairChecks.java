@@ -34,6 +34,7 @@ record RepairChecks(RepairPipeline pipeline, RepairModel model) {
     }
 
     void assertReported(Result result, List<Event> reinserted) {
+        result.expect(reinserted.stream().map(this::outcome).anyMatch("/dead_lettered"::equals) ? 3 : 0);
         for (String count : List.of("/pending", "/held", "/delivered", "/dead_lettered")) {
             assertThat(result.number(count))
                     .as("%s in %s", count, result.text())

@@ -128,9 +128,8 @@ final class RepairSequence {
     private void redriveAll() throws IOException {
         List<Event> letters = model.where(event -> event.unresolved);
         steps.add("redrive all " + letters);
-        Result all = pipeline.run(
-                        "deadletters redrive --all --out-of-order --set=aggregate_type=order --set-null=headers")
-                .expect(0);
+        Result all =
+                pipeline.run("deadletters redrive --all --out-of-order --set=aggregate_type=order --set-null=headers");
         letters.forEach(event -> redriven(event, true));
         checks.assertReported(all, letters);
     }
@@ -186,7 +185,9 @@ final class RepairSequence {
             event.replay = name;
             model.insert(event);
         }
-        if (result.expect(interrupt && !due.isEmpty() ? -1 : 0).exitCode() == 0) {
+        if (interrupt && !due.isEmpty()) {
+            result.expect(-1);
+        } else {
             checks.assertReported(result, due);
 
             assertThat(Stream.of("ALREADY_REPLAYED", "DEAD_LETTER", "DISCARDED", "HELD")
@@ -211,7 +212,7 @@ final class RepairSequence {
         Result result = pipeline.run("deadletters redrive " + event.id + options);
         if (model.slots.contains(SlotState.LOST)) {
             result.expect(1);
-        } else if (inOrder && result.exitCode() == 3) {
+        } else if (inOrder && result.exitCode() == 3 && result.number("/redriven") == 0) {
             // It may refuse where it cannot know the order.
             assertThat(result.number("/blocked/OUT_OF_ORDER") + result.number("/blocked/HELD_BACK"))
                     .as(result.text())
@@ -222,7 +223,7 @@ final class RepairSequence {
                     .as("overtaken by")
                     .isEmpty();
             redriven(event, correct);
-            checks.assertReported(result.expect(0), List.of(event));
+            checks.assertReported(result, List.of(event));
         }
     }
 
