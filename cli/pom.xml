@@ -33,7 +33,7 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- The clients' logs would run through the live table. -->
+    <!-- Discards the Kafka clients' logs, which would garble the command's output. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>

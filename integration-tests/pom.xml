@@ -19,7 +19,7 @@
   </properties>
 
   <dependencies>
-    <!-- For the build order: its stack would be a third one beside the two of this module. -->
+    <!-- For the build order only, so that its test stack does not run at the same time as this module's two. -->
     <dependency>
       <groupId>io.outboxcdc</groupId>
       <artifactId>spring-boot-tests</artifactId>
@@ -33,7 +33,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- For the build order: tests read what these two leave in target folders. -->
+    <!-- For the build order only. The tests read the archives and SBOMs of these two modules. -->
     <dependency>
       <groupId>io.outboxcdc</groupId>
       <artifactId>outbox-cdc</artifactId>
@@ -163,7 +163,7 @@
       </exclusions>
     </dependency>
 
-    <!-- The resources for Kubernetes. -->
+    <!-- For the tests of the Kubernetes manifests. -->
     <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
@@ -191,7 +191,7 @@
       <scope>test</scope>
     </dependency>
 
-    <!-- The pipeline in containers. -->
+    <!-- For the container tests. -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
       <artifactId>okhttp-jvm</artifactId>
@@ -213,7 +213,7 @@
       <scope>test</scope>
     </dependency>
 
-    <!-- The samples for writers. -->
+    <!-- For the manual's writer samples. -->
     <dependency>
       <groupId>org.hibernate.orm</groupId>
       <artifactId>hibernate-core</artifactId>
@@ -237,6 +237,16 @@
   </dependencies>
 
   <build>
+    <resources>
+      <!-- This module has only tests, and Maven warns about an empty jar. -->
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -318,12 +328,12 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- Several classes at a time: most of a test's time is spent waiting for processes. -->
+          <!-- Runs test classes in parallel, because they mostly wait for other processes. -->
           <forkCount>${it.forks}</forkCount>
           <environmentVariables>
             <!-- Kafka's default. -->
             <LOCAL_BROKER_TRANSACTION_VERSION>2</LOCAL_BROKER_TRANSACTION_VERSION>
-            <!-- No image more to pull than the tests are about; they remove their containers themselves. -->
+            <!-- Avoids pulling Testcontainers' own images. The tests remove their containers themselves. -->
             <TESTCONTAINERS_IMAGE_SUBSTITUTOR>io.outboxcdc.it.fixture.HelperImage</TESTCONTAINERS_IMAGE_SUBSTITUTOR>
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
           </environmentVariables>
@@ -349,7 +359,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- What needs a Docker engine: images and the compose file. -->
+      <!-- Runs only the tests of the images and the Compose file, which need a Docker engine. -->
       <id>docker</id>
       <properties>
         <skipITs>false</skipITs>
@@ -359,12 +369,12 @@
       </properties>
     </profile>
     <profile>
-      <!-- The long fault matrix: hours of processes killed, frozen and cut off. -->
+      <!-- Runs only the fault tests, which kill, freeze and disconnect processes. They take hours. -->
       <id>faults</id>
       <properties>
         <skipITs>false</skipITs>
         <argLine/>
-        <!-- also-faults: the quick ones, which -Pfull runs too. -->
+        <!-- The tag also-faults marks the quick fault tests, which belong to a tier as well. -->
         <it.groups>(faults | also-faults) &amp; !alone</it.groups>
         <it.excluded.groups/>
       </properties>
@@ -375,7 +385,7 @@
             <artifactId>maven-dependency-plugin</artifactId>
             <executions>
               <execution>
-                <!-- What the worker is upgraded from. -->
+                <!-- The Debezium version from which ConnectorUpgradeIT upgrades. -->
                 <id>debezium-earlier</id>
                 <phase>pre-integration-test</phase>
                 <goals>
@@ -401,7 +411,7 @@
             <artifactId>maven-failsafe-plugin</artifactId>
             <executions>
               <execution>
-                <!-- The trials of a rate or of a time to recover: beside another pipeline they would measure that one. -->
+                <!-- Runs the trials that measure a rate or a recovery time one by one, so that they do not compete for CPU. -->
                 <id>alone</id>
                 <goals>
                   <goal>integration-test</goal>
@@ -421,7 +431,7 @@
             <artifactId>maven-antrun-plugin</artifactId>
             <executions>
               <execution>
-                <!-- The outcomes of all trials together; before verify, which fails the build when one has failed. -->
+                <!-- Prints the results of all trials before the verify phase, which ends the build if one has failed. -->
                 <id>print-fault-matrix</id>
                 <phase>post-integration-test</phase>
                 <goals>
@@ -441,10 +451,11 @@
       </build>
     </profile>
     <profile>
-      <!-- Figures of throughput and latency, printed side by side. -->
+      <!-- Runs only the benchmarks, and prints their results. -->
       <id>benchmarks</id>
       <properties>
         <argLine/>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
         <it.groups>benchmark</it.groups>
         <it.excluded.groups/>
         <it.forks>1</it.forks>

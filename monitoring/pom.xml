@@ -37,7 +37,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The upkeep that outboxctl maintain runs too. -->
+    <!-- For retention, which the monitor shares with outboxctl maintain. -->
     <dependency>
       <groupId>io.outboxcdc</groupId>
       <artifactId>outbox-client</artifactId>
@@ -46,7 +46,7 @@
       <groupId>io.outboxcdc</groupId>
       <artifactId>outbox-service</artifactId>
     </dependency>
-    <!-- Records of the state file have Optional and Instant in them. -->
+    <!-- Serializes Optional and Instant in the state file. -->
     <dependency>
       <groupId>com.fasterxml.jackson.datatype</groupId>
       <artifactId>jackson-datatype-jdk8</artifactId>
@@ -63,7 +63,7 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>
-    <!-- The runbook, which the monitor shows itself. -->
+    <!-- Renders the manual that the monitor serves. -->
     <dependency>
       <groupId>org.commonmark</groupId>
       <artifactId>commonmark</artifactId>
@@ -88,7 +88,7 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- The log of the jar that is started by itself; whoever embeds the monitor brings a log of their own. -->
+    <!-- The logging backend of the standalone jar. An application that embeds the monitor provides its own. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
@@ -150,7 +150,7 @@
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
-            <!-- One jar that runs by itself; the plain one stays for whoever embeds the monitor. -->
+            <!-- Builds the standalone jar. The plain jar remains the artifact for embedding. -->
             <id>standalone</id>
             <phase>package</phase>
             <goals>

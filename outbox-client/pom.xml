@@ -17,7 +17,7 @@
     <flatten.mode>ossrh</flatten.mode>
   </properties>
 
-  <!-- An application gets the first three. The optional ones are used when it has them. -->
+  <!-- Applications inherit the first three dependencies. The client uses the optional ones if they are present. -->
   <dependencies>
     <dependency>
       <groupId>io.outboxcdc</groupId>
@@ -33,8 +33,8 @@
     </dependency>
 
     <dependency>
-      <groupId>net.jqwik</groupId>
-      <artifactId>jqwik</artifactId>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>property-seed</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -30,7 +30,7 @@
       <groupId>io.outboxcdc</groupId>
       <artifactId>outbox-service</artifactId>
     </dependency>
-    <!-- What a worker brings: provided for the router, part of the program here. -->
+    <!-- A Connect worker provides these to the router. The relay runs without one. -->
     <dependency>
       <groupId>io.debezium</groupId>
       <artifactId>debezium-connect-plugins</artifactId>
@@ -75,7 +75,7 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- The log of the jar that is started by itself; whoever embeds the relay brings a log of their own. -->
+    <!-- The logging backend of the standalone jar. An application that embeds the relay provides its own. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
@@ -84,8 +84,8 @@
     </dependency>
 
     <dependency>
-      <groupId>net.jqwik</groupId>
-      <artifactId>jqwik</artifactId>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>property-seed</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -97,7 +97,7 @@
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
-            <!-- One jar that runs by itself; the plain one stays for whoever embeds the relay. -->
+            <!-- Builds the standalone jar. The plain jar remains the artifact for embedding. -->
             <id>standalone</id>
             <phase>package</phase>
             <goals>
@@ -125,6 +125,33 @@
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/DEPENDENCIES</exclude>
                     <exclude>module-info.class</exclude>
+                  </excludes>
+                </filter>
+                <!-- The remaining filters drop files that another dependency also contains. -->
+                <filter>
+                  <artifact>io.outboxcdc:smt-outbox-router</artifact>
+                  <excludes>
+                    <exclude>io/outboxcdc/sql/**</exclude>
+                    <exclude>org/apache/kafka/**</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>io.debezium:debezium-connector-common</artifact>
+                  <excludes>
+                    <exclude>io/debezium/Module.class</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>io.debezium:debezium-util</artifact>
+                  <excludes>
+                    <exclude>io/debezium/Module.class</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>org.apache.kafka:connect-*</artifact>
+                  <excludes>
+                    <exclude>LICENSE</exclude>
+                    <exclude>NOTICE</exclude>
                   </excludes>
                 </filter>
               </filters>

@@ -15,10 +15,10 @@
   <properties>
     <library.skip>false</library.skip>
     <flatten.mode>ossrh</flatten.mode>
-    <!-- Of each version its own, so that jars of two never meet in an archive. -->
+    <!-- One folder per Debezium version, so that an archive never mixes jars of two versions. -->
     <debezium.unpacked>${project.build.directory}/debezium/${debezium.version}</debezium.unpacked>
     <debezium.folder>${debezium.unpacked}/debezium-connector-postgres</debezium.folder>
-    <!-- Lower case letters, digits and underscores are what Confluent allows. -->
+    <!-- Confluent allows only lower-case letters, digits and underscores here. -->
     <component.owner>outboxcdc</component.owner>
     <component.name>${component.owner}-${project.artifactId}-${project.version}</component.name>
   </properties>
@@ -51,7 +51,7 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <!-- The parent class makes parts of it in its constructor; every worker has it. -->
+      <!-- The constructor of Debezium's router needs this library, which every worker provides. -->
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-transforms</artifactId>
       <scope>provided</scope>
@@ -107,20 +107,20 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Reads the CloudEvents headers back. -->
+      <!-- Parses the CloudEvents headers in tests. -->
       <groupId>io.cloudevents</groupId>
       <artifactId>cloudevents-kafka</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Debezium's router makes spans where this is there; ours must not. -->
+      <!-- Debezium's router creates spans if this is on the class path. The tests check that ours does not. -->
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-api</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>net.jqwik</groupId>
-      <artifactId>jqwik</artifactId>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>property-seed</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -207,7 +207,7 @@
             </goals>
             <configuration>
               <outputDirectory>${debezium.unpacked}</outputDirectory>
-              <!-- Beside what it stands for: elsewhere it would say "done" of a folder that is not there. -->
+              <!-- Keeps the marker in the unpacked folder, so that deleting the folder unpacks it again. -->
               <markersDirectory>${debezium.unpacked}</markersDirectory>
               <artifactItems>
                 <artifactItem>
@@ -221,7 +221,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- For the worker's image and for tests; not in the plugin archive, since it belongs to the JVM. -->
+            <!-- For the worker's image and the tests. It is a JVM agent, so the plugin archive omits it. -->
             <id>jmx-exporter</id>
             <phase>package</phase>
             <goals>
@@ -302,7 +302,7 @@
               </descriptors>
               <finalName>${component.name}</finalName>
               <appendAssemblyId>false</appendAssemblyId>
-              <!-- For the hub, which wants this name; a Maven repository would give it another. -->
+              <!-- Confluent Hub requires this file name, which a Maven repository would change. -->
               <attach>false</attach>
             </configuration>
           </execution>
@@ -327,7 +327,7 @@
                   <include name="${project.build.finalName}-plugin.tar.gz"/>
                   <include name="${component.name}.zip"/>
                 </fileset>
-                <!-- The format has the file's name, as sha256sum -c needs it. -->
+                <!-- The MD5SUM format includes the file name, which sha256sum -c needs. -->
                 <checksum algorithm="SHA-256" fileext=".sha256" format="MD5SUM" forceoverwrite="true">
                   <fileset refid="released"/>
                 </checksum>
@@ -358,7 +358,7 @@
             <artifactId>maven-enforcer-plugin</artifactId>
             <executions>
               <execution>
-                <!-- That they name every plugin class is for PluginDiscoveryTest to see. -->
+                <!-- Checks only that the service files exist. PluginDiscoveryTest checks their content. -->
                 <id>service-files</id>
                 <goals>
                   <goal>enforce</goal>
@@ -383,7 +383,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Minutes of work, so not in the usual build; see docs/concepts/design-choices.md#mutation-testing. -->
+      <!-- Takes minutes, so the usual build omits it. See docs/concepts/design-choices.md#mutation-testing. -->
       <id>mutation</id>
       <build>
         <plugins>
@@ -404,13 +404,13 @@
                   <targetTests>
                     <param>io.outboxcdc.router.*Test</param>
                   </targetTests>
-                  <!-- They lead through the whole router a thousand times over, for each mutant that nothing else notices. -->
+                  <!-- These tests are too slow to repeat for every surviving mutant. -->
                   <excludedTestClasses>
                     <param>io.outboxcdc.router.AnyRowPropertyTest</param>
                     <param>io.outboxcdc.router.*DifferentialTest</param>
                   </excludedTestClasses>
                   <threads>2</threads>
-                  <!-- Each class is mutated in a JVM of its own, which lives for seconds. -->
+                  <!-- Favours startup time, because each class is mutated in its own short-lived JVM. -->
                   <jvmArgs>
                     <value>-XX:TieredStopAtLevel=1</value>
                     <value>-XX:+UseSerialGC</value>

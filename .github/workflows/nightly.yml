@@ -30,8 +30,11 @@ jobs:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/install patroni python3-etcd etcd:etcd-server haproxy postgresql-15
-      - run: .ci/full "$PART" -B -ntp -Drepair.seed="$GITHUB_RUN_NUMBER" -Droutine.seed="$GITHUB_RUN_NUMBER"
+      - run: >-
+          .ci/full "$PART" -B -ntp -Dproperty.seed="$SEED" -Drepair.seed="$SEED" -Droutine.seed="$SEED"
+          -Daudit.seed="$SEED" -Doutbox.faults.seed="$SEED"
         env:
+          SEED: ${{ github.run_number }}
           PART: ${{ matrix.part }}
 
   # Debian 12 has neither NATS 2.10 nor the JDK 21 that Debezium Server needs.

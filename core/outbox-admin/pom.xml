@@ -61,8 +61,8 @@
     </dependency>
 
     <dependency>
-      <groupId>net.jqwik</groupId>
-      <artifactId>jqwik</artifactId>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>property-seed</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -22,7 +22,7 @@
       <groupId>io.outboxcdc</groupId>
       <artifactId>local-stack</artifactId>
     </dependency>
-    <!-- What a worker brings: provided for the router, part of the program here. -->
+    <!-- A Connect worker provides these to the router. The benchmark runs without one. -->
     <dependency>
       <groupId>io.debezium</groupId>
       <artifactId>debezium-connect-plugins</artifactId>
@@ -47,7 +47,7 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- Warm-up, forks and the profiler of allocations, which nobody should write again. -->
+    <!-- Provides warm-up, forking and allocation profiling. -->
     <dependency>
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>

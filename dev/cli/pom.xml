@@ -78,7 +78,7 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <!-- A jar that would be the same is not written again, so the script needs a time of its own. -->
+            <!-- The outboxctl script compares sources with this stamp, because Maven does not rewrite an unchanged jar. -->
             <id>stamp</id>
             <phase>package</phase>
             <goals>

@@ -14,7 +14,7 @@
   <description>Debezium's own tests of its outbox event router, run against ours. Makes no artifact.</description>
 
   <properties>
-    <!-- The last one whose test jars are on Maven Central; all of Debezium in this module is of this version. -->
+    <!-- The last Debezium release with test jars on Maven Central. This module uses it throughout. -->
     <debezium.version>3.6.1.Final</debezium.version>
   </properties>
 
@@ -112,14 +112,14 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- Debezium's tests read what was logged. -->
+      <!-- Debezium's tests assert on log messages. -->
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <version>1.2.13</version>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Names our router where the tests name Debezium's. -->
+      <!-- Rewrites Debezium's test classes to use our router. -->
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm-commons</artifactId>
       <version>9.11.1</version>
@@ -153,8 +153,18 @@
   </dependencies>
 
   <build>
+    <resources>
+      <!-- This module has only tests, and Maven warns about an empty jar. -->
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
-      <!-- Debezium's tests log much, errors that they provoke included. -->
+      <!-- Debezium's tests log many errors that they provoke on purpose. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>

@@ -14,14 +14,14 @@
   <description>The broker of the local stack, in a version of its own, and Kafka's command line tools.</description>
 
   <properties>
-    <!-- Not that of clients and worker: docs/concepts/design-choices.md#kafka-transactions. -->
+    <!-- The broker's version differs from that of the clients and the worker: see docs/concepts/design-choices.md#kafka-transactions. -->
     <kafka.version>${kafka-broker.version}</kafka.version>
     <scala.version>2.13.17</scala.version>
   </properties>
 
   <dependencyManagement>
     <dependencies>
-      <!-- Named only to make versions converge. -->
+      <!-- Declared only for dependency convergence. -->
       <dependency>
         <groupId>org.scala-lang</groupId>
         <artifactId>scala-library</artifactId>
@@ -40,7 +40,7 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
     </dependency>
-    <!-- For whoever looks into the stack. -->
+    <!-- Kafka's command-line tools, for inspecting a local stack. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-tools</artifactId>
@@ -72,7 +72,7 @@
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Those of another Kafka would stay in the folder, and be loaded. Our own is written anew when it has changed. -->
+            <!-- Deletes the jars of an earlier Kafka version, which would otherwise stay on the class path. -->
             <id>former-class-path</id>
             <phase>prepare-package</phase>
             <goals>

@@ -23,7 +23,7 @@
       <groupId>io.outboxcdc</groupId>
       <artifactId>outbox-admin</artifactId>
     </dependency>
-    <!-- Only their places in the build order: both are used from folders, and never on the class path. -->
+    <!-- For the build order only. The stack loads both from their target folders. -->
     <dependency>
       <groupId>io.outboxcdc</groupId>
       <artifactId>local-broker</artifactId>
@@ -90,7 +90,7 @@
       <artifactId>postgresql</artifactId>
     </dependency>
 
-    <!-- The worker's class path: copied into a folder for its process. -->
+    <!-- The worker's libraries, which are copied to a folder for its process. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-runtime</artifactId>
@@ -130,7 +130,7 @@
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>
-            <!-- What an earlier build had and this one has not would stay in the folders, and be loaded. -->
+            <!-- Deletes jars from earlier builds, which would otherwise stay on the class path. -->
             <id>former-class-paths</id>
             <phase>prepare-package</phase>
             <goals>
@@ -162,7 +162,7 @@
             </goals>
             <configuration>
               <outputDirectory>${project.build.directory}/runtime/connect</outputDirectory>
-              <!-- Means compile and provided; without what only the launcher itself needs. -->
+              <!-- Selects the compile and provided scopes, except the libraries that only the launcher needs. -->
               <includeScope>compile</includeScope>
               <excludeTypes>pom</excludeTypes>
               <excludeGroupIds>io.zonky.test.postgres,org.postgresql,dev.failsafe,org.tukaani</excludeGroupIds>
@@ -176,7 +176,7 @@
             </goals>
             <configuration>
               <outputDirectory>${project.build.directory}/runtime/connect</outputDirectory>
-              <!-- Means compile and runtime: the clients' compression libraries. -->
+              <!-- Selects the compile and runtime scopes, for the clients' compression libraries. -->
               <includeScope>runtime</includeScope>
               <excludeTypes>pom</excludeTypes>
               <excludeGroupIds>io.zonky.test.postgres,org.postgresql,dev.failsafe,org.tukaani</excludeGroupIds>
@@ -206,7 +206,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- After the plugin above, which lays out what this one starts. -->
+        <!-- Must follow the previous plugin, which copies the programs that this one starts. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>

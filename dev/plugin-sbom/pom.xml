@@ -17,7 +17,7 @@
   <properties>
     <sbom.skip>false</sbom.skip>
     <sbom.folder>${project.basedir}/../../smt-outbox-router/target</sbom.folder>
-    <!-- The driver that Debezium packs; SbomIT compares all of this with the archives. -->
+    <!-- The driver version in Debezium's archive. SbomIT compares these dependencies with the archives. -->
     <postgresql.driver.version>42.7.15</postgresql.driver.version>
   </properties>
 
@@ -30,7 +30,7 @@
       <groupId>io.debezium</groupId>
       <artifactId>debezium-connector-postgres</artifactId>
       <exclusions>
-        <!-- Every worker has these. -->
+        <!-- The Connect worker provides these. -->
         <exclusion>
           <groupId>com.fasterxml.jackson.core</groupId>
           <artifactId>*</artifactId>

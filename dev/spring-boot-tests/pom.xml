@@ -159,6 +159,16 @@
   </dependencies>
 
   <build>
+    <resources>
+      <!-- This module has only tests, and Maven warns about an empty jar. -->
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- What lies in /opt/kafka/libs of the stand-in for Kafka's image. Not a module: images/build alone uses it. -->
+<!-- Lists the jars in /opt/kafka/libs of the stand-in Kafka image. Only images/build uses this POM; it is not a module. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 

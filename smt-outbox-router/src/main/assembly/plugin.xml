@@ -7,7 +7,7 @@
     <format>tar.gz</format>
   </formats>
   <baseDirectory>debezium-connector-postgres</baseDirectory>
-  <!-- Modes are given, so that the bytes do not depend on the umask of who builds. -->
+  <!-- Explicit file modes keep the archive independent of the builder's umask. -->
   <fileSets>
     <fileSet>
       <directory>${debezium.folder}</directory>
@@ -19,7 +19,7 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
-      <!-- Its own README and licences: the names at the top are ours. -->
+      <!-- Debezium's README and licenses go to a subfolder, because ours have the same names. -->
       <directory>${debezium.folder}</directory>
       <outputDirectory>debezium</outputDirectory>
       <excludes>

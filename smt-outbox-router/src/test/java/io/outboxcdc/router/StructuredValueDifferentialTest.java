@@ -27,7 +27,7 @@ class StructuredValueDifferentialTest {
     private static final String NULLS = "table.json.payload.null.behavior";
     private static final String EMPTY_ARRAYS = "table.json.payload.empty.array.behavior";
 
-    @Property(tries = 1_000, seed = "3")
+    @Property(tries = 1_000)
     void theStockRoutersValuesAreOurs(
             @ForAll("options") Map<String, String> options, @ForAll("documents") String document) {
         OutboxRow row =

@@ -46,7 +46,7 @@ final class Trial implements AutoCloseable {
     private final String name;
     private final Profile profile;
     private final double transactionsPerSecond;
-    private final long seed = Long.getLong("outbox.faults.seed", System.nanoTime());
+    private final long seed = Long.getLong("outbox.faults.seed", 1);
     private final Ledger ledger = new Ledger();
     private final FlowWatch flow = new FlowWatch();
     private final EventReader reader;

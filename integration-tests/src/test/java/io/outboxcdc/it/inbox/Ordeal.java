@@ -58,7 +58,7 @@ record Ordeal(InboxStack stack, Path logs) {
 
     /** Both kinds of consumer read the same events, each by two processes. Every event has one effect, in order. */
     void undergo(String type, Duration length, Duration longestPause, Publisher publisher) throws Exception {
-        long seed = Long.getLong("outbox.faults.seed", System.nanoTime());
+        long seed = Long.getLong("outbox.faults.seed", 1);
         System.out.printf("inbox: %s, seed %d%n", type, seed);
         List<String> names = List.of(type + "-handled", type + "-stored");
         List<ConsumerProcess> consumers = new ArrayList<>();

@@ -194,7 +194,7 @@ class RelayFaultsIT extends OnRelayStack {
     }
 
     private static void undergo(String name, Duration faults, Fault fault) throws Exception {
-        long seed = Long.getLong("outbox.faults.seed", System.nanoTime());
+        long seed = Long.getLong("outbox.faults.seed", 1);
         System.out.printf("relay: %s, seed %d%n", name, seed);
         Random random = new Random(seed);
         Ledger ledger = new Ledger();

@@ -12,7 +12,7 @@ final class Mutations {
     private Mutations() {}
 
     static Stream<String> of(int count, String... samples) {
-        Random random = new Random(28);
+        Random random = new Random(Long.getLong("property.seed", 28));
         return Stream.generate(() -> mutate(samples[random.nextInt(samples.length)], random))
                 .limit(count);
     }
