@@ -11,19 +11,35 @@ permissions:
 jobs:
   verify:
     runs-on: ubuntu-24.04
+    container:
+      image: debian:12
+      options: --init # Tests kill servers, whose children must be reaped.
+    timeout-minutes: 90
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The compatibility tests read earlier releases from the history.
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: .ci/run --without-containers
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-reports
+          path: '**/target/*-reports/'
+
+  # The rest of the CI tier. Compose's mounts and ports need a job that runs on the Docker host.
+  containers:
+    runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # The compatibility tests read earlier releases from the history.
           persist-credentials: false
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 17
           cache: maven
-      # GitHub sets CI=true, with which a test fails when its program is missing.
-      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends postgresql-client pgbouncer prometheus
-      - run: mvn verify
-        env:
-          MAVEN_ARGS: --batch-mode --no-transfer-progress
+      - run: mvn -B -ntp verify -Pdocker '-Dit.groups=docker & ci'

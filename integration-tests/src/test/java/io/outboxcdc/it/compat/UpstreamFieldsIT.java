@@ -2,6 +2,7 @@ package io.outboxcdc.it.compat;
 
 import io.outboxcdc.it.fixture.Releases;
 import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.router.internal.upstream.ConnectField;
 import io.outboxcdc.router.internal.upstream.DebeziumField;
 import io.outboxcdc.router.internal.upstream.PrivateField;
@@ -28,10 +29,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 class UpstreamFieldsIT {
 
     @Test
+    @Tag("ci")
     void thePluginUsesAtMost45Fields() {
         // QueueOwner reads one more, which exists only in a running task. MySqlGapsIT covers it.
         assertThat(ConnectField.values().length + DebeziumField.values().length + 1)
                 .isLessThanOrEqualTo(45);
+    }
+
+    @Test
+    @Tag("ci")
+    void theShippedVersionsHaveEveryField() throws Exception {
+        Path runtime = TestHome.path().resolve("dev/local-stack/target/runtime");
+        String connect = runtime.resolve("connect").toString();
+
+        assertThat(missing(EnumSet.allOf(ConnectField.class), connect)).isEmpty();
+        assertThat(missing(
+                        EnumSet.allOf(DebeziumField.class),
+                        runtime.resolve("plugins").toString(),
+                        connect,
+                        mariaDb()))
+                .isEmpty();
     }
 
     @ParameterizedTest
@@ -55,14 +72,16 @@ class UpstreamFieldsIT {
         String guarded = version.compareTo("3.5") < 0 ? "3.3.2.Final" : version;
         String binlog = Releases.fetch(
                 "binlog-" + guarded, "copy", "artifact=io.debezium:debezium-connector-binlog:" + guarded);
-        String mariaDb = Releases.fetch(
-                "mariadb-" + System.getProperty("debezium.version"),
-                "copy-dependencies",
-                "binlog.connector=mariadb",
-                "debezium.version=" + System.getProperty("debezium.version"));
         Set<DebeziumField> fields = EnumSet.allOf(DebeziumField.class);
 
-        assertThat(missing(fields, postgres, binlog, connect("4.3.1"), mariaDb)).isEmpty();
+        assertThat(missing(fields, postgres, binlog, connect("4.3.1"), mariaDb()))
+                .isEmpty();
+    }
+
+    private static String mariaDb() throws Exception {
+        String version = System.getProperty("debezium.version");
+        return Releases.fetch(
+                "mariadb-" + version, "copy-dependencies", "binlog.connector=mariadb", "debezium.version=" + version);
     }
 
     private static String connect(String version) throws Exception {

@@ -16,7 +16,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The records that the manual shows are those that Kafka holds. */
-@Tag("full")
+@Tag("ci")
 public class WireContractIT extends OperatedPipeline {
 
     public static final String PAGE = "docs/reference/wire-contract.md";
