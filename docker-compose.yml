@@ -1,8 +1,8 @@
-# The whole pipeline in containers. Images, ports and passwords are in .env;
-# docs/how-to/run-the-stack-in-containers.md tells how to start, look at, change and end it.
+# Runs the whole pipeline in containers. Images, ports and passwords are in .env.
+# For the commands, see docs/how-to/run-the-stack-in-containers.md.
 
 x-service: &service
-  # As process 1, so that a part which is killed inside ends its container, and is started again.
+  # An init process forwards signals and exits when the service dies, so that Docker restarts the container.
   init: true
   restart: unless-stopped
   cap_drop: [ALL]
@@ -16,14 +16,14 @@ x-task: &task
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   logging: *logging
-  # It ends, and its exit code tells.
+  # One-shot services report success through their exit code.
   healthcheck: {disable: true}
 
 x-health: &health
   interval: 5s
   timeout: 10s
   retries: 5
-  # On a busy machine. A part that is called unhealthy ends the start of those that wait for it.
+  # Allows for a slow start. Compose does not start services that depend on an unhealthy one.
   start_period: 5m
 
 services:
@@ -33,25 +33,25 @@ services:
     user: postgres
     command:
       - postgres
-      # Without it there is no logical slot.
+      # Required for a logical replication slot.
       - --wal_level=logical
-      # With it outboxctl verify can tell the order in which events were committed.
+      # Lets outboxctl verify check the commit order of events.
       - --track_commit_timestamp=on
     environment:
       POSTGRES_DB: shop
       POSTGRES_PASSWORD: ${POSTGRES_PASSWORD}
-      # The same folder in the images of all versions.
+      # The default data directory differs between PostgreSQL images.
       PGDATA: /var/lib/postgresql/outbox
     volumes: ["postgres:/var/lib/postgresql"]
     ports: ["${PUBLISH_ADDRESS}:${POSTGRES_PORT}:5432"]
-    # By TCP: while the database is being made, it listens on its socket alone.
+    # Checks over TCP, because the temporary server that initializes the database listens only on a Unix socket.
     healthcheck:
       <<: *health
       test: [CMD, pg_isready, -q, -h, 127.0.0.1, -U, postgres]
     shm_size: 128m
     mem_limit: 1g
 
-  # Roles, table, publication, slot, grants: in the order of sql/, and as often as you like.
+  # Creates the roles, tables, publication and slot, then exits. It is safe to run again.
   schema:
     <<: *task
     image: ${POSTGRES_IMAGE}
@@ -68,34 +68,9 @@ services:
       OUTBOX_MONITOR_PASSWORD: ${OUTBOX_MONITOR_PASSWORD}
       OUTBOX_UPKEEP_PASSWORD: ${OUTBOX_UPKEEP_PASSWORD}
       SHOP_PASSWORD: ${SHOP_PASSWORD}
-    volumes: ["./sql:/sql:ro"]
-    entrypoint: [bash, -euc]
-    command:
-      - |
-        until pg_isready -q; do sleep 1; done
-        # While the connector is away its slot holds the WAL. Beyond this the slot is lost, and the database goes on; without
-        # a limit the disk gets full, and everything stops. The monitor tells long before. A limit that is there stays.
-        psql -X -q -v ON_ERROR_STOP=1 <<'LIMIT'
-        SELECT $$$$ALTER SYSTEM SET max_slot_wal_keep_size = '4GB'$$$$ FROM pg_settings
-            WHERE name = 'max_slot_wal_keep_size' AND source = 'default' \gexec
-        SELECT FROM pg_reload_conf();
-        LIMIT
-        for script in /sql/[0-9]*.sql; do psql -X -q -v ON_ERROR_STOP=1 -f "$$script"; done
-        psql -X -q -v ON_ERROR_STOP=1 <<'LOGINS'
-        \set cdc `printf %s "$$OUTBOX_CDC_PASSWORD"`
-        \set monitor `printf %s "$$OUTBOX_MONITOR_PASSWORD"`
-        \set upkeep `printf %s "$$OUTBOX_UPKEEP_PASSWORD"`
-        \set shop `printf %s "$$SHOP_PASSWORD"`
-        ALTER ROLE outbox_cdc PASSWORD :'cdc';
-        ALTER ROLE outbox_monitor PASSWORD :'monitor';
-        SELECT format('CREATE ROLE %I LOGIN', name) FROM unnest(ARRAY['shop', 'outbox_upkeep_job']) AS name
-            WHERE NOT EXISTS (SELECT FROM pg_roles WHERE rolname = name) \gexec
-        ALTER ROLE outbox_upkeep_job PASSWORD :'upkeep';
-        GRANT outbox_owner, inbox_owner TO outbox_upkeep_job;
-        ALTER ROLE shop PASSWORD :'shop';
-        GRANT outbox_writer, inbox_consumer TO shop;
-        GRANT CREATE ON DATABASE shop TO shop;
-        LOGINS
+    volumes: ["./sql:/sql:ro", "./dev/compose:/compose:ro"]
+    entrypoint: [bash]
+    command: [/compose/install-schema.sh]
     mem_limit: 128m
 
   kafka:
@@ -106,20 +81,20 @@ services:
       KAFKA_PROCESS_ROLES: broker,controller
       KAFKA_CONTROLLER_QUORUM_VOTERS: 1@localhost:9093
       KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
-      # Clients come back by the advertised name: containers by kafka:9092, this machine by localhost and its port.
+      # Containers connect to kafka:9092. Clients on the host connect to localhost and KAFKA_PORT.
       KAFKA_LISTENERS: NETWORK://:9092,HOST://:19092,CONTROLLER://:9093
       KAFKA_ADVERTISED_LISTENERS: NETWORK://kafka:9092,HOST://localhost:${KAFKA_PORT}
       KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: NETWORK:PLAINTEXT,HOST:PLAINTEXT,CONTROLLER:PLAINTEXT
       KAFKA_INTER_BROKER_LISTENER_NAME: NETWORK
       KAFKA_LOG_DIRS: /var/lib/kafka/data
       KAFKA_NUM_PARTITIONS: 3
-      # One broker cannot keep three copies.
+      # A single broker needs a replication factor of 1.
       KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1
       KAFKA_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: 1
       KAFKA_TRANSACTION_STATE_LOG_MIN_ISR: 1
       KAFKA_SHARE_COORDINATOR_STATE_TOPIC_REPLICATION_FACTOR: 1
       KAFKA_SHARE_COORDINATOR_STATE_TOPIC_MIN_ISR: 1
-      # Fewer files to make at the first start than the default of 50 each.
+      # The default of 50 partitions each would slow down the first start.
       KAFKA_OFFSETS_TOPIC_NUM_PARTITIONS: 3
       KAFKA_TRANSACTION_STATE_LOG_NUM_PARTITIONS: 3
       KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
@@ -139,7 +114,7 @@ services:
       kafka: {condition: service_healthy}
     environment:
       BOOTSTRAP_SERVERS: kafka:9092
-      # What ${env:...} in connector-configs/ stands for.
+      # The values of the ${env:...} references in connector-configs/outbox-connector.json.
       OUTBOX_DB_HOST: postgres
       OUTBOX_DB_PORT: 5432
       OUTBOX_DB_NAME: shop
@@ -148,15 +123,15 @@ services:
       HEAP_OPTS: -Xms256m -Xmx768m
       # Metrics for Prometheus, on port 9404.
       ENABLE_JMX_EXPORTER: "true"
-    # Whoever reaches this port can read and change every connector.
+    # The REST API is unauthenticated: anyone who can reach this port can change every connector.
     ports: ["${PUBLISH_ADDRESS}:${CONNECT_PORT}:8083"]
-    # What is asked is in the image, here and for the monitor.
+    # The health check's command is defined in the image, as is the monitor's.
     healthcheck: *health
-    # It hands the slot back.
+    # Gives the task time to commit and release its slot.
     stop_grace_period: 30s
     mem_limit: 1536m
 
-  # Ends when the connector delivers. On a machine that is too busy to answer in time it tries again.
+  # Deploys the connector, and exits once it delivers events. A failed attempt is retried.
   connector:
     <<: *task
     restart: on-failure:5
@@ -174,9 +149,9 @@ services:
       - --connect-url=http://connect:8083
       - --jdbc-url=jdbc:postgresql://postgres:5432/shop?user=outbox_monitor
       - --bootstrap-servers=kafka:9092
-      # After a restart of everything the parts come up in any order.
+      # Waits for Connect and PostgreSQL, because "docker compose restart" does not wait for health checks.
       - --wait=300
-      # A connector that was changed or paused since then is left alone.
+      # Keeps a connector that you have changed or paused.
       - --keep-existing
     mem_limit: 512m
 
@@ -184,11 +159,11 @@ services:
     <<: *service
     image: ${MONITOR_IMAGE}
     build: {context: ., dockerfile: monitoring/Dockerfile, args: {JAVA_IMAGE: "${JAVA_IMAGE}"}}
-    # Not on the connector: when that does not start, the monitor says why.
+    # Does not depend on the connector, so that it can report why a deployment failed.
     depends_on:
       schema: {condition: service_completed_successfully}
     environment:
-      # By this name outboxctl finds it too, in "docker compose exec monitor outboxctl ...".
+      # outboxctl also reads this variable, in "docker compose exec monitor outboxctl ...".
       PGPASSWORD: ${OUTBOX_MONITOR_PASSWORD}
       OUTBOX_UPKEEP_PASSWORD: ${OUTBOX_UPKEEP_PASSWORD}
     volumes:
@@ -202,8 +177,8 @@ services:
     <<: *service
     image: ${PROMETHEUS_IMAGE}
     depends_on:
-      # Not before there is a connector to watch. Besides, "up --wait" waits for the end of that one only where another
-      # service does, and otherwise fails.
+      # Starts after the deployment. "up --wait" also needs this dependency: it treats the exit of a one-shot
+      # service as a failure unless another service waits for it.
       connector: {condition: service_completed_successfully}
       monitor: {condition: service_healthy}
       alertmanager: {condition: service_healthy}
@@ -235,7 +210,7 @@ services:
       prometheus: {condition: service_healthy}
     environment:
       GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_PASSWORD}
-      # Looking needs no login, since only this machine gets here.
+      # Dashboards need no login. Disable this if PUBLISH_ADDRESS is not a loopback address.
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_ANALYTICS_REPORTING_ENABLED: "false"
       GF_ANALYTICS_CHECK_FOR_UPDATES: "false"
@@ -249,7 +224,7 @@ services:
       test: [CMD, wget, -q, -O, /dev/null, "http://127.0.0.1:3000/api/health"]
     mem_limit: 512m
 
-  # With the profile demo: a shop that writes orders with their events, and a consumer for which each counts once.
+  # The demo profile adds a writer of order events, and a consumer that deduplicates them with the inbox.
   demo-writer:
     <<: *service
     image: ${MONITOR_IMAGE}
@@ -259,7 +234,7 @@ services:
     environment: &shop
       PGPASSWORD: ${SHOP_PASSWORD}
     command: [outboxctl, demo, "--jdbc-url=jdbc:postgresql://postgres:5432/shop?user=shop", --bootstrap-servers=kafka:9092]
-    # A writer or consumer that cannot go on ends, and is started again; one that waits says here what for.
+    # Reports the service as unhealthy while it cannot reach PostgreSQL or Kafka.
     healthcheck: &reaches-both
       <<: *health
       test: [CMD, bash, -c, ": </dev/tcp/postgres/5432 && : </dev/tcp/kafka/9092"]
@@ -276,12 +251,12 @@ services:
     healthcheck: *reaches-both
     mem_limit: 512m
 
-  # With the profile recovery: repairs a lost slot whenever that is lossless, and otherwise logs why not.
+  # The recovery profile repairs a lost slot if no event would be lost, and otherwise logs the reason.
   slot-recovery:
     <<: *service
     image: ${MONITOR_IMAGE}
     profiles: [recovery]
-    # Not on the connector, whose deployment fails while the slot is lost.
+    # Does not depend on the connector, whose deployment fails while the slot is lost.
     depends_on:
       postgres: {condition: service_healthy}
     environment:

@@ -8,7 +8,7 @@ USER root
 ADD smt-outbox-router/target/smt-outbox-router-*-plugin.tar.gz /connector/opt/kafka/plugins/
 COPY smt-outbox-router/target/jmx-exporter/ monitoring/jmx-exporter/ /exporter/opt/outbox/jmx-exporter/
 COPY connector-configs/connect-worker.properties smt-outbox-router/src/main/docker/ /scripts/opt/outbox/
-# A folder for each layer, with fixed times, so that the same files give the same layers.
+# Each folder becomes a layer. Fixed timestamps make the layers reproducible.
 RUN set -eu; \
     cd /connector/opt/kafka/plugins/debezium-connector-postgres; \
     set -- smt-outbox-router-*.jar; \
@@ -27,10 +27,10 @@ LABEL org.opencontainers.image.title="Kafka Connect with the outbox router" \
 COPY --from=layers /connector/ /
 COPY --from=layers /exporter/ /
 COPY --from=layers /scripts/ /
-# The last layer, since it is the one that changes.
+# This layer comes last, because it changes most often.
 COPY --from=layers /router/ /
 
-# LC_ALL, so that Java takes the environment's passwords as they are; LOG_DIR, since Kafka's scripts want to make one.
+# LC_ALL lets Java read non-ASCII passwords from the environment. Kafka's scripts need a writable LOG_DIR.
 ENV WORKER_PROPERTIES=/tmp/connect-worker.properties LC_ALL=C.UTF-8 LOG_DIR=/tmp
 # An OpenTelemetry agent would replace each event's traceparent with the worker's own.
 ENV OTEL_INSTRUMENTATION_KAFKA_PRODUCER_PROPAGATION_ENABLED=false

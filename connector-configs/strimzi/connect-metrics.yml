@@ -1,4 +1,4 @@
-# Made from monitoring/jmx-exporter/connect-worker.yml; a test holds the two equal.
+# Generated from monitoring/jmx-exporter/connect-worker.yml.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -5,7 +5,7 @@ kind: KafkaConnect
 metadata:
   name: outbox
   annotations:
-    # Connectors are KafkaConnector resources.
+    # Lets the operator manage connectors through KafkaConnector resources.
     strimzi.io/use-connector-resources: "true"
 spec:
   replicas: 2

@@ -1,4 +1,4 @@
-# Made from connector-configs/outbox-connector.json; a test holds the two equal.
+# Generated from connector-configs/outbox-connector.json.
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaConnector
 metadata:

@@ -133,7 +133,7 @@ class StrimziResourcesTest {
     }
 
     private static void check(Path file, Path source, ObjectNode resource) throws IOException {
-        String expected = "# Made from %s; a test holds the two equal.%n%s"
+        String expected = "# Generated from %s.%n%s"
                 .formatted(Resources.HOME.relativize(source), WRITER.writeValueAsString(resource));
         if (Boolean.getBoolean(WRITE)) {
             Files.createDirectories(file.getParent());
