@@ -117,6 +117,9 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
             throw new IllegalStateException("OutboxRouter has not been configured; call configure before apply.");
         }
         if (binding == null) {
+            if (configured.broker() == Choice.Broker.KAFKA) {
+                TracingAgent.warnIfItReplacesTraces();
+            }
             TaskLink task = TaskThread.link().orElseGet(StockTaskLink::new);
             binding = new Binding(configured, new Router(configured, clock, task, task.topics()), task);
         }

@@ -1,6 +1,9 @@
 package io.outboxcdc.router;
 
+import io.debezium.config.Field;
 import io.debezium.transforms.outbox.EventRouter;
+import io.debezium.transforms.outbox.EventRouterConfigDefinition;
+import io.debezium.transforms.tracing.ActivateTracingSpan;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigValue;
@@ -9,8 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -231,6 +236,23 @@ class ConfigurationTest {
                 }
             });
         });
+    }
+
+    @Test
+    void everyOptionThatTheStockRouterReadsIsDeclared() throws IllegalAccessException {
+        // The stock router's config() omits some of the options that it and its tracing transform read.
+        List<String> stock = new ArrayList<>();
+        for (Class<?> owner : List.of(EventRouterConfigDefinition.class, ActivateTracingSpan.class)) {
+            for (var constant : owner.getFields()) {
+                if (constant.get(null) instanceof Field option) {
+                    stock.add(option.name());
+                }
+            }
+        }
+
+        assertThat(stock)
+                .contains("route.by.field", "tracing.span.context.format")
+                .isSubsetOf(new OutboxRouter<SourceRecord>().config().names());
     }
 
     @Test

@@ -245,6 +245,14 @@ class DifferencesFromDebeziumTest {
                 record -> record.valueSchema().fields().size(),
                 2);
         differ(
+                "Member that is null in the first object of an array",
+                EXPAND + ";table.json.payload.null.behavior=ignore",
+                document("{\"lines\":[{\"note\":null,\"price\":2},{\"note\":\"gift\",\"price\":3}]}"),
+                VALUE,
+                "Struct{lines=[Struct{price=2}, Struct{price=3,note=gift}]}",
+                VALUE,
+                "Struct{lines=[Struct{price=2}, Struct{note=gift,price=3}]}");
+        differ(
                 "Member without a name, or named twice",
                 EXPAND,
                 document("{\"a\": 1, \"a\": 2}"),

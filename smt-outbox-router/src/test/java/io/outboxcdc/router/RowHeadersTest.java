@@ -285,6 +285,29 @@ class RowHeadersTest {
     }
 
     @Test
+    void aTracingColumnInJsonBecomesHeaders() {
+        String context =
+                "{\"traceparent\": \"" + PARENT + "\", \"tracestate\": \"a=1\", \"baggage\": null, \"other\": {}}";
+
+        SourceRecord event = RouterUnderTest.with("tracing.span.context.format", "JSON")
+                .route(aRow().with("tracingspancontext", Schema.OPTIONAL_STRING_SCHEMA, context));
+
+        assertThat(RouterUnderTest.headerNames(event)).containsExactly("id", "traceparent", "tracestate");
+        assertThat(RouterUnderTest.header(event, "traceparent")).isEqualTo(PARENT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "[]", "{\"traceparent\": 1}", "traceparent=" + PARENT})
+    void anInvalidJsonTraceIsCountedAndItsEventPublished(String context) {
+        RouterUnderTest json = RouterUnderTest.with("tracing.span.context.format", "json");
+
+        SourceRecord event = json.route(aRow().with("tracingspancontext", Schema.OPTIONAL_STRING_SCHEMA, context));
+
+        assertThat(RouterUnderTest.headerNames(event)).containsExactly("id");
+        assertThat(json.counts.invalidTraces.sum()).isOne();
+    }
+
+    @Test
     void theHeadersColumnComesBeforeTheStockTracingColumn() {
         String other = PARENT.replace("4bf9", "ffff");
         OutboxRow row = aRow().with("headers", "{\"traceparent\":\"" + PARENT + "\"}")

@@ -79,17 +79,34 @@ class TracingAgentIT extends OperatedPipeline {
     }
 
     @Test
-    void theConnectorKeepsTheTraceWithTheSettingOfTheImage() throws Exception {
+    void theConnectorKeepsTheTraceWithTheSettingOfTheImageAndWarnsWithoutIt() throws Exception {
         assertThat(TestHome.path().resolve("smt-outbox-router/Dockerfile"))
                 .content()
                 .contains("\nENV " + PROPAGATION + "=false\n");
         assertThat(TestHome.path().resolve("connector-configs/strimzi/kafka-connect.yml"))
                 .content()
                 .containsPattern("- name: " + PROPAGATION + "\\s+value: \"false\"");
+        try (LoggedProcess worker = worker(Map.of(PROPAGATION, "false"))) {
+            worker.awaitUntil(connect()::isReady);
+            pipeline.deployConnector();
+
+            assertOneTrace(worker, "first");
+            assertOneTrace(worker, "retried");
+            assertThat(worker.log()).doesNotContain("TRACE_REPLACED");
+        }
+        try (LoggedProcess worker = worker(Map.of())) {
+            String trace = placeOrder("replaced");
+
+            assertThat(Topics.header(published(worker, "order", "replaced"), "traceparent"))
+                    .doesNotContain(trace);
+            assertThat(worker.log()).contains("TRACE_REPLACED", PROPAGATION + "=false");
+        }
+    }
+
+    private static LoggedProcess worker(Map<String, String> agentSettings) throws IOException {
         LocalStack stack = pipeline.stack();
-        Map<String, String> variables = traced(Map.of(
-                PROPAGATION,
-                "false",
+        Map<String, String> variables = traced(agentSettings);
+        variables.putAll(Map.of(
                 "OUTBOX_DB_HOST",
                 stack.postgres().host(),
                 "OUTBOX_DB_PORT",
@@ -101,20 +118,15 @@ class TracingAgentIT extends OperatedPipeline {
                 "OUTBOX_DB_PASSWORD",
                 stack.cdcPassword()));
 
-        try (LoggedProcess worker = LoggedProcess.start(
+        return LoggedProcess.start(
                 folder,
                 variables,
                 LoggedProcess.JAVA,
+                "-Dlog4j2.level=WARN",
                 "-cp",
                 TestHome.path() + "/dev/local-stack/target/runtime/connect/*",
                 "org.apache.kafka.connect.cli.ConnectDistributed",
-                stack.workFolder() + "/connect/worker.properties")) {
-            worker.awaitUntil(stack.connect()::isReady);
-            pipeline.deployConnector();
-
-            assertOneTrace(worker, "first");
-            assertOneTrace(worker, "retried");
-        }
+                stack.workFolder() + "/connect/worker.properties");
     }
 
     @Test

@@ -43,6 +43,12 @@ public interface Choice {
         HOLD;
     }
 
+    /** The format of the tracing column. */
+    enum SpanFormat implements Choice {
+        PROPERTIES,
+        JSON;
+    }
+
     /** How to handle a row that a snapshot read. */
     enum SnapshotEvents implements Choice {
         ROUTE,

@@ -284,8 +284,15 @@ public enum RouterOption {
             "Span context column",
             OptionKind.column("tracingspancontext"),
             LOW,
-            "Optional text column in java.util.Properties format. Its traceparent, tracestate and baggage"
+            "Optional column with the writer's trace context. Its traceparent, tracestate and baggage"
                     + " become headers unless the headers column sets them."),
+    SPAN_FORMAT(
+            "tracing.span.context.format",
+            Group.TRACING,
+            "Span context format",
+            OptionKind.text("properties", Check.oneOf(Choice.SpanFormat.class)),
+            LOW,
+            "Format of that column: properties for the text of java.util.Properties, or json for an object."),
     SPAN_NAME(
             "tracing.operation.name",
             Group.TRACING,

@@ -32,6 +32,7 @@ public record Settings(
         Optional<String> cloudEventsSource,
         Optional<String> cloudEventsContentType,
         Optional<String> messagePrefix,
+        Choice.SpanFormat spanFormat,
         Choice.Broker broker) {
 
     /** How aggregate types map to topics. An empty {@code allowedTypes} allows all. */

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.smt.header;
 
+import io.outboxcdc.router.internal.smt.config.Choice;
 import io.outboxcdc.router.internal.smt.model.HeaderNames;
 import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,11 @@ public record RowHeaders(int dropped, boolean invalidTrace) {
      * @param taken the lower-case names of headers that the row may not set
      */
     public static RowHeaders set(
-            Headers headers, List<EventHeader> members, @Nullable String spanContext, Set<String> taken) {
+            Headers headers,
+            List<EventHeader> members,
+            @Nullable String spanContext,
+            Choice.SpanFormat format,
+            Set<String> taken) {
         String parent = null;
         String state = null;
         String baggage = null;
@@ -50,7 +55,10 @@ public record RowHeaders(int dropped, boolean invalidTrace) {
         TraceContext trace = TraceContext.of(parent, state, baggage);
         boolean invalid = trace.invalid();
         if (spanContext != null) {
-            TraceContext column = TraceContext.ofProperties(spanContext);
+            TraceContext column = switch (format) {
+                case PROPERTIES -> TraceContext.ofProperties(spanContext);
+                case JSON -> TraceContext.ofJson(spanContext);
+            };
             TraceContext parents = parent == null ? column : trace;
             invalid |= parents.invalid();
             trace = new TraceContext(

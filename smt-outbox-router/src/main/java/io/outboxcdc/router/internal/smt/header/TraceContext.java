@@ -7,10 +7,12 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.StringReader;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The trace that a row carries, kept to the rules of <a href="https://www.w3.org/TR/trace-context/">W3C Trace Context</a>
@@ -22,6 +24,9 @@ import java.util.regex.Pattern;
  * @param invalid whether something was left out because it breaks the rules
  */
 record TraceContext(Optional<String> parent, Optional<String> state, Optional<String> baggage, boolean invalid) {
+
+    private static final TraceContext UNREADABLE =
+            new TraceContext(Optional.empty(), Optional.empty(), Optional.empty(), true);
 
     private static final int MAX_STATE_MEMBERS = 32;
     private static final int MAX_STATE_BYTES = 512;
@@ -64,12 +69,25 @@ record TraceContext(Optional<String> parent, Optional<String> state, Optional<St
         try {
             properties.load(new StringReader(text));
         } catch (IOException | IllegalArgumentException e) {
-            return new TraceContext(Optional.empty(), Optional.empty(), Optional.empty(), true);
+            return UNREADABLE;
         }
         return of(
                 properties.getProperty(HeaderNames.TRACEPARENT),
                 properties.getProperty(HeaderNames.TRACESTATE),
                 properties.getProperty(HeaderNames.BAGGAGE));
+    }
+
+    /** Reads that column as a JSON object. */
+    static TraceContext ofJson(String text) {
+        if (!(HeadersJson.read(text) instanceof HeadersJson.Members members)) {
+            return UNREADABLE;
+        }
+        Map<String, String> values =
+                members.texts().stream().collect(Collectors.toMap(EventHeader::name, EventHeader::text));
+        return of(
+                values.get(HeaderNames.TRACEPARENT),
+                values.get(HeaderNames.TRACESTATE),
+                values.get(HeaderNames.BAGGAGE));
     }
 
     /** @param taken the names of headers that the row may not set */

@@ -120,7 +120,8 @@ final class EventRules {
             texts = cloudEvent.rest();
         }
         Headers headers = headers(event, id);
-        RowHeaders rowHeaders = RowHeaders.set(headers, texts, event.spanContext(), configuredHeaders);
+        RowHeaders rowHeaders =
+                RowHeaders.set(headers, texts, event.spanContext(), settings.spanFormat(), configuredHeaders);
         RecordTime time = RecordTime.of(event, clock, limits.ofTopic());
         Schema valueSchema = tombstone ? null : table.payload().schema();
         Object value = tombstone ? null : payload;

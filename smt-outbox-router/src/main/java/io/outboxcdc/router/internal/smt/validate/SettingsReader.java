@@ -135,6 +135,7 @@ public final class SettingsReader {
                 text(RouterOption.CLOUDEVENTS_SOURCE),
                 text(RouterOption.CLOUDEVENTS_CONTENT_TYPE),
                 text(RouterOption.MESSAGE_PREFIX),
+                Choice.parse(Choice.SpanFormat.class, required(RouterOption.SPAN_FORMAT)),
                 Choice.parse(Choice.Broker.class, required(RouterOption.BROKER)));
     }
 
