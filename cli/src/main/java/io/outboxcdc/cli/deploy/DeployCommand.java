@@ -104,11 +104,15 @@ public final class DeployCommand extends PipelineCommand {
                 keepExisting,
                 dryRun,
                 new DeployReport(output, connect, moreFiles.isEmpty() && dryRun));
-        if (dryRun && !connect.isGiven()) {
-            all.forEach(rollout::checkOffline);
-        } else {
-            awaitServers(all.get(0).database());
-            rollout.run(all);
+        try {
+            if (dryRun && !connect.isGiven()) {
+                all.forEach(rollout::checkOffline);
+            } else {
+                awaitServers(all.get(0).database());
+                rollout.run(all);
+            }
+        } catch (Rollout.RefusedException e) {
+            return output.finish("refused", 1);
         }
         output.put("connectors", all.stream().map(DeploymentRequest::name).toList());
         return output.finish(dryRun ? "dry-run" : "deployed", 0);

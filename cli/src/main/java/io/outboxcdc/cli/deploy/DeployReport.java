@@ -4,7 +4,6 @@ import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.arguments.ConnectArgument;
-import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.operations.deploy.Deployment.Plan;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
@@ -13,13 +12,12 @@ import io.outboxcdc.operations.deploy.Rollout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Prints the progress of {@code deploy}. {@code listsSettings} is whether to print those of a new connector. */
 record DeployReport(CommandOutput output, ConnectArgument connect, boolean listsSettings) implements Rollout.Listener {
 
     @Override
-    public void planned(DeploymentRequest request, Plan plan, boolean refused) {
+    public void planned(DeploymentRequest request, Plan plan) {
         if (plan.complete()) {
             output.text()
                     .println("connector " + request.name() + " at " + connect.url() + " "
@@ -28,6 +26,10 @@ record DeployReport(CommandOutput output, ConnectArgument connect, boolean lists
                                             + (found.failedTasks().isEmpty() ? "" : ", and its task has FAILED"))
                                     .orElse("is new"));
         }
+    }
+
+    @Override
+    public void changes(DeploymentRequest request, Plan plan, boolean refused) {
         plan.changes().forEach(change -> output.add("changes", Map.of("connector", request.name(), "change", change)));
         // Every setting of a new connector is a change, which would bury the result.
         if (plan.existing().isPresent() || (listsSettings && !refused)) {
@@ -38,7 +40,8 @@ record DeployReport(CommandOutput output, ConnectArgument connect, boolean lists
     @Override
     public void note(DeploymentRequest request, Finding finding) {
         output.add("findings", finding);
-        output.text().println("  note  " + describe(request, finding));
+        String label = finding.severity() == Finding.Level.WARNING ? "  warn  " : "  note  ";
+        output.text().println(label + describe(request, finding));
     }
 
     @Override
@@ -57,13 +60,14 @@ record DeployReport(CommandOutput output, ConnectArgument connect, boolean lists
     }
 
     @Override
-    public RuntimeException refusal(DeploymentRequest request, List<Finding> findings) {
-        findings.forEach(finding -> output.add("findings", finding));
-        output.finish("refused", 1);
-        return new CommandFailure("connector " + request.name() + " is not deployed:\n"
-                + findings.stream()
-                        .map(finding -> "  " + describe(request, finding))
-                        .collect(Collectors.joining("\n")));
+    public void refused(DeploymentRequest request, List<Finding> findings) {
+        output.text().flush();
+        output.err().println("outboxctl: connector " + request.name() + " is not deployed:");
+        for (Finding finding : findings) {
+            output.add("findings", finding);
+            output.err().println("  " + describe(request, finding));
+        }
+        output.err().flush();
     }
 
     private static String skippedChecks(DeploymentRequest request) {

@@ -88,6 +88,10 @@ public record ConnectorControl(
             throw new OperationException(CommandHints.ofConnector(name)
                     .complete("Connector " + name + " is " + state + ". Find out why, then run outboxctl resume."));
         }
+        Pipeline running = Pipeline.of(connect.config(name).orElse(Map.of()));
+        new StopReview(name, running, !state.equals("FAILED")).droppedSlot().ifPresent(finding -> {
+            throw new OperationException("Connector " + name + " is unchanged: " + finding);
+        });
         refuseIfSkipping(name);
         try (ResumeGuard guard = new ResumeGuard(connect, name, false)) {
             guard.stop();

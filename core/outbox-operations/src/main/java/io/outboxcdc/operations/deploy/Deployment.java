@@ -117,6 +117,9 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
         existing.flatMap(ConnectorFacts::divergence).ifPresent(found -> problems.add(found.finding(name())));
         List<String> changes =
                 SettingsDiff.lines(existing.map(ConnectorFacts::config).orElse(Map.of()), request.settings());
+        if (!changes.isEmpty()) {
+            existing.ifPresent(found -> problems.addAll(ofStop(found, pipeline)));
+        }
         return new Plan(true, existing, request.applyAccepted(problems), changes);
     }
 
@@ -154,6 +157,13 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
                     .collect(joining());
             throw new OperationException(explain(e) + stillStopped, e);
         }
+    }
+
+    private List<Finding> ofStop(ConnectorFacts deployed, Pipeline next) {
+        boolean hasTask =
+                !deployed.state().equals("STOPPED") && deployed.failedTasks().isEmpty();
+        return new StopReview(name(), Pipeline.of(deployed.config()), hasTask)
+                .ofUpdate(next, () -> connect.offsets(name()));
     }
 
     /** Compares the stored offset of the deployed connector with its slot. */

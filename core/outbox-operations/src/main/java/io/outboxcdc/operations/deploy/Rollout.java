@@ -6,7 +6,9 @@ import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.deploy.Deployment.Plan;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -22,9 +24,16 @@ public record Rollout(
         boolean dryRun,
         Listener listener) {
 
+    private static final Comparator<Finding> BY_SEVERITY = Comparator.comparing(Finding::severity);
+
     /** Presents the steps of a rollout. */
     public interface Listener {
-        void planned(DeploymentRequest request, Plan plan, boolean refused);
+        void planned(DeploymentRequest request, Plan plan);
+
+        /** Receives the findings that prevent the deployment, before any others. */
+        void refused(DeploymentRequest request, List<Finding> findings);
+
+        void changes(DeploymentRequest request, Plan plan, boolean refused);
 
         /** Receives a finding that does not prevent the deployment. */
         void note(DeploymentRequest request, Finding finding);
@@ -33,13 +42,17 @@ public record Rollout(
         void checked(DeploymentRequest request, boolean offline);
 
         void progress(String line);
+    }
 
-        /** Returns the exception that ends the rollout. */
-        RuntimeException refusal(DeploymentRequest request, List<Finding> findings);
+    /** Ends a rollout whose listener has received the reasons. */
+    public static final class RefusedException extends OperationException {
+        private RefusedException(DeploymentRequest request) {
+            super("connector " + request.name() + " is not deployed");
+        }
     }
 
     public void checkOffline(DeploymentRequest request) {
-        conclude(request, Deployment.checkOffline(request), true);
+        conclude(request, Deployment.checkOffline(request), Optional.empty());
     }
 
     /** Checks all connectors before it deploys the first. */
@@ -61,15 +74,16 @@ public record Rollout(
         Plan plan = deployment.plan();
         List<Finding> findings = new ArrayList<>(findings(plan));
         findings.addAll(request.applyAccepted(failoverChecks.apply(request, findings)));
-        listener.planned(request, plan, findings.stream().anyMatch(Finding::blocksDeployment));
+        listener.planned(request, plan);
         if (isKept(plan)) {
+            listener.changes(request, plan, false);
             listener.progress("Connector " + request.name() + " is unchanged."
                     + (plan.changes().isEmpty()
                             ? ""
                             : " The file differs, as shown; without --keep-existing it is deployed."));
             return;
         }
-        conclude(request, findings, false);
+        conclude(request, findings, Optional.of(plan));
         boolean unchanged = plan.changes().isEmpty()
                 && plan.existing().map(deployment::isStreaming).orElse(false);
         if (unchanged) {
@@ -101,19 +115,34 @@ public record Rollout(
                 .toList();
     }
 
-    private void conclude(DeploymentRequest request, List<Finding> findings, boolean offline) {
+    /** Reports what needs action first: errors, warnings, notes, and then the changes. */
+    private void conclude(DeploymentRequest request, List<Finding> findings, Optional<Plan> plan) {
+        boolean refused = reportBlocking(request, findings);
         findings.stream()
                 .filter(finding -> !finding.blocksDeployment())
+                .sorted(BY_SEVERITY)
                 .forEach(finding -> listener.note(request, finding));
-        listener.checked(request, offline);
-        refuseIfBlocked(request, findings);
+        plan.ifPresent(planned -> listener.changes(request, planned, refused));
+        listener.checked(request, plan.isEmpty());
+        if (refused) {
+            throw new RefusedException(request);
+        }
     }
 
     private void refuseIfBlocked(DeploymentRequest request, List<Finding> findings) {
-        List<Finding> blocking =
-                findings.stream().filter(Finding::blocksDeployment).toList();
-        if (!blocking.isEmpty()) {
-            throw listener.refusal(request, blocking);
+        if (reportBlocking(request, findings)) {
+            throw new RefusedException(request);
         }
+    }
+
+    private boolean reportBlocking(DeploymentRequest request, List<Finding> findings) {
+        List<Finding> blocking = findings.stream()
+                .filter(Finding::blocksDeployment)
+                .sorted(BY_SEVERITY)
+                .toList();
+        if (!blocking.isEmpty()) {
+            listener.refused(request, blocking);
+        }
+        return !blocking.isEmpty();
     }
 }

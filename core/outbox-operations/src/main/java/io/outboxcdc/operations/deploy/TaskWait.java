@@ -4,6 +4,7 @@ import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.Poll;
+import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.operations.OperationException;
@@ -56,9 +57,18 @@ record TaskWait(ConnectClient connect, String name, Duration limit) {
         List<String> states = states();
         if (states.contains("FAILED")) {
             throw new OperationException(CommandHints.ofConnector(name)
-                    .complete("Connector " + name + " has failed. For the cause and its fix, run outboxctl doctor."));
+                    .complete("Connector " + name + " has failed" + cause() + ". For the fix, run outboxctl doctor."));
         }
         return states.size() > 1 && states.stream().allMatch("RUNNING"::equals);
+    }
+
+    private String cause() {
+        return connect.status(name).stream()
+                .flatMap(status -> status.findValuesAsText("trace").stream())
+                .flatMap(trace -> TaskFailure.of(trace).stream())
+                .findFirst()
+                .map(failure -> ": " + failure.cause().replaceFirst("\\.$", ""))
+                .orElse("");
     }
 
     private List<String> states() {

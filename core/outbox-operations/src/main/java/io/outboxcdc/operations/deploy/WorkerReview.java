@@ -72,11 +72,8 @@ final class WorkerReview {
     static List<Finding> problems(Map<String, String> settings, ConfigCheck check, Set<String> deployed) {
         List<Finding> problems = new ArrayList<>();
         check.problems()
-                .forEach((setting, errors) -> errors.forEach(error -> problems.add(Finding.error(
-                        setting,
-                        "setting " + setting,
-                        "the worker refuses " + setting + ": " + error,
-                        remedy(setting, error)))));
+                .forEach(
+                        (setting, errors) -> errors.forEach(error -> problems.add(rejected(setting, error, settings))));
         for (String setting : unknown(settings, check)) {
             // OutboxRouter fails on an unknown option, unlike the stock router.
             boolean ofTransform = setting.startsWith("transforms.");
@@ -120,13 +117,30 @@ final class WorkerReview {
     }
 
     /**
-     * The fix for a rejected setting. A failed login gets its own, because the connector attributes every connection failure to
-     * the host name.
+     * Debezium attributes every connection failure to the host name. If that comes from a config provider, Connect 4.2.2 also hides
+     * the cause.
      */
-    private static String remedy(String setting, String error) {
-        return error.contains("authentication failed")
-                ? "Correct database.user or database.password, or what the worker puts in their place."
-                : "Correct " + setting + ".";
+    private static Finding rejected(String setting, String error, Map<String, String> settings) {
+        String object = "setting " + setting;
+        String problem = "the worker refuses " + setting + ": " + error;
+        String login = "the worker cannot log in to the database as "
+                + settings.getOrDefault("database.user", "database.user");
+        String rotation = " After a password change, see docs/how-to/rotate-passwords.md.";
+        if (error.contains("authentication failed")) {
+            return Finding.error(
+                    setting,
+                    object,
+                    login + ": " + error,
+                    "Correct database.user or database.password, or the secret that it refers to." + rotation);
+        }
+        if (setting.equals("database.hostname") && error.contains("resolved from the config provider")) {
+            return Finding.error(
+                    setting,
+                    object,
+                    login + ", and only its log has the cause",
+                    "Check database.password and database.user, then database.hostname and database.port." + rotation);
+        }
+        return Finding.error(setting, object, problem, "Correct " + setting + ".");
     }
 
     private static Set<String> passedOn(Map<String, String> settings, ConfigCheck check) {

@@ -1,0 +1,89 @@
+package io.outboxcdc.operations.deploy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.Router;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * What it costs to stop a connector's task. An update stops the task under its old settings, so correcting a setting does not
+ * protect that stop.
+ *
+ * @param running the deployed configuration
+ * @param hasTask whether a task is running or paused
+ */
+record StopReview(String name, Pipeline running, boolean hasTask) {
+
+    private static final String DROP = "slot.drop.on.stop";
+
+    /** {@code offsets} reads the connector's offsets, which can be slow. */
+    List<Finding> ofUpdate(Pipeline next, Supplier<JsonNode> offsets) {
+        List<Finding> findings = new ArrayList<>();
+        // A file that keeps the setting already has an error about it.
+        if (!next.settings().flag(DROP, false)) {
+            droppedSlot().ifPresent(findings::add);
+        }
+        if (publishesSnapshot(running) && !publishesSnapshot(next)) {
+            interruptedSnapshot(offsets.get().at("/0/offset")).ifPresent(findings::add);
+        }
+        if (hasTask && driverConfirms(running) && !driverConfirms(next)) {
+            findings.add(Finding.warning(
+                    "STOP_PASSES_OFFSET",
+                    object(),
+                    "the running task has lsn.flush.mode=connector_and_driver: it can leave the slot past its stored offset, which the new task may report as a gap",
+                    "If the new task fails with OFFSET_GAP, run outboxctl slot recover."));
+        }
+        return findings;
+    }
+
+    Optional<Finding> droppedSlot() {
+        if (!hasTask || running.readsBinlog() || !running.settings().flag(DROP, false)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                Finding.error(
+                        "STOP_DROPS_SLOT",
+                        object(),
+                        "the running task has " + DROP + "=true: stopping it drops slot "
+                                + running.slot().orElse("") + " with its undelivered events",
+                        "Keep a copy of the slot: docs/how-to/switch-from-the-stock-router.md#if-the-connector-drops-its-slot"));
+    }
+
+    private Optional<Finding> interruptedSnapshot(JsonNode offset) {
+        String code = "STOP_ENDS_SNAPSHOT";
+        String effect = ": the new settings would not publish its remaining rows";
+        String fix = "Change snapshot.mode or snapshot.events only after the connector has begun to stream.";
+        if (offset.isMissingNode()) {
+            // An idle connector without heartbeats has no offset either.
+            return Optional.of(Finding.warning(
+                    code, object(), "no stored offset shows that the snapshot has finished" + effect, fix));
+        }
+        boolean unfinished =
+                Set.of("true", "INITIAL").contains(offset.path("snapshot").asText())
+                        && !offset.path("last_snapshot_record").asBoolean()
+                        && !offset.path("snapshot_completed").asBoolean();
+        return unfinished
+                ? Optional.of(Finding.error(code, object(), "the snapshot has not finished" + effect, fix))
+                : Optional.empty();
+    }
+
+    private static boolean publishesSnapshot(Pipeline pipeline) {
+        return !pipeline.readsBinlog()
+                && pipeline.takesSnapshot()
+                && pipeline.routers().stream().noneMatch(Router::dropsSnapshot);
+    }
+
+    private static boolean driverConfirms(Pipeline pipeline) {
+        return pipeline.settings().keyword("lsn.flush.mode", "").equals("connector_and_driver");
+    }
+
+    private String object() {
+        return "connector " + name;
+    }
+}
