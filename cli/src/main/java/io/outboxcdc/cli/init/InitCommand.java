@@ -96,6 +96,13 @@ public final class InitCommand implements Callable<Integer> {
     private @Nullable Integer shards;
 
     @Option(
+            names = "--password-file",
+            paramLabel = "FILE",
+            description = "A file on the workers that holds the connector's database password as password=..."
+                    + " It can then change without a worker restart (default: an environment variable).")
+    private @Nullable String passwordFile;
+
+    @Option(
             names = "--force",
             description = "Overwrite existing files that differ, and accept underscores in the name.")
     private boolean force;
@@ -118,6 +125,10 @@ public final class InitCommand implements Callable<Integer> {
             throw new UsageError(
                     "--secure cannot be combined with --kubernetes, where Strimzi's KafkaUser manages logins and ACLs.");
         }
+        if (passwordFile != null && kubernetes != null) {
+            throw new UsageError(
+                    "--password-file cannot be combined with --kubernetes, where a Secret holds the password.");
+        }
         rejectKafkaOptions();
         PipelineFiles pipeline = new PipelineFiles(
                 names(),
@@ -130,9 +141,7 @@ public final class InitCommand implements Callable<Integer> {
         KubernetesFiles manifests = null;
         try {
             Map<String, String> files = pipeline.render(Invocation.home());
-            if (secure != null) {
-                secure.files(pipeline.names(), Invocation.home()).addTo(files, pipeline.unsharded(Invocation.home()));
-            }
+            addLogins(files, pipeline);
             if (kubernetes != null) {
                 manifests = kubernetes.files(pipeline, Invocation.home());
                 files.putAll(manifests.render(files));
@@ -166,8 +175,27 @@ public final class InitCommand implements Callable<Integer> {
         return 0;
     }
 
+    private Optional<PasswordFile> passwordFile() {
+        return Optional.ofNullable(passwordFile).map(PasswordFile::new);
+    }
+
+    private void addLogins(Map<String, String> files, PipelineFiles pipeline) throws IOException {
+        if (secure != null) {
+            SecuredFiles secured = secure.files(pipeline.names(), Invocation.home());
+            if (passwordFile()
+                    .filter(file -> !Path.of(file.path()).normalize().startsWith(secured.secrets()))
+                    .isPresent()) {
+                throw new UsageError(
+                        "--password-file must be in the workers' secrets folder, " + secured.secrets() + ".");
+            }
+            secured.addTo(files, pipeline.unsharded(Invocation.home()));
+        }
+        passwordFile().ifPresent(file -> file.addTo(files, pipeline.variablePrefix()));
+    }
+
     private void rejectKafkaOptions() {
-        for (String option : List.of("--strict-order", "--shards", "--compression", "--kubernetes", "--secure")) {
+        for (String option :
+                List.of("--strict-order", "--shards", "--compression", "--kubernetes", "--secure", "--password-file")) {
             if (broker != Broker.KAFKA && command.commandLine().getParseResult().hasMatchedOption(option)) {
                 throw new UsageError(option + " needs Kafka Connect. Omit it with --broker " + broker + ".");
             }
@@ -237,7 +265,7 @@ public final class InitCommand implements Callable<Integer> {
                 3. Install the schema as the database's owner. A superuser can add --set-passwords instead of running dba.sql.
                      outboxctl schema apply . --writer your_application --jdbc-url "$JDBC_URL"
                 4. Add %7$s to each Connect worker's configuration, and restart it with
-                   the plugin and the four %8$sDB_* variables.
+                   the plugin and %11$s.
                 5. Export CONNECT_URL and KAFKA_BOOTSTRAP_SERVERS, and deploy the connector:
                      outboxctl deploy %1$s --jdbc-url "$JDBC_URL"
                 6. Start the monitor, which also runs retention, and check the pipeline:
@@ -257,6 +285,9 @@ public final class InitCommand implements Callable<Integer> {
                         ServerFiles.WORKER,
                         pipeline.variablePrefix(),
                         names.name(),
-                        secure == null ? "" : SecuredFiles.NEXT_STEP);
+                        secure == null ? "" : SecuredFiles.NEXT_STEP,
+                        passwordFile()
+                                .map(file -> file.workerInputs(pipeline.variablePrefix()))
+                                .orElse("the four " + pipeline.variablePrefix() + "DB_* variables"));
     }
 }

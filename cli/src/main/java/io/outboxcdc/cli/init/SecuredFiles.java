@@ -116,8 +116,7 @@ record SecuredFiles(String name, String secrets, Properties worker, List<String>
         Set<String> providers = new LinkedHashSet<>(Values.names(worker.getProperty("config.providers", "")));
         String file = providers.contains("file")
                 ? "# The worker's file provider must be allowed to read " + secrets + ".\n"
-                : "# The folder must exist, or the worker does not start.\n" + FILE_PROVIDER
-                        + "config.providers.file.param.allowed.paths=" + secrets + "\n";
+                : fileProvider(secrets);
         String text = providers.contains("env") ? plain.replaceAll("(?m)^config\\.providers\\.env\\..*\n", "") : plain;
         providers.addAll(List.of("env", "file"));
         return text.replace("config.providers=env\n", "config.providers=" + String.join(",", providers) + "\n" + file)
@@ -125,6 +124,12 @@ record SecuredFiles(String name, String secrets, Properties worker, List<String>
                         ? ""
                         : "\n# The worker's login. Each other connector needs one too.\n"
                                 + text("", login(name + "-worker")));
+    }
+
+    /** The settings that let a worker read secrets from this folder only. */
+    static String fileProvider(String folder) {
+        return "# The folder must exist, or the worker does not start.\n" + FILE_PROVIDER
+                + "config.providers.file.param.allowed.paths=" + folder + "\n";
     }
 
     private boolean workerHasLogin() {

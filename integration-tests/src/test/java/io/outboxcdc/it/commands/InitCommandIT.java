@@ -96,6 +96,20 @@ public class InitCommandIT {
     }
 
     @Test
+    void aPasswordFileReplacesTheVariableOfEveryShard(@TempDir Path folder) throws Exception {
+        assertThat(init(folder, "--name=billing", "--shards=2", "--password-file=/run/secrets/db"))
+                .isZero();
+
+        assertThat(folder.resolve("connector-2-of-2.json"))
+                .content()
+                .contains("${file:/run/secrets/db:password}")
+                .doesNotContain("DB_PASSWORD");
+        assertThat(folder.resolve("connect-worker.properties"))
+                .content()
+                .contains("config.providers=env,file\n", "allowed.paths=/run/secrets\n");
+    }
+
+    @Test
     void editedFilesAreOverwrittenOnlyWithForce(@TempDir Path folder) throws Exception {
         init(folder, "--name=billing");
         assertThat(init(folder, "--name=billing")).isZero();
@@ -153,6 +167,8 @@ public class InitCommandIT {
                 "--name=a --secure --consumer=$(id)",
                 "--name=a --secure --consumer=a-worker",
                 "--name=a --secure --broker=nats",
+                "--name=a --password-file=relative",
+                "--name=a --secure --password-file=/elsewhere/a.password",
                 "--name=a --secure --worker-config=absent",
                 "--name=a --consumer=b",
                 "--name=a --table=o'x",

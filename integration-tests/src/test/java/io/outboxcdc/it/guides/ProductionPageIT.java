@@ -14,7 +14,6 @@ import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.it.sql.EmbeddedServer;
 import io.outboxcdc.it.sql.PostgresVersion;
-import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.StackSize;
@@ -24,13 +23,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,7 +36,6 @@ import java.util.Map;
 import java.util.UUID;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Runs the installation page's commands from the archive, on a worker with Kafka's defaults, PostgreSQL 15 with TLS and without a superuser, and Kafka with SASL and ACLs. */
@@ -71,6 +67,7 @@ class ProductionPageIT {
                                         SecuredPipeline.administrator(certificate)),
                         StartupProgress.SILENT)) {
             prepareSite(stack, certificate);
+            LifecyclePages lifecycle = new LifecyclePages(folder, environment, stack);
 
             runNext("plugin.tar.gz");
             runNext("outboxctl init");
@@ -101,10 +98,11 @@ class ProductionPageIT {
                             .doesNotContain("SCHEMA_VERSION", "NOT_CHECKED", "KAFKA_ACL");
                     assertThat(blocks).isEmpty();
                     assertThat(shell("outboxctl status").awaitExit(0)).containsPattern("Audit +HEALTHY");
+                    lifecycle.rotatePasswords();
                     recover(stack);
                     upgrade(stack);
                 }
-                uninstall(stack);
+                lifecycle.removePipeline();
             }
         }
     }
@@ -237,22 +235,6 @@ class ProductionPageIT {
         shell("outboxctl schema apply; outboxctl schema status").awaitExit(0);
     }
 
-    private void uninstall(LocalStack stack) throws Exception {
-        String script = Files.readString(folder.resolve("billing/sql/migrations/uninstall.sql"));
-        try (Connection owner = login(stack, "billing_admin");
-                Statement statement = owner.createStatement()) {
-            assertThatThrownBy(() -> statement.execute(script)).hasMessageContaining("slot billing_outbox");
-            new ConnectRest(URI.create(connect)).stop("billing");
-            await().atMost(TIMEOUT)
-                    .until(() -> Sql.isTrue(owner, "SELECT NOT bool_or(active) FROM pg_replication_slots"));
-
-            statement.execute(script);
-
-            assertThat(Sql.texts(owner, "SELECT slot_name FROM pg_replication_slots"))
-                    .doesNotContain("billing_outbox");
-        }
-    }
-
     private static Connection login(LocalStack stack, String user) throws SQLException {
         return new PostgresAddress(stack.postgres().host(), stack.postgres().port(), "billing", user, "secret")
                 .connect();
@@ -260,7 +242,9 @@ class ProductionPageIT {
 
     private String next(String expected) {
         assertThat(blocks.get(0)).contains(expected);
-        return blocks.remove(0).replace("--secure", "--secure --secrets-dir " + folder + "/secrets");
+        return blocks.remove(0)
+                .replace("/opt/kafka/secrets", folder + "/secrets")
+                .replace("--secure", "--secure --secrets-dir " + folder + "/secrets");
     }
 
     private String runNext(String expected) throws Exception {
