@@ -37,6 +37,7 @@ public final class PipelineBenchmark {
             Scenario.LATENCY,
             Scenario.LATENCY_200,
             Scenario.AT_LEAST_ONCE_LATENCY,
+            Scenario.AT_LEAST_ONCE_200,
             Scenario.DRAIN_300P,
             Scenario.DRAIN_1200P,
             Scenario.CLUSTER_2MS_LATENCY,

@@ -27,6 +27,7 @@ public enum Scenario {
     MEMORY("memory", Kind.MEMORY, 4096, 10),
     LATENCY("latency", Kind.LATENCY, 240, 1),
     LATENCY_200("latency-200", Kind.LATENCY, Shape.P30),
+    LATENCY_2000("latency-2000", Kind.LATENCY, 240, 2, Shape.P30),
     LATENCY_5000("latency-5000", Kind.LATENCY, 240, 5),
     LATENCY_10("latency-10", Kind.LATENCY, 240, 1),
     /** Runs after the latency rounds, which make the JIT compiler optimize the code that each heartbeat runs. */
@@ -37,6 +38,8 @@ public enum Scenario {
     AT_LEAST_ONCE_DRAIN("at-least-once-drain", Kind.DRAIN, 240, 10),
     AT_LEAST_ONCE_300P("at-least-once-300p", Kind.DRAIN, Shape.P300),
     AT_LEAST_ONCE_LATENCY("at-least-once-latency", Kind.LATENCY, 240, 1),
+    AT_LEAST_ONCE_200("at-least-once-200", Kind.LATENCY, Shape.P30),
+    AT_LEAST_ONCE_2000("at-least-once-2000", Kind.LATENCY, 240, 2, Shape.P30),
     /**
      * This and the following scenarios run on a second stack. Those with many partitions come last, because idle partitions slow
      * replication down.
@@ -104,7 +107,9 @@ public enum Scenario {
         return switch (this) {
             case DRAIN_240B_X10 -> compared || publisher == OURS_HOLD;
             case DRAIN_4KB_X10, DRAIN_300P -> compared || publisher == RELAY;
-            case DRAIN_4KB_JSON, LATENCY, LATENCY_200, IDLE_20, CLUSTER_2MS_LATENCY -> compared;
+            case AT_LEAST_ONCE_DRAIN, AT_LEAST_ONCE_200, AT_LEAST_ONCE_2000, CLUSTER_AT_LEAST_ONCE -> compared;
+            case DRAIN_240B_X1, DRAIN_4KB_JSON, LATENCY, LATENCY_2000, LATENCY_200, IDLE_20, CLUSTER_2MS_LATENCY ->
+                compared;
 
             default -> compared && kind == Kind.DRAIN && !shape.equals(Shape.P3);
         };
@@ -128,10 +133,11 @@ public enum Scenario {
 
     /** The transaction rate of a latency scenario. */
     int transactionsPerSecond() {
-        if (!shape.equals(Shape.P3)) {
-            return 200;
-        }
-        return this == LATENCY_10 ? 10 : 1000;
+        return switch (this) {
+            case LATENCY_10 -> 10;
+            case LATENCY_2000, AT_LEAST_ONCE_2000 -> 1000;
+            default -> shape.equals(Shape.P3) ? 1000 : 200;
+        };
     }
 
     @Override

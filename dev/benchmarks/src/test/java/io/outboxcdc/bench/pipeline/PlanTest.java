@@ -4,10 +4,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,6 +39,27 @@ class PlanTest {
         assertThat(plan(3, 1, Map.of(Scenario.LATENCY, 1)).order(Scenario.LATENCY, 1))
                 .isEmpty();
         assertThat(plan.order(Scenario.LATENCY_10, 1)).isEmpty();
+    }
+
+    @Test
+    void theDocumentedRunComparesBothConnectorsInEveryRound() throws IOException {
+        List<String> documented = Pattern.compile("(?m)^  --scenario (\\S+)")
+                .matcher(Files.readString(Path.of("../../docs/reference/performance.md")))
+                .results()
+                .flatMap(option -> Stream.of(option.group(1).split(",", -1)))
+                .toList();
+
+        assertThat(Stream.of(Scenario.values()).filter(scenario -> documented.contains(scenario.toString())))
+                .isNotEmpty()
+                .hasSameSizeAs(documented)
+                .allSatisfy(scenario -> assertThat(plan(5, 1, Map.of()).order(scenario, 4))
+                        .contains(Publisher.OURS, Publisher.STOCK_TUNED));
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "(LATENCY|AT_LEAST_ONCE)_\\d+")
+    void aLatencyScenarioWritesTheRateInItsName(Scenario scenario) {
+        assertThat(scenario.toString()).endsWith("-" + scenario.transactionsPerSecond() * scenario.rowsPerTransaction);
     }
 
     @Test

@@ -16,7 +16,7 @@ import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Generates the manual's chart from the published result of {@code bench pipeline --json}. */
-class DrainChartTest {
+class PerformancePageChartTest {
 
     private static final Path DOCS = Path.of("..", "..", "docs");
     private static final int PANEL_WIDTH = 405;
