@@ -27,7 +27,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What would break: a README that shows something that does not happen. */
-@RequiresProgram({"curl", "tar"})
+@RequiresProgram("tar")
 class ReadmeIT {
 
     private static final Path README = TestHome.path().resolve("README.md");
@@ -45,11 +45,6 @@ class ReadmeIT {
             ConsumerRecord<byte[], byte[]> record = topics.await("outbox.event.invoice", id, Duration.ofMinutes(3));
 
             assertThat(asTheReadmeShows(record)).isEqualTo(shown);
-
-            String put = Shell.run(
-                    block("curl -sS -X PUT"),
-                    Map.of("CONNECT_URL", pipeline.stack().connectUrl().toString()));
-            assertThat(put).contains("\"name\":\"outbox\"");
         }
     }
 
@@ -75,14 +70,14 @@ class ReadmeIT {
                 .contains("100 events: 0 lost, 0 duplicated, 0 out of order");
     }
 
-    private static String asTheReadmeShows(ConsumerRecord<byte[], byte[]> record) {
+    static String asTheReadmeShows(ConsumerRecord<byte[], byte[]> record) {
         return "topic    " + record.topic() + "\nkey      " + new String(record.key(), UTF_8) + "\nheaders  "
                 + String.join("\n         ", Topics.headers(record)) + "\nvalue    "
                 + new String(record.value(), UTF_8);
     }
 
     /** The text between code fences that begins with the given words. */
-    private static String block(String begin) {
+    static String block(String begin) {
         return Pattern.compile("(?m)^ *```\\w*\\n(.*?)^ *```", Pattern.DOTALL)
                 .matcher(read(README))
                 .results()

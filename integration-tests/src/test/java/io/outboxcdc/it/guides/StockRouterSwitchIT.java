@@ -3,7 +3,6 @@ package io.outboxcdc.it.guides;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.SharedPipeline;
-import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.it.fixture.WorkerMetrics;
 import io.outboxcdc.stack.ConnectRest;
@@ -97,17 +96,6 @@ class StockRouterSwitchIT {
             written.set(true);
             writer.shutdownNow();
         }
-    }
-
-    @Test
-    void theHowToNamesTheOptionsThatHaveToGo() throws IOException {
-        String text = Files.readString(TestHome.path().resolve("docs/how-to/switch-from-the-stock-router.md"));
-        String page = text.substring(0, text.indexOf("## Differences from Debezium"));
-
-        assertThat(page).contains("\"transforms.outbox.type\": \"io.outboxcdc.router.OutboxRouter\"");
-        ConnectorVariant.shipped("outbox-connector.json").keySet().stream()
-                .filter(name -> name.startsWith(ROUTER) && !name.endsWith(".type"))
-                .forEach(name -> assertThat(page).contains("`" + name.substring(ROUTER.length()) + "`"));
     }
 
     private static Void write(OutboxTable database, List<UUID> ids, AtomicBoolean written) throws SQLException {

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The reference page would otherwise fall behind the files: each setting has a row with its value, and nothing else has. */
-class ConnectorSettingsTest {
+class ConnectorSettingsPageTest {
     private static final Path HOME =
             Path.of(System.getProperty("basedir", ".")).resolve("../..").normalize();
 

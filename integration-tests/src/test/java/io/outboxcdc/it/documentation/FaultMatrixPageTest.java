@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Each test that the fault matrix cites exists. What would break: a promise that nothing shows. */
-class GuaranteesTest {
+/** Each test that the fault matrix cites exists. */
+class FaultMatrixPageTest {
 
     private static final Pattern WITNESS =
             Pattern.compile("`(?:([A-Z]\\w*(?:IT|Test))(?:\\.([a-z]\\w+))?|([a-z]{1,3}[A-Z]\\w{12,}))`");
@@ -25,7 +25,7 @@ class GuaranteesTest {
     private static final Pattern BASE = Pattern.compile("class \\w+ extends (\\w+) ");
 
     @Test
-    void everyWitnessIsATest() throws IOException {
+    void everyCitedTestExists() throws IOException {
         String page = Files.readString(Path.of("../docs/reference/fault-matrix.md"));
         Map<String, String> tests = testSources();
 
@@ -63,7 +63,7 @@ class GuaranteesTest {
             return files.filter(file -> file.toString().endsWith(".java"))
                     .filter(file -> !file.endsWith("package-info.java"))
                     .collect(Collectors.toMap(
-                            file -> file.getFileName().toString().replace(".java", ""), GuaranteesTest::read));
+                            file -> file.getFileName().toString().replace(".java", ""), FaultMatrixPageTest::read));
         }
     }
 

@@ -1,0 +1,47 @@
+package io.outboxcdc.it.documentation;
+
+import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.DocumentedBlocks;
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+
+import static io.outboxcdc.it.fixture.ConnectorVariant.ROUTER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Compares the README and the switch guide with the shipped connector files. */
+class ConnectorPagesTest {
+
+    private static final Path HOME = Path.of("..");
+
+    @Test
+    void theJsonOfTheReadmeIsTheMinimalFile() throws IOException {
+        Map<String, String> minimal = settings("minimal/outbox-connector.json");
+
+        assertThat(HOME.resolve("connector-configs/minimal/outbox-connector.json"))
+                .hasContent(DocumentedBlocks.in(Files.readString(HOME.resolve("README.md")), "json")
+                        .get(0));
+        assertThat(minimal).hasSizeLessThanOrEqualTo(24);
+        minimal.keySet().removeIf(name -> name.matches("database\\.(hostname|port|dbname|user|password)"));
+        assertThat(settings("outbox-connector.json")).containsAllEntriesOf(minimal);
+    }
+
+    @Test
+    void theSwitchGuideNamesEveryShippedRouterOption() throws IOException {
+        String text = Files.readString(HOME.resolve("docs/how-to/switch-from-the-stock-router.md"));
+        String page = text.substring(0, text.indexOf("## Differences from Debezium"));
+
+        assertThat(page).contains("\"transforms.outbox.type\": \"io.outboxcdc.router.OutboxRouter\"");
+        settings("outbox-connector.json").keySet().stream()
+                .filter(name -> name.startsWith(ROUTER) && !name.endsWith(".type"))
+                .forEach(name -> assertThat(page).contains("`" + name.substring(ROUTER.length()) + "`"));
+    }
+
+    private static Map<String, String> settings(String file) throws IOException {
+        return ConnectorVariant.settings(
+                Files.readString(HOME.resolve("connector-configs").resolve(file)));
+    }
+}
