@@ -74,7 +74,7 @@ class CloudEventsTest {
     }
 
     @Test
-    void onlyWhatIsKnownIsSaidOfTheContent() {
+    void onlyKnownContentAttributesAreSet() {
         assertThat(contentType(aRow().with("payload", Schema.BYTES_SCHEMA, new byte[] {1})))
                 .isEqualTo("application/octet-stream");
         assertThat(contentType(aRow().with("payload", Schema.STRING_SCHEMA, "x")))
@@ -160,7 +160,7 @@ class CloudEventsTest {
                 "{\"datacontenttype\": \"json\"}",
                 "{\"datacontenttype\": \"\"}"
             })
-    void anAttributeOfTheRowThatIsNoneMakesADeadLetter(String headers) {
+    void anInvalidAttributeCausesADeadLetter(String headers) {
         SourceRecord letter = router.refuse(aRow().with("headers", headers), DeadLetterReason.CLOUDEVENT_INVALID);
 
         assertThat(RouterUnderTest.header(letter, HeaderNames.ERROR_COLUMN)).isEqualTo("headers");

@@ -84,7 +84,7 @@ class ConfigurationTest {
         "event.type.header, ce_type, belongs to cloudevents.headers",
         "table.fields.additional.placement, a:header:Content-Type, belongs to cloudevents.headers"
     })
-    void aHeaderOfCloudEventsIsNoOthersWhereTheyAreOn(String option, String value, String problem) {
+    void cloudEventsHeadersAreReservedWhenEnabled(String option, String value, String problem) {
         assertThatCode(() -> RouterUnderTest.with(option, value)).doesNotThrowAnyException();
         assertThatThrownBy(() -> RouterUnderTest.with(option, value, "cloudevents.headers", "true"))
                 .isInstanceOf(ConfigException.class)

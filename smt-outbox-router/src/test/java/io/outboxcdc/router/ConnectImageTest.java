@@ -32,7 +32,7 @@ class ConnectImageTest {
     private record Answer(int exitCode, String output) {}
 
     @Test
-    void theWorkerHasTheShippedSettingsWhereTheEnvironmentSaysNothing() throws Exception {
+    void theWorkerDefaultsToTheShippedSettings() throws Exception {
         Properties expected = properties(Files.readString(DEFAULTS));
         expected.setProperty("bootstrap.servers", "kafka:9092");
         expected.setProperty("listeners", "http://:8083");
@@ -68,7 +68,7 @@ class ConnectImageTest {
     }
 
     @Test
-    void withoutBrokersTheWorkerIsNotStartedAndAllThatIsWrongIsSaid() throws Exception {
+    void withoutBrokersTheWorkerDoesNotStartAndAllProblemsAreReported() throws Exception {
         Answer answer = run("ENABLE_OTEL=true", "entrypoint.sh", "start");
 
         assertThat(answer.exitCode).isEqualTo(1);
@@ -85,7 +85,7 @@ class ConnectImageTest {
     }
 
     @Test
-    void theImageIsMadeOfTheKafkaThatTheRouterIsTestedWith() throws IOException {
+    void theImageUsesTheTestedKafkaVersion() throws IOException {
         assertThat(Path.of("Dockerfile"))
                 .content()
                 .contains("ARG KAFKA_IMAGE=apache/kafka:" + AppInfoParser.getVersion() + "\n");

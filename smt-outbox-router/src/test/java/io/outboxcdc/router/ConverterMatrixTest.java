@@ -163,7 +163,7 @@ class ConverterMatrixTest {
     }
 
     @Test
-    void whatAConverterAcceptsHasTheBytesAndHeadersThatConnectWouldWrite() {
+    void anAcceptedEventHasTheBytesAndHeadersThatConnectWouldWrite() {
         for (String plugin : List.of(
                 "json.JsonConverter", apicurio("AvroConverter", REGISTRY), apicurio("ExtJsonConverter", REGISTRY))) {
             ChainUnderTest chain = expanding().value(plugin);

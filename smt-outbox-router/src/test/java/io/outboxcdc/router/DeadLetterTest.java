@@ -148,7 +148,7 @@ class DeadLetterTest {
     }
 
     @Test
-    void ofSeveralLargeColumnsThePayloadIsLeftOutFirstAndThenTheLargest() {
+    void thePayloadIsOmittedFirstAndThenTheLargestColumn() {
         OutboxRow row = aRow().with("payload", "p".repeat(600))
                 .with("event_type", "t".repeat(700))
                 .with("headers", "{\"h\":\"" + "h".repeat(900) + "\"}");
@@ -256,7 +256,7 @@ class DeadLetterTest {
     }
 
     @Test
-    void aTinyLimitStillLeavesWhatTellsTheRow() {
+    void aTinyLimitStillIdentifiesTheRow() {
         RouterUnderTest tiny = RouterUnderTest.asShipped("max.record.bytes", "1");
 
         SourceRecord letter = tiny.refuse(aRow().with("payload", "x".repeat(100)), DeadLetterReason.RECORD_TOO_LARGE);

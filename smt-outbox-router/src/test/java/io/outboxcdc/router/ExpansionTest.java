@@ -92,7 +92,7 @@ class ExpansionTest {
                 "null | JSON's null",
                 "`  ` | blank"
             })
-    void whatNoSchemaExpressesIsADeadLetterThatSaysWhy(String payload, String why) {
+    void anInexpressibleDocumentIsADeadLetterWithAReason(String payload, String why) {
         SourceRecord letter = router.refuse(aRow().with("payload", payload), DeadLetterReason.NOT_EXPRESSIBLE);
 
         assertThat(RouterUnderTest.header(letter, "outbox.error.column")).isEqualTo("payload");
@@ -175,7 +175,7 @@ class ExpansionTest {
     }
 
     @Test
-    void shapesThatNeverComeAgainDoNotFillTheMemory() throws NotExpressibleException {
+    void uniqueShapesDoNotFillTheMemory() throws NotExpressibleException {
         JsonExpansion expansion = new JsonExpansion(new ShapeFinder(false, false, false), "payload", name -> name);
 
         for (int i = 0; i < 3 * JsonExpansion.SHAPES_KEPT; i++) {
@@ -202,7 +202,7 @@ class ExpansionTest {
     }
 
     @Test
-    void nullMembersAndEmptyArraysAreLeftOutWhereThatIsAskedFor() throws IOException {
+    void nullMembersAndEmptyArraysAreLeftOutIfConfigured() throws IOException {
         RouterUnderTest ignoring = RouterUnderTest.asShipped(
                 "table.expand.json.payload", "true",
                 "table.json.payload.null.behavior", "ignore",

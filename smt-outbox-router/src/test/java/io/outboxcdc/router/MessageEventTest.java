@@ -223,7 +223,7 @@ class MessageEventTest {
                 "MESSAGE_INVALID | {} {}",
                 "MESSAGE_INVALID | ''"
             })
-    void aMessageThatIsNoEventIsADeadLetter(DeadLetterReason reason, String json) {
+    void aMessageThatIsNotAnEventIsADeadLetter(DeadLetterReason reason, String json) {
         refuse(OutboxMessage.of(json), reason);
         assertThat(router.counts.countOf(reason)).isOne();
     }

@@ -50,7 +50,7 @@ class OtherChangesTest {
 
     /** It has no source block. */
     @Test
-    void aTombstoneIsToldByItsTopicWhereItsKeyTellsNoTable() {
+    void aTombstoneIsRecognizedByItsTopicIfItsKeyNamesNoTable() {
         SourceRecord keyless = new SourceRecord(Map.of(), Map.of(), "pg.public.outbox", null, null, null, null, null);
         Schema oddKey = SchemaBuilder.struct().name("pg.public.customers").build();
         SourceRecord odd =
@@ -72,7 +72,7 @@ class OtherChangesTest {
     }
 
     @Test
-    void anUpdateStopsTheTaskWhereThatIsAskedFor() {
+    void anUpdateStopsTheTaskIfConfigured() {
         RouterUnderTest fatal = RouterUnderTest.asShipped("table.op.invalid.behavior", "fatal");
 
         assertThatThrownBy(() -> fatal.apply(aRow().operation("u")))
@@ -181,7 +181,7 @@ class OtherChangesTest {
     }
 
     @Test
-    void anAggregateTypeThatIsNoTextStopsTheTask() {
+    void anAggregateTypeThatIsNotTextStopsTheTask() {
         assertThatThrownBy(() -> router.apply(aRow().with("aggregate_type", Schema.INT32_SCHEMA, 1)))
                 .isInstanceOf(DataException.class)
                 .hasMessageContaining("column aggregate_type (route.by.field) comes as INT32 and must be text");
@@ -211,7 +211,7 @@ class OtherChangesTest {
     }
 
     @Test
-    void onlyASignalTableThatIsNoOutboxPassesThrough() {
+    void onlyASignalTableThatIsNotAnOutboxPassesThrough() {
         StockTaskLink.registerSignalTables(
                 Map.of("topic.prefix", "pg", "signal.data.collection", "public.commands, public.misnamed"));
         RouterUnderTest everyTable = RouterUnderTest.with();

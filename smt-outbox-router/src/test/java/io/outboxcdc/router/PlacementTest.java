@@ -57,7 +57,7 @@ class PlacementTest {
 
     @ParameterizedTest
     @ValueSource(longs = {-1, Integer.MAX_VALUE + 1L, Long.MIN_VALUE})
-    void aNumberThatIsNoPartitionMakesADeadLetter(long number) {
+    void aNumberThatIsNotAPartitionMakesADeadLetter(long number) {
         RouterUnderTest router = RouterUnderTest.with("table.fields.additional.placement", "shard:partition");
 
         SourceRecord letter =

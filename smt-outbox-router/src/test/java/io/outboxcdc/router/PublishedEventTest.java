@@ -150,7 +150,7 @@ class PublishedEventTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", " \t\n"})
-    void anEmptyPayloadIsATombstoneWhereThatIsAskedFor(String payload) {
+    void anEmptyPayloadIsATombstoneIfConfigured(String payload) {
         RouterUnderTest router = RouterUnderTest.asShipped("route.tombstone.on.empty.payload", "true");
 
         SourceRecord event = router.route(aRow().with("payload", payload));
@@ -162,7 +162,7 @@ class PublishedEventTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"{}", "null", " x ", "\u00a0"})
-    void aPayloadWithContentIsNoTombstone(String payload) {
+    void aPayloadWithContentIsNotATombstone(String payload) {
         RouterUnderTest router = RouterUnderTest.asShipped("route.tombstone.on.empty.payload", "true");
 
         assertThat(router.route(aRow().with("payload", payload)).value()).isEqualTo(payload);
@@ -172,7 +172,7 @@ class PublishedEventTest {
     }
 
     @Test
-    void nullAndNoBytesAreTombstonesWhereThatIsAskedFor() {
+    void nullAndNoBytesAreTombstonesIfConfigured() {
         RouterUnderTest router = RouterUnderTest.asShipped("route.tombstone.on.empty.payload", "true");
         ByteBuffer none = ByteBuffer.wrap(new byte[0]);
 
@@ -233,7 +233,7 @@ class PublishedEventTest {
     }
 
     @Test
-    void aTableThatIsAlteredIsReadAnew() {
+    void anAlteredTableIsReread() {
         RouterUnderTest router = RouterUnderTest.asShipped("table.field.event.type", "kind");
         OutboxRow before = aRow().with("kind", Schema.STRING_SCHEMA, "First");
         OutboxRow after = aRow().without("event_type").with("kind", Schema.STRING_SCHEMA, "Second");

@@ -134,7 +134,7 @@ class RecordTimeTest {
     }
 
     @Test
-    void aColumnThatIsNoTimeStopsTheTask() {
+    void aColumnThatIsNotATimeStopsTheTask() {
         assertThatThrownBy(() -> router.apply(aRow().with("created_at", Schema.INT64_SCHEMA, 1L)))
                 .isInstanceOf(DataException.class)
                 .hasMessageContaining("created_at")

@@ -72,7 +72,7 @@ class RejectedEventTest {
     }
 
     @Test
-    void aParsersIoExceptionIsNoOutage() {
+    void aParsersIoExceptionIsNotAnOutage() {
         Stage unzip = new Stage(
                 "transforms.unzip",
                 false,

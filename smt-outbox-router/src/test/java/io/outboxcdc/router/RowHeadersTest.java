@@ -126,13 +126,13 @@ class RowHeadersTest {
     }
 
     @Test
-    void ofTwoMembersWithOneNameTheLastCounts() {
+    void theLastOfTwoMembersWithOneNameWins() {
         assertThat(headersOf("{\"a\":1,\"b\":2,\"a\":3}")).containsOnly(Map.entry("a", "3"), Map.entry("b", "2"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"[1]", "1", "\"text\"", "true"})
-    void aDocumentThatIsNoObjectIsADeadLetter(String column) {
+    void aDocumentThatIsNotAnObjectIsADeadLetter(String column) {
         SourceRecord letter = router.refuse(aRow().with("headers", column), DeadLetterReason.HEADERS_NOT_OBJECT);
 
         assertThat(RouterUnderTest.header(letter, HeaderNames.ERROR_COLUMN)).isEqualTo("headers");
@@ -155,7 +155,7 @@ class RowHeadersTest {
                 "{\"a\":NaN}",
                 "{'a':1}"
             })
-    void textThatIsNoJsonIsADeadLetterAndIsNotQuoted(String column) {
+    void textThatIsNotJsonIsADeadLetterAndIsNotQuoted(String column) {
         SourceRecord letter = router.refuse(aRow().with("headers", column), DeadLetterReason.HEADERS_NOT_JSON);
 
         assertThat(RouterUnderTest.json(letter).get("headers").textValue()).isEqualTo(column);
@@ -324,7 +324,7 @@ class RowHeadersTest {
     }
 
     @Test
-    void aTracingColumnThatIsNoTextIsNone() {
+    void aNonTextTracingColumnIsIgnored() {
         SourceRecord event = router.route(aRow().with("tracingspancontext", Schema.OPTIONAL_INT64_SCHEMA, 1L));
 
         assertThat(RouterUnderTest.headerNames(event)).containsExactly("id", "eventType");

@@ -68,7 +68,7 @@ class UnexpectedErrorTest {
     }
 
     @Test
-    void theRowIsADeadLetterThatSaysWhereAndNotWhatWasQuoted() {
+    void theDeadLetterLocatesTheErrorWithoutQuotingData() {
         OutboxRouter<SourceRecord> router = router(new IllegalArgumentException("For input string: s3cret"));
 
         SourceRecord letter = Objects.requireNonNull(router.apply(aTimedRow()));
@@ -94,7 +94,7 @@ class UnexpectedErrorTest {
     }
 
     @Test
-    void theTaskStopsWhereThatIsAskedFor() {
+    void theTaskStopsIfConfigured() {
         OutboxRouter<SourceRecord> router = router(new IllegalStateException("s3cret"), "on.invalid.event", "fail");
 
         assertThatThrownBy(() -> router.apply(aTimedRow()))

@@ -44,7 +44,7 @@ class LossDetectorTest implements Logs {
     }
 
     @Test
-    void aLateAcknowledgementOfAnEarlierRecordIsNoLoss() {
+    void aLateAcknowledgementOfAnEarlierRecordIsNotALoss() {
         acknowledge(1, 8);
         acknowledge(3, -1);
 
@@ -66,7 +66,7 @@ class LossDetectorTest implements Logs {
     }
 
     @Test
-    void aFormerLeaderThatKeepsAnsweringIsNoLoss() {
+    void aFormerLeaderThatKeepsAnsweringIsNotALoss() {
         acknowledge(3, 11);
         currentLeader = Optional.of(Map.of(PARTITION, 13L));
 

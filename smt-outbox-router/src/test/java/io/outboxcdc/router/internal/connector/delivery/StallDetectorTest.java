@@ -47,7 +47,7 @@ class StallDetectorTest {
     }
 
     @Test
-    void slowProgressIsNoStall() {
+    void slowProgressIsNotAStall() {
         pending.start("order");
 
         for (int round = 0; round < 10; round++) {

@@ -24,7 +24,7 @@ class LsnTallyTest {
     }
 
     @Test
-    void whatDebeziumHasCountedOrIsNoRowStaysAsItIs() {
+    void countedChangesAndNonRowRecordsAreUnchanged() {
         List<SourceRecord> records = List.of(
                 record(Map.of("messageType", "INSERT", "lsn", 1L, "lsn_events_processed", 5L), ROW),
                 record(Map.of("messageType", "COMMIT", "lsn", 2L), HEARTBEAT));

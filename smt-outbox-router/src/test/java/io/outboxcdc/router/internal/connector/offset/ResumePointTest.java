@@ -20,7 +20,7 @@ class ResumePointTest {
     /** The transaction began before the last commit; a message shares its LSN with the rows of a COPY, at any place among them. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void ofTheTransactionThatWasBegunJustTheRestIsDelivered(int rowsBeforeTheMessage) {
+    void onlyTheRestOfAPartlyDeliveredTransactionIsDelivered(int rowsBeforeTheMessage) {
         List<Map<String, Object>> offsets = new ArrayList<>(List.of(
                 offset("BEGIN", 100, 0),
                 offset("INSERT", 100, 1),

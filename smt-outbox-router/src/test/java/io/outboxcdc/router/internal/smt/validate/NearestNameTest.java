@@ -35,7 +35,7 @@ class NearestNameTest {
     }
 
     @Test
-    void ofNamesAsNearTheFirstOfTheAlphabetIsTaken() {
+    void equallyNearNamesAreChosenAlphabetically() {
         assertThat(NearestName.of("abcd", List.of("abce", "abcc"))).contains("abcc");
     }
 }
