@@ -9,5 +9,5 @@ WITH due AS (
         FOR UPDATE SKIP LOCKED)
     RETURNING *
 )
-INSERT INTO public.outbox (id, aggregate_type, aggregate_id, event_type, payload)
-SELECT id, aggregate_type, aggregate_id, event_type, payload FROM moved ORDER BY due_at
+INSERT INTO public.outbox (id, aggregate_type, aggregate_id, event_type, payload, headers)
+SELECT id, aggregate_type, aggregate_id, event_type, payload, headers FROM moved ORDER BY due_at

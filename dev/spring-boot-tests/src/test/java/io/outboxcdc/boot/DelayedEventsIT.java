@@ -1,12 +1,19 @@
 package io.outboxcdc.boot;
 
+import io.micrometer.tracing.ScopedSpan;
+import io.micrometer.tracing.Tracer;
 import io.outboxcdc.client.outbox.Outbox;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.test.util.ReflectionTestUtils;
+import org.springframework.transaction.support.TransactionTemplate;
 
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -17,6 +24,7 @@ import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -40,7 +48,8 @@ class DelayedEventsIT {
             SqlScripts.bundled().withoutSlot().applyTo(connection);
         }
         database.execute("CREATE SCHEMA orders; SET search_path = orders;"
-                + Files.readString(RESOURCES.resolve("db/migration/V3__delayed_events.sql")));
+                + Files.readString(RESOURCES.resolve("db/migration/V3__delayed_events.sql"))
+                + Files.readString(RESOURCES.resolve("db/migration/V4__delayed_event_headers.sql")));
         publishDue = Files.readString(RESOURCES.resolve("publish-due-events.sql"));
     }
 
@@ -89,5 +98,52 @@ class DelayedEventsIT {
     void anEventThatTheOutboxWouldRefuseCannotBeScheduled() {
         assertThatThrownBy(() -> database.update(SCHEDULE, "1 hour", "no topic", 1))
                 .hasMessageContaining("aggregate_type_check");
+    }
+
+    /** Compiles the example's class here, so that it runs on each version of Spring Boot. The tests' pool has auto-commit off. */
+    @Test
+    void aTimeoutIsCommittedInItsTraceWithoutAutoCommit(@TempDir Path classes) throws Exception {
+        String source = RESOURCES
+                .resolveSibling("java/com/example/orders/Timeouts.java")
+                .toString();
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(
+                                null,
+                                null,
+                                null,
+                                "-proc:none",
+                                "-cp",
+                                Program.classPath(),
+                                "-d",
+                                classes.toString(),
+                                source))
+                .isZero();
+        ClassLoader original = Thread.currentThread().getContextClassLoader();
+        try (var loader = new URLClassLoader(
+                new URL[] {classes.toUri().toURL(), RESOURCES.toUri().toURL()}, original)) {
+            Thread.currentThread().setContextClassLoader(loader);
+            assertTimeoutIsPublished(loader.loadClass("com.example.orders.Timeouts"));
+        } finally {
+            Thread.currentThread().setContextClassLoader(original);
+        }
+    }
+
+    private void assertTimeoutIsPublished(Class<?> type) {
+        try (var context = Application.on(
+                        url, Application.WITHOUT_JPA, "spring.flyway.enabled=false", "orders.reservation-timeout=0s")
+                .sources(type)
+                .run()) {
+            Object timeouts = context.getBean(type);
+            ScopedSpan span = context.getBean(Tracer.class).startScopedSpan("order");
+            context.getBean(TransactionTemplate.class)
+                    .executeWithoutResult(status -> ReflectionTestUtils.invokeMethod(timeouts, "start", 7L));
+            span.end();
+
+            assertThat(CompletableFuture.runAsync(() -> ReflectionTestUtils.invokeMethod(timeouts, "publishDue")))
+                    .succeedsWithin(Program.PATIENCE);
+
+            assertThat(database.queryForObject("SELECT headers ->> 'traceparent' FROM outbox", String.class))
+                    .contains(span.context().traceId());
+        }
     }
 }
