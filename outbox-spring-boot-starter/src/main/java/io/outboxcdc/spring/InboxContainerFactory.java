@@ -68,7 +68,7 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
         rules.check(endpoint, effective);
         String group = String.valueOf(effective.get(ConsumerConfig.GROUP_ID_CONFIG));
         AtomicReference<ContainerRules> built = new AtomicReference<>();
-        ConcurrentMessageListenerContainer<byte[], byte[]> container =
+        InboxContainer container =
                 createAttached(endpoint, groups.named(group).receiver(), () -> Objects.requireNonNull(built.get()));
         ContainerProperties properties = container.getContainerProperties();
         Object listener = Objects.requireNonNull(properties.getMessageListener());
@@ -92,17 +92,24 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
      * when it is created.
      */
     @SuppressWarnings("unchecked") // The proxy has the record types of the factory that it wraps.
-    private synchronized ConcurrentMessageListenerContainer<byte[], byte[]> createAttached(
+    private synchronized InboxContainer createAttached(
             KafkaListenerEndpoint endpoint, InboxReceiver receiver, Supplier<ContainerRules> checks) {
         ConsumerFactory<? super byte[], ? super byte[]> shared = Objects.requireNonNull(getConsumerFactory());
         ProxyFactory attaching = new ProxyFactory(shared);
         attaching.addAdvice(new AttachedConsumers((ConsumerFactory<byte[], byte[]>) shared, receiver, checks));
         setConsumerFactory((ConsumerFactory<byte[], byte[]>) attaching.getProxy());
         try {
-            return super.createListenerContainer(endpoint);
+            return (InboxContainer) super.createListenerContainer(endpoint);
         } finally {
             setConsumerFactory(shared);
         }
+    }
+
+    @Override
+    protected InboxContainer createContainerInstance(KafkaListenerEndpoint endpoint) {
+        return new InboxContainer(
+                Objects.requireNonNull(getConsumerFactory()),
+                super.createContainerInstance(endpoint).getContainerProperties());
     }
 
     private static boolean declaresPayloadType(KafkaListenerEndpoint endpoint) {

@@ -5,7 +5,9 @@ import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.ReceiverContext;
 import io.outboxcdc.client.inbox.InboxMessage;
 import io.outboxcdc.client.inbox.MessageHandler;
+import io.outboxcdc.client.internal.Admission;
 import io.outboxcdc.client.internal.MessageTrace;
+import org.apache.kafka.common.TopicPartition;
 import org.springframework.kafka.support.KafkaUtils;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -14,22 +16,25 @@ import org.springframework.util.Assert;
 import java.sql.Connection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Calls the listener of one consumer group that subscribes to a message's topic, within the message's trace. */
-final class InboxDispatcher implements MessageHandler, MessageTrace.EnteredByHandler, AutoCloseable {
+final class InboxDispatcher implements MessageHandler, Admission, MessageTrace.EnteredByHandler, AutoCloseable {
 
     final LongAdder skipped = new LongAdder();
     final LongAdder filtered = new LongAdder();
 
     private final String group;
     private final ObservationRegistry observations;
+    private final WorkerConnections connections;
     private final List<InboxEndpoint> endpoints = new CopyOnWriteArrayList<>();
 
-    InboxDispatcher(String group, ObservationRegistry observations) {
+    InboxDispatcher(String group, ObservationRegistry observations, WorkerConnections connections) {
         this.group = group;
         this.observations = observations;
+        this.connections = connections;
     }
 
     synchronized void add(InboxEndpoint endpoint) {
@@ -46,17 +51,43 @@ final class InboxDispatcher implements MessageHandler, MessageTrace.EnteredByHan
     }
 
     boolean isActive() {
-        return endpoints.stream().anyMatch(InboxEndpoint::isActive);
+        return endpoints.stream().anyMatch(endpoint -> endpoint.container().isActive());
+    }
+
+    /** A message without a listener is accepted, so that it fails visibly. */
+    @Override
+    public boolean accepts(TopicPartition partition) {
+        return endpointOf(partition)
+                .map(endpoint -> endpoint.container().accepts(partition))
+                .orElse(true);
+    }
+
+    @Override
+    public Optional<Runnable> admit(TopicPartition partition) {
+        Runnable release = connections.acquire();
+        Optional<Runnable> end = endpointOf(partition)
+                .map(endpoint -> endpoint.container().beginAttempt(partition))
+                .orElseGet(() -> ALWAYS.admit(partition));
+        if (end.isEmpty()) {
+            release.run();
+        }
+        return end.map(attempt -> () -> {
+            release.run();
+            attempt.run();
+        });
+    }
+
+    private Optional<InboxEndpoint> endpointOf(TopicPartition partition) {
+        return endpoints.stream().filter(each -> each.subscribesTo(partition)).findFirst();
     }
 
     @Override
     @SuppressWarnings("try") // The try block never references its trace resource.
     public void handle(Connection connection, InboxMessage message) throws Exception {
-        InboxEndpoint endpoint = endpoints.stream()
-                .filter(each -> each.subscribesTo(message))
-                .findFirst()
+        InboxEndpoint endpoint = endpointOf(new TopicPartition(message.topic(), message.partition()))
                 .orElseThrow(() -> new IllegalStateException(
                         "No listener of group '" + group + "' subscribes to " + message.topic() + "."));
+        connections.watchForNesting();
         // The source of the GROUP_ID header, which the container sets on its own threads only.
         KafkaUtils.setConsumerGroupId(group);
         Observation observation = observe(message);

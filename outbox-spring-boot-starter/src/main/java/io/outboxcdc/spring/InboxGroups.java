@@ -36,6 +36,7 @@ final class InboxGroups implements DisposableBean {
 
     private final DataSource dataSource;
     private final DataSource transactions;
+    private final WorkerConnections connections;
     private final OutboxProperties.Inbox properties;
     private final ObservationRegistry observations;
     private final List<Observer> observers;
@@ -50,6 +51,7 @@ final class InboxGroups implements DisposableBean {
             List<Observer> observers) {
         this.dataSource = database.dataSource();
         this.transactions = new ManagedTransactions(dataSource, database.manager());
+        this.connections = new WorkerConnections(dataSource, properties.workers());
         this.properties = properties;
         this.observations = observations;
         this.observers = observers;
@@ -68,12 +70,13 @@ final class InboxGroups implements DisposableBean {
 
     private Group create(String name) {
         TableName table = TableName.parse(properties.table());
-        InboxDispatcher dispatcher = new InboxDispatcher(name, observations);
+        InboxDispatcher dispatcher = new InboxDispatcher(name, observations, connections);
         InboxReceiver receiver = InboxReceiver.of(
                 transactions, Inbox.of(name, table), properties.retry().policy(), dispatcher);
         String subject = "Inbox consumer '" + name + "' cannot ";
         if (properties.workers() > 0) {
             workers.add(receiver.startWorkers(properties.workers(), dispatcher::isActive));
+            connections.report(workers.size());
         } else {
             schedule(RETRY_POLL, LATEST_FIRST_RUN_MILLIS, subject + "retry stored messages.", () -> {
                 boolean more = true;

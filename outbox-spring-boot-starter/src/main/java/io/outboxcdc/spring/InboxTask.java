@@ -1,5 +1,6 @@
 package io.outboxcdc.spring;
 
+import io.outboxcdc.client.internal.DatabaseError;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.core.NestedExceptionUtils;
@@ -40,6 +41,9 @@ final class InboxTask implements Runnable {
 
     /** Leaves out the statement of a batch and the server's detail lines, which quote payloads. */
     static String describe(Throwable failure) {
+        if (DatabaseError.of(failure) == DatabaseError.POOL_EXHAUSTED) {
+            return DatabaseError.POOL_EXHAUSTED.description() + ".";
+        }
         Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
         boolean undefinedTable = cause instanceof SQLException sql && "42P01".equals(sql.getSQLState());
         return cause.toString().lines().findFirst().orElse("")

@@ -1,5 +1,6 @@
 package io.outboxcdc.spring;
 
+import io.outboxcdc.client.internal.DatabaseError;
 import io.outboxcdc.sql.TableName;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -45,7 +46,7 @@ final class StoredMessages {
         return Optional.ofNullable(counts);
     }
 
-    /** Whether the last {@link #refresh} succeeded. */
+    /** Whether the last {@link #refresh} succeeded, not counting one that found the pool exhausted. */
     boolean isReadable() {
         return readable;
     }
@@ -57,7 +58,10 @@ final class StoredMessages {
                     .get(0);
             readable = true;
         } catch (RuntimeException e) {
-            readable = false;
+            // A busy pool says nothing about the inbox.
+            if (DatabaseError.of(e) != DatabaseError.POOL_EXHAUSTED) {
+                readable = false;
+            }
             throw e;
         }
     }

@@ -1,9 +1,8 @@
 package io.outboxcdc.boot;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -54,9 +53,10 @@ class ListenerFailureIT extends ListenerFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {Application.WITHOUT_JPA, "spring.autoconfigure.exclude="})
-    void neitherALostConnectionNorAnAfterCommitFailureIsAnAttempt(String manager, CapturedOutput log) {
-        start(Failing.class, manager, "outbox.inbox.retry.max-attempts=1");
+    @CsvSource({"false, 0", "false, 4", "true, 0", "true, 4"})
+    void neitherALostConnectionNorAnAfterCommitFailureIsAnAttempt(boolean jpa, int workers, CapturedOutput log) {
+        String manager = jpa ? "spring.autoconfigure.exclude=" : Application.WITHOUT_JPA;
+        start(Failing.class, manager, "outbox.inbox.workers=" + workers, "outbox.inbox.retry.max-attempts=1");
 
         List.of("in listener", "in commit", "after commit", "last").forEach(item -> place("k", item));
 
@@ -66,9 +66,9 @@ class ListenerFailureIT extends ListenerFixture {
         assertThat(log).containsPattern("afterCommit.*ArithmeticException").doesNotContain("secret", "outboxctl inbox");
     }
 
-    @Test
-    void causesAndFramesAreStoredAndMessagesAreNotLogged(CapturedOutput log) {
-        start(Failing.class, "outbox.inbox.retry.max-attempts=2");
+    @WithAndWithoutWorkers
+    void causesAndFramesAreStoredAndMessagesAreNotLogged(String mode, CapturedOutput log) {
+        start(Failing.class, mode, "outbox.inbox.retry.max-attempts=2");
 
         place("k", "wrapped");
 

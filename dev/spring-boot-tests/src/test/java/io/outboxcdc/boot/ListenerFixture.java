@@ -17,9 +17,13 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -71,8 +75,13 @@ abstract class ListenerFixture {
     }
 
     void start(Class<?> listener, String... properties) {
+        context = instance(listener, properties);
+    }
+
+    /** Starts a further instance of the application, which the caller closes. */
+    ConfigurableApplicationContext instance(Class<?> listener, String... properties) {
         prepare();
-        context = Application.on(
+        return Application.on(
                         url,
                         Application.WITHOUT_JPA,
                         "topic=" + topic,
@@ -109,6 +118,32 @@ abstract class ListenerFixture {
             record.headers().add("eventType", "OrderPlaced".getBytes(StandardCharsets.UTF_8));
             assertThat(fresh.send(record)).succeedsWithin(Program.PATIENCE);
         }
+    }
+
+    /** Sends the numbers from 0 to {@code messages - 1}, each with its remainder as the key. */
+    void burst(int messages, int keys) {
+        prepare();
+        try (var batching = new KafkaProducer<>(
+                Map.of("bootstrap.servers", servers), new StringSerializer(), new StringSerializer())) {
+            List<Future<?>> sent = new ArrayList<>();
+            for (int number = 0; number < messages; number++) {
+                var record = new ProducerRecord<>(topic, "k" + number % keys, Integer.toString(number));
+                record.headers().add("id", UUID.randomUUID().toString().getBytes(StandardCharsets.UTF_8));
+                sent.add(batching.send(record));
+            }
+            sent.forEach(future -> assertThat(future).succeedsWithin(Program.PATIENCE));
+        }
+    }
+
+    /** Waits until each number of a {@link #burst} has one effect, and checks the order per key. */
+    void awaitBurst(int messages, int keys) {
+        eventually(() -> assertThat(column("SELECT count(*) FROM effect")).containsExactly("" + messages));
+        assertThat(database.queryForList(
+                        "SELECT text::int FROM effect ORDER BY text::int % " + keys + ", seq", Integer.class))
+                .isEqualTo(IntStream.range(0, messages)
+                        .boxed()
+                        .sorted(Comparator.comparing(number -> number % keys))
+                        .toList());
     }
 
     void cancel(String key) {

@@ -6,7 +6,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
 import org.springframework.kafka.listener.MessageListenerContainer;
@@ -43,7 +42,7 @@ class RoundTripsIT extends ListenerFixture {
 
         @KafkaListener(
                 id = "listener",
-                groupId = TOPIC + "${group:}",
+                groupId = TOPIC,
                 topics = TOPIC,
                 autoStartup = "false",
                 containerFactory = INBOX)
@@ -76,11 +75,9 @@ class RoundTripsIT extends ListenerFixture {
         startWith(Duration.ZERO, 1, manager);
         fill(40);
 
-        assertThat(usualRoundTrips(consume(context, "plain", 40, 1))).isEqualTo(2);
+        assertThat(usualRoundTrips(consume("plain", 40, 1))).isEqualTo(2);
         List<String> inboxes = HAS_INBOX_CONSUMER ? List.of("listener", "consumer") : List.of("listener");
-        assertThat(inboxes)
-                .map(name -> usualRoundTrips(consume(context, name, 40, 1)))
-                .containsOnly(3);
+        assertThat(inboxes).map(name -> usualRoundTrips(consume(name, 40, 1))).containsOnly(3);
         assertThat(column("SELECT max(next_offset) FROM inbox_offset GROUP BY consumer"))
                 .hasSameSizeAs(inboxes)
                 .containsOnly("40");
@@ -100,7 +97,7 @@ class RoundTripsIT extends ListenerFixture {
         startWith(Duration.ZERO, 1, Application.WITHOUT_JPA);
         fill(600);
 
-        assertThat(usualRoundTrips(consume(context, "consumer", 600, 600))).isOne();
+        assertThat(usualRoundTrips(consume("consumer", 600, 600))).isOne();
         assertThat(column("SELECT count(*) FROM effect")).containsExactly("600");
     }
 
@@ -108,33 +105,15 @@ class RoundTripsIT extends ListenerFixture {
     @Tag("benchmark")
     void printsTheRatesAtTwoMilliseconds() {
         startWith(Duration.ofMillis(2), 100, Application.WITHOUT_JPA);
-        try (ConfigurableApplicationContext parallel = withWorkers(16)) {
-            for (String round : List.of("Warm-up", "Round 1", "Round 2", "Round 3")) {
-                fill(1_000);
-                double plain = rate(consume(context, "plain", 1_000, 100));
-                double listener = rate(consume(context, "listener", 1_000, 100));
-                double workers = rate(consume(parallel, "listener", 1_000, 100));
-                double consumer = rate(consume(context, "consumer", 1_000, 100));
-                System.out.printf(
-                        "%s: plain %.0f messages/s; times that: listener %.2f, 16 workers %.2f, InboxConsumer %.2f%n",
-                        round, plain, listener / plain, workers / plain, consumer / plain);
-            }
+        for (String round : List.of("Warm-up", "Round 1", "Round 2", "Round 3")) {
+            fill(500);
+            double plain = rate(consume("plain", 500, 100));
+            double listener = rate(consume("listener", 500, 100));
+            double consumer = rate(consume("consumer", 500, 100));
+            System.out.printf(
+                    "%s: plain %.0f messages/s; times that: listener %.2f, InboxConsumer %.2f%n",
+                    round, plain, listener / plain, consumer / plain);
         }
-    }
-
-    private ConfigurableApplicationContext withWorkers(int workers) {
-        return Application.on(
-                        RoundTripSockets.url(url, Duration.ofMillis(2)),
-                        Application.WITHOUT_JPA,
-                        "topic=" + topic,
-                        "group=workers",
-                        "outbox.inbox.workers=" + workers,
-                        "spring.datasource.hikari.maximum-pool-size=" + (workers + 2),
-                        "spring.flyway.enabled=false",
-                        "spring.kafka.bootstrap-servers=" + servers,
-                        "spring.kafka.consumer.max-poll-records=100")
-                .sources(Listeners.class)
-                .run();
     }
 
     private static double rate(List<Call> calls) {
@@ -154,9 +133,8 @@ class RoundTripsIT extends ListenerFixture {
         IntStream.range(0, messages).parallel().forEach(key -> place("k" + key % 100, "book"));
     }
 
-    private List<Call> consume(
-            ConfigurableApplicationContext application, String contender, int messages, int recordsPerPoll) {
-        Listeners listeners = application.getBean(Listeners.class);
+    private List<Call> consume(String contender, int messages, int recordsPerPoll) {
+        Listeners listeners = context.getBean(Listeners.class);
         listeners.calls().clear();
         Runnable stop;
         if (contender.equals("consumer")) {
@@ -174,7 +152,7 @@ class RoundTripsIT extends ListenerFixture {
             stop = consumer::close;
         } else {
             MessageListenerContainer container = Objects.requireNonNull(
-                    application.getBean(KafkaListenerEndpointRegistry.class).getListenerContainer(contender));
+                    context.getBean(KafkaListenerEndpointRegistry.class).getListenerContainer(contender));
             container.start();
             stop = container::stop;
         }

@@ -1,96 +1,148 @@
 package io.outboxcdc.client.inbox;
 
-import io.outboxcdc.sql.internal.task.Jdbc;
+import org.apache.kafka.common.TopicPartition;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
 /**
- * Finds and locks the lanes that have a message due. A lane is the queue of stored messages with one topic and key.
- * Locking its first message locks the lane. Every method runs in the caller's transaction.
+ * Finds the lanes that have a message due, in transactions of its own.
+ *
+ * <p>A failed attempt is rolled back before it is recorded, so its message is briefly unlocked and still due. Another instance
+ * recognizes it as {@linkplain LaneHead#touched touched} and postpones it. The record of the failure then sets the real time.
  */
 final class DueLanes {
-
     /** Lane ids are version 3 UUIDs (RFC 9562), so none equals the lowest or the highest UUID. */
     static final UUID BEFORE_ALL = new UUID(0, 0);
 
     private static final UUID AFTER_ALL = new UUID(-1, -1);
 
-    /**
-     * Locks lanes whose first message has no attempts. The query skips through the index one lane at a time, because any number
-     * of messages can be queued after a failed one. Such queued messages have no attempts either, so the query also checks that
-     * the message is the first of its lane. It writes {@code attempts < 1} instead of {@code = 0} to keep the planner from
-     * rescanning the partial index of new messages for each lane.
-     */
-    private static final String LOCK_NEW = """
-            WITH RECURSIVE newcomer AS (
-                (SELECT seq, lane FROM %1$s
-                    WHERE consumer = ? AND attempts = 0 AND lane > ? AND lane <= ? ORDER BY lane, seq LIMIT 1)
-                UNION ALL
-                SELECT next.seq, next.lane FROM newcomer CROSS JOIN LATERAL (
-                    SELECT seq, lane FROM %1$s
-                    WHERE consumer = ? AND attempts = 0 AND lane > newcomer.lane AND lane <= ?
-                    ORDER BY lane, seq LIMIT 1) AS next)
-            SELECT m.lane FROM newcomer JOIN %1$s m ON m.seq = newcomer.seq
-            WHERE m.state = 'waiting' AND m.attempts < 1
-                AND newcomer.seq = (SELECT seq FROM %1$s
-                    WHERE consumer = ? AND lane BETWEEN newcomer.lane AND newcomer.lane ORDER BY lane, seq LIMIT 1)
-            LIMIT ? FOR UPDATE OF m SKIP LOCKED""";
+    /** How long a failure can take to be recorded, and so how long the message of a crashed instance waits. */
+    private static final long POSTPONEMENT_MILLIS = 5_000;
 
-    private static final String LOCK_FAILED = """
-            SELECT lane FROM %1$s AS failed
-            WHERE consumer = ? AND state = 'waiting' AND attempts > 0
-                AND next_attempt_at %2$s now() + ? * interval '1 millisecond'
-                AND seq = (SELECT first.seq FROM %1$s AS first
-                    WHERE first.consumer = failed.consumer AND first.lane BETWEEN failed.lane AND failed.lane
-                    ORDER BY first.lane, first.seq LIMIT 1)
-            ORDER BY next_attempt_at LIMIT ? FOR UPDATE OF failed SKIP LOCKED""";
+    /** Skips through the index one lane at a time, because any number of new messages can be queued after a failed one. */
+    private static final String NEW_LANES = """
+            (SELECT lane, seq FROM %1$s WHERE consumer = ? AND attempts = 0 AND lane > ? AND lane <= ?
+                ORDER BY lane, seq LIMIT 1)
+            UNION ALL
+            SELECT next.* FROM candidate CROSS JOIN LATERAL (
+                SELECT lane, seq FROM %1$s WHERE consumer = ? AND attempts = 0 AND lane > candidate.lane AND lane <= ?
+                ORDER BY lane, seq LIMIT 1) AS next""";
 
+    private static final String FAILED_LANES = """
+            SELECT lane, seq FROM %1$s
+            WHERE consumer = ? AND state = 'waiting' AND attempts > 0 AND next_attempt_at %2$s now() + ? * interval '1 millisecond'
+            ORDER BY next_attempt_at""";
+
+    /** Keeps the candidates that are first in their lane, and neither postponed, excluded nor locked. */
+    private static final String HEADS = """
+            WITH RECURSIVE candidate AS (%2$s)
+            SELECT head.lane, head.seq, version, topic, record_partition, touched FROM candidate CROSS JOIN LATERAL (
+                SELECT lane, seq, ctid AS row_id, xmin::text AS version, topic, record_partition, state, next_attempt_at, %3$s AS touched
+                FROM %1$s WHERE consumer = ? AND lane BETWEEN candidate.lane AND candidate.lane ORDER BY lane, seq LIMIT 1) AS head
+            WHERE CASE
+                WHEN head.seq <> candidate.seq OR state <> 'waiting' THEN false
+                WHEN next_attempt_at BETWEEN clock_timestamp() AND clock_timestamp() + ? * interval '1 millisecond' THEN false
+                WHEN head.seq = ANY (?::bigint[]) OR topic || '-' || record_partition = ANY (?::text[]) THEN false
+                WHEN touched THEN EXISTS (SELECT FROM %1$s WHERE ctid = head.row_id FOR UPDATE SKIP LOCKED)
+                ELSE true END
+            LIMIT ?""";
+
+    /** Selects the candidates, with the columns {@code lane} and {@code seq}. */
+    private record Candidates(String sql, List<Object> values) {}
+
+    private final InboxContext context;
+    private final boolean postponeTouched;
     private final String consumer;
-    private final String messageTable;
-    private final long longestDelayMillis;
+    private final String table;
 
-    DueLanes(Inbox inbox, RetryPolicy retry) {
-        this.consumer = inbox.consumer();
-        this.messageTable = inbox.table().related("message").sql();
-        this.longestDelayMillis = retry.longestDelayMillis();
+    /** @param postponeTouched false for batches, whose rollback also touches messages that did not fail */
+    DueLanes(InboxContext context, boolean postponeTouched) {
+        this.context = context;
+        this.postponeTouched = postponeTouched;
+        this.consumer = context.inbox().consumer();
+        this.table = context.inbox().table().related("message").sql();
     }
 
-    /** Locks lanes whose first message has no attempts yet, starting after the given lane and wrapping around. */
-    List<UUID> lockNew(Connection connection, UUID after, int limit) throws SQLException {
-        List<UUID> locked = new ArrayList<>(lockNew(connection, after, AFTER_ALL, limit));
-        if (locked.size() < limit) {
-            locked.addAll(lockNew(connection, BEFORE_ALL, after, limit - locked.size()));
-        }
-        return locked;
-    }
-
-    private List<UUID> lockNew(Connection connection, UUID after, UUID upTo, int limit) throws SQLException {
-        return lanes(
-                connection, LOCK_NEW.formatted(messageTable), consumer, after, upTo, consumer, upTo, consumer, limit);
+    /** Finds lanes whose first message has no attempts yet, starting after the query's lane and wrapping around. */
+    LaneScheduler.Page findNew(LaneScheduler.Query query) throws SQLException {
+        Candidates later = newLanes(query.after(), AFTER_ALL);
+        return find(
+                query,
+                query.after().equals(BEFORE_ALL)
+                        ? List.of(later)
+                        : List.of(later, newLanes(BEFORE_ALL, query.after())));
     }
 
     /**
-     * Locks lanes whose first message is due for a retry, most overdue first. A retry time beyond the maximum delay
+     * Finds lanes whose first message is due for a retry, most overdue first. A retry time beyond the maximum delay
      * also counts as due, because it means that the database's clock moved back.
      */
-    List<UUID> lockFailed(Connection connection, int limit) throws SQLException {
-        List<UUID> locked = new ArrayList<>(lockFailed(connection, "<=", 0, limit));
-        if (locked.size() < limit) {
-            locked.addAll(lockFailed(connection, ">", longestDelayMillis, limit - locked.size()));
+    LaneScheduler.Page findFailed(LaneScheduler.Query query) throws SQLException {
+        return find(
+                query,
+                List.of(
+                        failedLanes("<=", 0),
+                        failedLanes(">", context.retry().longestDelayMillis() + POSTPONEMENT_MILLIS)));
+    }
+
+    private Candidates newLanes(UUID after, UUID upTo) {
+        return new Candidates(NEW_LANES.formatted(table), List.of(consumer, after, upTo, consumer, upTo));
+    }
+
+    private Candidates failedLanes(String comparison, long millis) {
+        return new Candidates(FAILED_LANES.formatted(table, comparison), List.of(consumer, millis));
+    }
+
+    private LaneScheduler.Page find(LaneScheduler.Query query, List<Candidates> sources) throws SQLException {
+        try (Transaction transaction = context.queue().begin()) {
+            long begin = System.nanoTime();
+            List<LaneHead> heads = new ArrayList<>();
+            for (Candidates candidates : sources) {
+                if (heads.size() < query.limit()) {
+                    addHeads(transaction.connection(), candidates, query, heads);
+                }
+            }
+            long nanos = System.nanoTime() - begin;
+            List<LaneHead> touched = heads.stream().filter(LaneHead::touched).toList();
+            if (postponeTouched && !touched.isEmpty()) {
+                new LaneLocks(context.inbox())
+                        .postpone(touched, POSTPONEMENT_MILLIS)
+                        .run(transaction.connection());
+                heads.removeAll(touched);
+                transaction.commit();
+            } else {
+                transaction.rollBack();
+            }
+            return new LaneScheduler.Page(heads, nanos);
         }
-        return locked;
     }
 
-    private List<UUID> lockFailed(Connection connection, String comparison, long millis, int limit)
+    private void addHeads(Connection connection, Candidates candidates, LaneScheduler.Query query, List<LaneHead> heads)
             throws SQLException {
-        return lanes(connection, LOCK_FAILED.formatted(messageTable, comparison), consumer, millis, limit);
+        List<Object> values = new ArrayList<>(candidates.values());
+        values.add(consumer);
+        values.add(POSTPONEMENT_MILLIS);
+        values.add(query.reserved().stream().mapToLong(Long::longValue).toArray());
+        values.add(query.suspended().stream()
+                .map(each -> each.topic() + "-" + each.partition())
+                .toArray(String[]::new));
+        values.add(query.limit() - heads.size());
+        String sql = HEADS.formatted(table, candidates.sql(), LaneHead.TOUCHED);
+        IndexPlans.around(new RoundTrip().query(sql, values, row -> heads.add(head(row))))
+                .run(connection);
     }
 
-    private static List<UUID> lanes(Connection connection, String query, Object... values) throws SQLException {
-        return Jdbc.list(connection, query, row -> row.getObject(1, UUID.class), values);
+    private static LaneHead head(ResultSet row) throws SQLException {
+        return new LaneHead(
+                row.getObject("lane", UUID.class),
+                row.getLong("seq"),
+                row.getString("version"),
+                new TopicPartition(row.getString("topic"), row.getInt("record_partition")),
+                row.getBoolean("touched"));
     }
 }

@@ -8,13 +8,15 @@ import java.util.List;
 final class FailureSearch {
 
     private final LaneScheduler lanes;
-    private final LaneScheduler.BatchBounds bounds;
+    private final List<LaneHead> heads;
+    private final int limit;
     private long end = Long.MAX_VALUE;
     private @Nullable Culprit culprit;
 
-    FailureSearch(LaneScheduler lanes) {
+    FailureSearch(LaneScheduler lanes, List<LaneHead> heads) {
         this.lanes = lanes;
-        this.bounds = lanes.next();
+        this.heads = heads;
+        this.limit = lanes.batchSize();
     }
 
     /** The message that caused the failure, and its exception. */
@@ -24,8 +26,14 @@ final class FailureSearch {
         return lanes;
     }
 
-    LaneScheduler.BatchBounds bounds() {
-        return bounds;
+    /** The batch's lanes, which stay reserved until the search ends. */
+    List<LaneHead> heads() {
+        return heads;
+    }
+
+    /** The maximum number of messages in the batch. */
+    int limit() {
+        return limit;
     }
 
     /** The exclusive upper bound on {@code seq} for the next try. */

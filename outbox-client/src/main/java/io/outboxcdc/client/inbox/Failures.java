@@ -1,5 +1,6 @@
 package io.outboxcdc.client.inbox;
 
+import io.outboxcdc.client.internal.DatabaseError;
 import org.jspecify.annotations.Nullable;
 
 import java.lang.System.Logger;
@@ -51,17 +52,19 @@ final class Failures {
                         + " {5}. See outboxctl inbox list --include-retrying --errors.",
                 consumer,
                 Integer.toString(attempt),
-                message.id(),
+                // The id is the producer's text, and must not start a log line or control a terminal.
+                message.id().replaceAll("\\p{Cc}", "?"),
                 message.place(),
                 StackTraces.summary(reason),
                 consequence);
     }
 
-    static void logOutage(String consumer, long delayMillis, Exception failure) {
+    static void logDatabaseError(String consumer, long delayMillis, Exception failure) {
         LOG.log(
                 Level.WARNING,
-                "Consumer {0}: the database is unavailable; retrying in {1} ms. {2}{3}",
+                "Consumer {0}: {1}; retrying in {2} ms. {3}{4}",
                 consumer,
+                DatabaseError.of(failure).description(),
                 Long.toString(delayMillis),
                 firstLine(failure),
                 remedy(failure));

@@ -81,11 +81,18 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
         }
         MessageStore store = new MessageStore(settings.inbox, settings.retry);
         InboxContext context = new InboxContext(
-                settings.dataSource, settings.inbox, settings.retry, store, settings.handler, counters, () -> aborted);
+                settings.dataSource,
+                new QueueTransactions(settings.dataSource),
+                settings.inbox,
+                settings.retry,
+                store,
+                settings.handler,
+                counters,
+                () -> aborted);
         boolean interrupted = false;
         try (DeadLetterSink deadLetterSink = DeadLetterSink.of(settings);
                 Workers workers = Workers.start(
-                        settings.workers, context, new InboxProcessor(context, deadLetterSink), () -> true);
+                        settings.workers, context, InboxProcessor.batching(context, deadLetterSink), () -> true);
                 // Declared last and so closed first, which releases the partitions while a worker is still finishing.
                 KafkaConsumer<byte[], byte[]> kafka = new KafkaConsumer<>(
                         ConsumerSettings.forConsumer(settings.kafka, settings.inbox.consumer()),
@@ -130,7 +137,7 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
                 return;
             } catch (SQLException | RuntimeException e) {
                 counters.databaseTroubles.increment();
-                Failures.logOutage(settings.inbox.consumer(), backoff.begin(), e);
+                Failures.logDatabaseError(settings.inbox.consumer(), backoff.begin(), e);
                 partitions.rewind(records);
                 continue;
             }

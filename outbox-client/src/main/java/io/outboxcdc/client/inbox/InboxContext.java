@@ -1,5 +1,7 @@
 package io.outboxcdc.client.inbox;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 
@@ -10,6 +12,7 @@ import javax.sql.DataSource;
  */
 record InboxContext(
         DataSource dataSource,
+        QueueTransactions queue,
         Inbox inbox,
         RetryPolicy retry,
         MessageStore store,
@@ -25,5 +28,11 @@ record InboxContext(
             counters.parked.increment();
         }
         Failures.log(inbox.consumer(), message, attempts, reason, policy.consequence(attempts));
+    }
+
+    void recordFailure(Connection connection, StoredMessage stored, Throwable reason) throws SQLException {
+        if (store.fail(connection, stored, reason)) {
+            failed(stored.message(), stored.attempts() + 1, reason);
+        }
     }
 }

@@ -32,10 +32,16 @@ public final class InboxReceiver {
 
     private InboxReceiver(DataSource dataSource, Inbox inbox, RetryPolicy retry, MessageHandler handler) {
         this.context = new InboxContext(
-                dataSource, inbox, retry, new MessageStore(inbox, retry), handler, counters, () -> false);
+                dataSource,
+                new QueueTransactions(dataSource),
+                inbox,
+                retry,
+                new MessageStore(inbox, retry),
+                handler,
+                counters,
+                () -> false);
         this.withoutOffsets = receiver(Claims.withoutOffsets(inbox));
-        this.processor = new InboxProcessor(context, DeadLetterSink.NONE);
-        processor.limitToOneMessagePerTransaction();
+        this.processor = InboxProcessor.oneByOne(context);
     }
 
     /**

@@ -196,7 +196,7 @@ final class Intake {
         List<InboxMessage> toStore = new ArrayList<>();
         int handled;
         int fresh;
-        try (Transaction transaction = Transaction.begin(context.dataSource())) {
+        try (Transaction transaction = storeFirst ? context.queue().begin() : Transaction.begin(context.dataSource())) {
             Connection connection = transaction.connection();
             Set<UUID> held = new HashSet<>();
             List<InboxMessage> claimed = storeFirst

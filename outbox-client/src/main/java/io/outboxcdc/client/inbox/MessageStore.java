@@ -1,7 +1,5 @@
 package io.outboxcdc.client.inbox;
 
-import io.outboxcdc.sql.internal.task.Jdbc;
-
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -10,7 +8,7 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Timestamp;
 import java.time.Instant;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -31,8 +29,8 @@ final class MessageStore {
     private static final Instant FIRST_TIME = Instant.parse("-4000-01-01T00:00:00Z");
 
     private static final String HELD_LANES = """
-            SELECT id FROM unnest(?::uuid[]) AS asked (id)
-            WHERE EXISTS (SELECT FROM %s WHERE consumer = ? AND lane = asked.id)""";
+            SELECT id FROM unnest(?::uuid[]) AS asked (id) CROSS JOIN LATERAL (
+                SELECT FROM %s WHERE consumer = ? AND lane BETWEEN asked.id AND asked.id ORDER BY lane, seq LIMIT 1) AS head""";
 
     private static final String STORE = """
             INSERT INTO %s (consumer, message_id, lane, topic, record_partition, record_offset,
@@ -50,7 +48,7 @@ final class MessageStore {
             SELECT * FROM (
                 SELECT waiting.*, sum(bytes) OVER (ORDER BY seq) - bytes AS bytes_before
                 FROM unnest(?::uuid[]) AS locked (id) CROSS JOIN LATERAL (
-                    SELECT seq, lane, attempts, state = 'waiting' AND (attempts = 0 OR next_attempt_at <= now()
+                    SELECT ctid::text AS row_id, seq, lane, attempts, state = 'waiting' AND (attempts = 0 OR next_attempt_at <= now()
                             OR next_attempt_at > now() + ? * interval '1 millisecond') AS due,
                         message_id, topic, record_partition, record_offset, record_time, record_key, record_value,
                         header_names, header_values, coalesce(octet_length(record_value), 0)::bigint AS bytes
@@ -58,12 +56,13 @@ final class MessageStore {
                     ORDER BY lane, seq LIMIT ? FOR UPDATE) AS waiting) AS counted
             WHERE bytes_before < ? ORDER BY seq""";
 
-    private static final String REMOVE = "DELETE FROM %s WHERE seq = ANY (?::bigint[])";
+    private static final String REMOVE = "DELETE FROM %s WHERE ctid = ANY (?::tid[])";
 
+    /** Names the row by the columns of every index, so that any of them finds it directly. */
     private static final String FAIL = """
             UPDATE %s SET state = ?, attempts = ?, last_error = ?,
                 next_attempt_at = now() + ? * interval '1 millisecond'
-            WHERE seq = ?""";
+            WHERE seq = ? AND consumer = ? AND lane = ? AND message_id = ? AND attempts = ?""";
 
     private final String consumer;
 
@@ -84,11 +83,11 @@ final class MessageStore {
                 .distinct()
                 .map(UUID::toString)
                 .toArray(String[]::new);
-        return new RoundTrip()
+        return IndexPlans.around(new RoundTrip()
                 .query(
                         HELD_LANES.formatted(messageTable),
                         List.of(lanes, consumer),
-                        row -> held.add(row.getObject(1, UUID.class)));
+                        row -> held.add(row.getObject(1, UUID.class))));
     }
 
     /** Appends messages to their lanes. A message that is already stored keeps its position. */
@@ -140,21 +139,16 @@ final class MessageStore {
     /** Reads the first messages of each lane with a {@code seq} below {@code end}, in order, up to the byte limit. */
     List<StoredMessage> first(Connection connection, List<UUID> lanes, int perLane, long end) throws SQLException {
         Array ids = connection.createArrayOf("uuid", lanes.toArray());
-        String read = READ.formatted(messageTable);
-        return Jdbc.list(
-                connection,
-                read,
-                MessageStore::stored,
-                ids,
-                retry.longestDelayMillis(),
-                consumer,
-                end,
-                perLane,
-                MAX_BYTES);
+        List<Object> values = List.of(ids, retry.longestDelayMillis(), consumer, end, perLane, MAX_BYTES);
+        List<StoredMessage> messages = new ArrayList<>();
+        IndexPlans.around(new RoundTrip().query(READ.formatted(messageTable), values, row -> messages.add(stored(row))))
+                .run(connection);
+        return messages;
     }
 
-    private static StoredMessage stored(ResultSet row) throws SQLException {
+    static StoredMessage stored(ResultSet row) throws SQLException {
         return new StoredMessage(
+                row.getString("row_id"),
                 row.getLong("seq"),
                 row.getObject("lane", UUID.class),
                 row.getInt("attempts"),
@@ -174,19 +168,25 @@ final class MessageStore {
                 StoredHeaders.read(row));
     }
 
-    RoundTrip remove(Collection<Long> seqs) {
-        long[] array = seqs.stream().mapToLong(Long::longValue).toArray();
-        return new RoundTrip().add(REMOVE.formatted(messageTable), List.of(array), executed -> {});
+    /** Deletes messages that this transaction has locked. */
+    RoundTrip remove(List<StoredMessage> messages) {
+        Object rows = messages.stream().map(StoredMessage::rowId).toArray(String[]::new);
+        return IndexPlans.around(new RoundTrip().add(REMOVE.formatted(messageTable), List.of(rows), executed -> {}));
     }
 
-    /** Records a failed attempt. Returns false if the message is no longer stored. */
+    /** Records a failed attempt. Returns false if the message is no longer stored, or its attempts have changed. */
     boolean fail(Connection connection, StoredMessage stored, Throwable reason) throws SQLException {
         int attempts = stored.attempts() + 1;
+        IndexPlans.forTransaction(connection);
         try (PreparedStatement statement = connection.prepareStatement(FAIL.formatted(messageTable))) {
             statement.setString(1, state(attempts, reason));
             statement.setInt(2, attempts);
             statement.setLong(4, retry.delayMillis(attempts));
             statement.setLong(5, stored.seq());
+            statement.setString(6, consumer);
+            statement.setObject(7, stored.lane());
+            statement.setString(8, stored.message().id());
+            statement.setInt(9, stored.attempts());
             return executeWithError(StackTraces.full(reason), 3, statement) > 0;
         }
     }

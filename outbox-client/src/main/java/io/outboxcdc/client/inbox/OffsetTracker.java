@@ -114,7 +114,7 @@ final class OffsetTracker implements Claims {
             return Optional.of(stored);
         } catch (SQLException | RuntimeException e) {
             if (checkFailure == null) {
-                Failures.logOutage(inbox.consumer(), TimeUnit.NANOSECONDS.toMillis(CHECK_INTERVAL_NANOS), e);
+                Failures.logDatabaseError(inbox.consumer(), TimeUnit.NANOSECONDS.toMillis(CHECK_INTERVAL_NANOS), e);
             }
             checkFailure = e instanceof SQLException sql ? sql : new SQLException(e);
             return Optional.empty();

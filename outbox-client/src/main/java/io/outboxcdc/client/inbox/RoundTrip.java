@@ -1,5 +1,6 @@
 package io.outboxcdc.client.inbox;
 
+import io.outboxcdc.client.internal.Pipelining;
 import io.outboxcdc.sql.internal.task.Jdbc;
 
 import java.sql.Connection;
@@ -9,6 +10,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Statements that are sent to the database together. They run in order, each with its own snapshot under READ COMMITTED, and the first
@@ -26,15 +28,17 @@ final class RoundTrip {
         void read(ResultSet row) throws SQLException;
     }
 
-    private final List<String> statements = new ArrayList<>();
-    private final List<Object> parameters = new ArrayList<>();
-    private final List<ResultReader> readers = new ArrayList<>();
+    private record Step(String sql, List<Object> values, ResultReader reader) {}
+
+    private final List<Step> steps = new ArrayList<>();
 
     RoundTrip add(String sql, List<Object> values, ResultReader reader) {
-        statements.add(sql);
-        parameters.addAll(values);
-        readers.add(reader);
+        steps.add(new Step(sql, values, reader));
         return this;
+    }
+
+    RoundTrip add(String sql) {
+        return add(sql, List.of(), executed -> {});
     }
 
     RoundTrip query(String sql, List<Object> values, RowReader reader) {
@@ -48,18 +52,29 @@ final class RoundTrip {
     }
 
     RoundTrip then(RoundTrip following) {
-        statements.addAll(following.statements);
-        parameters.addAll(following.parameters);
-        readers.addAll(following.readers);
+        steps.addAll(following.steps);
         return this;
     }
 
     void run(Connection connection) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(String.join("; ", statements))) {
-            Jdbc.bind(statement, parameters.toArray());
+        if (Pipelining.isSupported(connection)) {
+            send(connection, steps);
+        } else {
+            for (Step step : steps) {
+                send(connection, List.of(step));
+            }
+        }
+    }
+
+    private static void send(Connection connection, List<Step> together) throws SQLException {
+        String sql = together.stream().map(Step::sql).collect(Collectors.joining("; "));
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            Jdbc.bind(
+                    statement,
+                    together.stream().flatMap(step -> step.values().stream()).toArray());
             statement.execute();
-            for (ResultReader reader : readers) {
-                reader.read(statement);
+            for (Step step : together) {
+                step.reader().read(statement);
                 statement.getMoreResults();
             }
         }

@@ -78,6 +78,7 @@ final class Transaction implements AutoCloseable {
     static int update(DataSource dataSource, String sql, int timeoutSeconds, Object... values) throws SQLException {
         try (Transaction transaction = begin(dataSource);
                 PreparedStatement statement = transaction.connection.prepareStatement(sql)) {
+            IndexPlans.forTransaction(transaction.connection);
             Jdbc.bind(statement, values);
             if (timeoutSeconds > 0) {
                 statement.setQueryTimeout(timeoutSeconds);

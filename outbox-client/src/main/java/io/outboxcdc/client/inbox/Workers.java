@@ -63,7 +63,7 @@ final class Workers implements AutoCloseable {
                 } catch (SQLException | RuntimeException e) {
                     counters.databaseTroubles.increment();
                     pause = backoff.begin();
-                    Failures.logOutage(consumer, pause, e);
+                    Failures.logDatabaseError(consumer, pause, e);
                 }
                 await(pause);
             }

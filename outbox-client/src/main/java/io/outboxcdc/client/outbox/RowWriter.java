@@ -1,5 +1,7 @@
 package io.outboxcdc.client.outbox;
 
+import io.outboxcdc.client.internal.Pipelining;
+import io.outboxcdc.sql.internal.task.Jdbc;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
@@ -29,10 +31,17 @@ final class RowWriter {
     /** The server holds a statement's parameters in memory together. */
     private static final long MAX_PAYLOAD_LENGTH = 16_000_000;
 
+    /** Reads the catalog, because the driver has no parameter metadata with {@code preferQueryMode=simple}. */
+    private static final String PAYLOAD_IS_BYTES = """
+            SELECT 'bytea'::regtype IN (t.oid, t.typbasetype) FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
+            WHERE a.attrelid = ?::regclass AND a.attname = 'payload'""";
+
+    private final String table;
     private final String insert;
     private volatile @Nullable Boolean payloadIsBytes;
 
     RowWriter(String table) {
+        this.table = table;
         this.insert =
                 "INSERT INTO " + table + " (id, aggregate_type, aggregate_id, event_type, payload, headers) VALUES ";
     }
@@ -67,6 +76,11 @@ final class RowWriter {
     private void execute(
             Connection connection, @Nullable AggregateLocks locks, List<OutboxRow> rows, boolean textAsBytes)
             throws SQLException {
+        if (locks != null && !Pipelining.isSupported(connection)) {
+            locks.acquire(connection);
+            execute(connection, null, rows, textAsBytes);
+            return;
+        }
         String sql = insert + String.join(", ", Collections.nCopies(rows.size(), ROW));
         try (PreparedStatement statement =
                 connection.prepareStatement(locks == null ? sql : locks.sql() + "; " + sql)) {
@@ -116,9 +130,8 @@ final class RowWriter {
                 || (!known
                         && texts.stream()
                                 .anyMatch(text -> OTHER_AS_BYTES.matcher(text).find()))) {
-            try (PreparedStatement statement = connection.prepareStatement(insert + ROW)) {
-                known = statement.getParameterMetaData().getParameterTypeName(5).equals("bytea");
-            }
+            known = Jdbc.first(connection, PAYLOAD_IS_BYTES, row -> row.getBoolean(1), table)
+                    .orElse(false);
             payloadIsBytes = known;
         }
         return known;

@@ -16,7 +16,9 @@ class FailureSearchTest {
     private final HandlerFailure atCommit = new HandlerFailure(new IllegalStateException("late"), true, false);
     private final HandlerFailure disconnected = new HandlerFailure(new IllegalStateException("gone"), false, true);
 
-    private final FailureSearch search = new FailureSearch(new LaneScheduler((connection, after, limit) -> List.of()));
+    private final FailureSearch search = new FailureSearch(
+            new LaneScheduler(query -> new LaneScheduler.Page(List.of(), 0), 500, partition -> true, System::nanoTime),
+            List.of());
 
     @Test
     void whatCameBeforeTheMessageThatThrewIsDoneFirst() {
@@ -63,7 +65,7 @@ class FailureSearchTest {
         InboxMessage message =
                 new InboxMessage("id", "topic", 0, 0, Instant.EPOCH, new byte[0], new byte[0], List.of());
         return LongStream.of(seqs)
-                .mapToObj(seq -> new StoredMessage(seq, new UUID(0, seq), 0, true, message))
+                .mapToObj(seq -> new StoredMessage("(0,1)", seq, new UUID(0, seq), 0, true, message))
                 .toList();
     }
 }

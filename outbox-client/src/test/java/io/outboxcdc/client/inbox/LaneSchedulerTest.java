@@ -1,9 +1,8 @@
 package io.outboxcdc.client.inbox;
 
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
-import java.lang.reflect.Proxy;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -15,12 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class LaneSchedulerTest {
 
-    private static final Connection NO_DATABASE = (Connection) Proxy.newProxyInstance(
-            LaneSchedulerTest.class.getClassLoader(),
-            new Class<?>[] {Connection.class},
-            (connection, method, arguments) -> {
-                throw new AssertionError(method + " is not for a scheduler to call");
-            });
+    private static final LaneHead HEAD = new LaneHead(new UUID(1, 1), 1, "1", new TopicPartition("orders", 0), false);
 
     private final AtomicLong nanos = new AtomicLong();
     private final AtomicInteger looks = new AtomicInteger();
@@ -41,9 +35,8 @@ class LaneSchedulerTest {
 
     @Test
     void whatIsNewIsFoundByTheNextLookWhenLooksAreShortOrFindSomething() throws SQLException {
-        for (LaneScheduler scheduler : List.of(
-                scheduler(Duration.ofMillis(2), List.of()),
-                scheduler(Duration.ofSeconds(2), List.of(new UUID(1, 1))))) {
+        for (LaneScheduler scheduler :
+                List.of(scheduler(Duration.ofMillis(2), List.of()), scheduler(Duration.ofSeconds(2), List.of(HEAD)))) {
             looks.set(0);
             look(scheduler);
             look(scheduler);
@@ -51,17 +44,30 @@ class LaneSchedulerTest {
         }
     }
 
-    private LaneScheduler scheduler(Duration look, List<UUID> found) {
+    @Test
+    void aLaneIsHandedOutAgainOnlyAfterItsRelease() throws SQLException {
+        LaneScheduler scheduler = scheduler(Duration.ZERO, List.of(HEAD));
+
+        assertThat(scheduler.reserve()).containsExactly(HEAD);
+        assertThat(scheduler.reserve()).isEmpty();
+
+        scheduler.release(List.of(HEAD));
+        assertThat(scheduler.reserve()).containsExactly(HEAD);
+    }
+
+    private LaneScheduler scheduler(Duration look, List<LaneHead> found) {
         return new LaneScheduler(
-                (connection, after, limit) -> {
+                query -> {
                     looks.incrementAndGet();
                     nanos.addAndGet(look.toNanos());
-                    return found;
+                    return new LaneScheduler.Page(found, look.toNanos());
                 },
+                1,
+                partition -> true,
                 nanos::get);
     }
 
     private static void look(LaneScheduler scheduler) throws SQLException {
-        scheduler.lock(NO_DATABASE, scheduler.next());
+        scheduler.release(scheduler.reserve());
     }
 }
