@@ -44,7 +44,7 @@ class AlertDetailsTest {
     }
 
     @Test
-    void besideDeadLettersNothingFlowsWithoutAReader() {
+    void aDeadLetterAlertDoesNotClaimDeliveryWhileTheSlotIsInactive() {
         assertThat(said(healthy().inactive(), AlertRule.DEAD_LETTERS, SLOT, false))
                 .startsWith("1 row in the last ten minutes. outboxctl deadletters list")
                 .contains("INACTIVE")
@@ -78,13 +78,13 @@ class AlertDetailsTest {
     }
 
     @Test
-    void anEndSaysHowItStandsAndAdvisesNothing() {
+    void aResolvedAlertShowsTheCurrentStateWithoutAdvice() {
         assertThat(said(healthy(), AlertRule.SLOT_INACTIVE, SLOT, true))
                 .isEqualTo("Now: OK, the connector is up to date. It holds 0 bytes of WAL.");
     }
 
     @Test
-    void theEndOfAFullDiskSaysHowMuchIsFreeAndWhoHoldsWal() {
+    void aResolvedDiskAlertShowsFreeSpaceAndWalHolders() {
         Map<String, String> shop = Map.of("database", "shop");
 
         assertThat(said(healthy().disk(60 * GB, GB), AlertRule.DISK_FULL_IN_MINUTES, shop, true))
@@ -104,7 +104,7 @@ class AlertDetailsTest {
     }
 
     @Test
-    void anEndThatIsAnotherFaultsBeginningSaysSo() {
+    void aResolvedAlertNamesTheFaultThatReplacesIt() {
         assertThat(said(
                         healthy().kafkaDown().unconfirmed(GB).standstill(Duration.ofMinutes(5)),
                         AlertRule.SLOT_INACTIVE,
@@ -116,12 +116,12 @@ class AlertDetailsTest {
     /** What would break: the word that all is well hides lost events. */
     @ParameterizedTest
     @EnumSource(names = {"SLOT_MISSING", "SLOT_LOST", "OFFSET_GAP", "OFFSET_AHEAD", "PUBLICATION_BROKEN"})
-    void anEndAfterWhichEventsMayBeMissingSaysHowToFindThem(AlertRule rule) {
+    void aResolvedAlertExplainsHowToFindMissingEvents(AlertRule rule) {
         assertThat(said(healthy(), rule, SLOT, true)).contains("may be missing", "outboxctl verify", "Now: OK");
     }
 
     @Test
-    void aKafkaThatTheMonitorAloneDoesNotReachIsNoCauseOfAFailedTask() {
+    void aFailedTaskIsNotBlamedOnKafkaWhenOnlyTheMonitorCannotReachIt() {
         Map<String, String> connector = Map.of("cluster", "main", "connector", "outbox");
         SampleBuilder failed =
                 healthy().taskFailure("PSQLException: Connection refused.").kafkaDown();
@@ -154,7 +154,7 @@ class AlertDetailsTest {
 
     /** What would break: each restart in vain calls people again. */
     @Test
-    void aTaskThatFailsForTheSameReasonIsNoneWhateverItsObjectsAreCalled() {
+    void aRepeatedTaskFailureIsNotNewWhenOnlyObjectNamesDiffer() {
         Map<String, String> connector = Map.of("cluster", "main", "connector", "outbox");
 
         assertThat(details(healthy().taskFailure("FutureTask@5e8c92f4 of client 0c1d-beef-77a0 was rejected"))

@@ -42,7 +42,7 @@ class StateFileTest {
     private Path folder;
 
     @Test
-    void whatWasWrittenIsRead() throws IOException {
+    void theStateRoundTrips() throws IOException {
         StateFile file = new StateFile(folder.resolve("state"));
         StateFile.State state = new StateFile.State(
                 Instant.parse("2026-03-01T12:00:00Z"),
@@ -79,7 +79,7 @@ class StateFileTest {
 
     /** What would break: after a change of version the monitor calls everybody once more, and has forgotten its restarts. */
     @Test
-    void ofAFileWithARuleThatThisVersionDoesNotHaveTheRestIsRead() throws IOException {
+    void anUnknownRuleInTheFileIsSkipped() throws IOException {
         Path path = folder.resolve("state");
         Alert lost = new Alert(AlertRule.SLOT_LOST, Map.of("slot", "outbox"), "", "", Instant.EPOCH, Optional.empty());
         Alert other = new Alert(AlertRule.LAG_HIGH, Map.of("slot", "outbox"), "", "", Instant.EPOCH, Optional.empty());
@@ -112,7 +112,7 @@ class StateFileTest {
 
     /** What would break: events are lost, the monitor is started anew, and nobody hears of it any more. */
     @Test
-    void whatWasWrongBetweenASlotAndItsConnectorIsKept() throws IOException {
+    void aMismatchBetweenSlotAndConnectorIsPersisted() throws IOException {
         String gap = "\"gap\":{\"slot\":{\"position\":9},\"offset\":{\"position\":5},\"madeAnew\":true}";
         Path path = Files.writeString(
                 folder.resolve("state"),
@@ -139,7 +139,7 @@ class StateFileTest {
     /** What would break: the monitor does not start, each time anew. */
     @ParameterizedTest
     @ValueSource(strings = {"", "null", "[]", "{\"form\":3}", "{\"form\":3,\"samples\":{}}", "{\"form\":3,\"sam"})
-    void aFileThatIsNotWholeIsNone(String content) throws IOException {
+    void aTruncatedFileIsIgnored(String content) throws IOException {
         Path path = Files.writeString(folder.resolve("state"), content);
 
         assertThat(new StateFile(path).read()).isEmpty();

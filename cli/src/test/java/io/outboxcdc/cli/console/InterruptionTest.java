@@ -26,7 +26,7 @@ class InterruptionTest {
     }
 
     @Test
-    void aFailureThatNobodyAskedForIsOne() {
+    void aFailureWithoutAnInterruptionIsReportedAsAFailure() {
         assertThatThrownBy(() -> interruption.breakingOff(() -> {
                     throw new CommandFailure("Kafka did not come up.");
                 }))

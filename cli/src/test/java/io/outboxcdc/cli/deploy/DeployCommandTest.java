@@ -58,7 +58,7 @@ class DeployCommandTest {
     }
 
     @Test
-    void wrongArgumentsAreToldApartFromRefusals() {
+    void wrongArgumentsAreDistinguishedFromRefusals() {
         assertThat(deploy(folder.resolve("nothing.json"), "--dry-run")).isEqualTo(2);
         assertThat(deploy(SHIPPED)).isEqualTo(2);
         assertThat(err.toString()).contains("cannot be read", "--connect-url is missing");

@@ -43,7 +43,7 @@ class LiveTableTest {
     }
 
     @Test
-    void eventsAndDeadLettersStandUnderOneHeadAndADayBeginsWithItsDate() {
+    void eventsAndDeadLettersShareOneHeaderAndEachDayStartsWithItsDate() {
         StringWriter text = new StringWriter();
         LiveTable table = new LiveTable(new PrintWriter(text), DAY);
 

@@ -34,7 +34,7 @@ class VerifyResultTest {
     }
 
     @Test
-    void aFaultOutweighsWhatIsUndecidedAndExpectedRepeatsAreNone() {
+    void aFaultOutweighsUndecidedRowsAndExpectedDuplicatesAreNotFaults() {
         assertThat(result(Map.of(Kind.LOST, 1L, Kind.ON_THE_WAY, 1L)).verdict(true))
                 .isEqualTo(Verdict.NOT_CLEAN);
         assertThat(result(Map.of(Kind.DUPLICATED, 1L)).verdict(true)).isEqualTo(Verdict.CLEAN);
@@ -42,7 +42,7 @@ class VerifyResultTest {
 
     /** What would break: a table that was emptied, or another database, passes for a sound pipeline. */
     @Test
-    void nothingCanBeSaidOfNoRowsNorOfThoseThatWereNotCompared() {
+    void theResultIsUndecidedWithoutRowsOrWithUncomparedRows() {
         assertThat(result(0, true, Map.of()).verdict(false)).isEqualTo(Verdict.UNDECIDED);
         assertThat(result(1, false, Map.of()).verdict(false)).isEqualTo(Verdict.UNDECIDED);
     }
@@ -57,7 +57,7 @@ class VerifyResultTest {
     }
 
     @Test
-    void nobodyIsToldToWaitForASlotThatIsGone() {
+    void theReportNeverAdvisesWaitingForAMissingSlot() {
         Tally waiting = new Tally(1, Map.of(Kind.ON_THE_WAY, 1L), 0, 0, 0, 0, 0);
 
         assertThat(report(new VerifyResult(

@@ -27,7 +27,7 @@ class SqlScriptTest {
     }
 
     @Test
-    void aCommentAtTheEndIsNoStatement() throws SQLException {
+    void aCommentAtTheEndIsNotAStatement() throws SQLException {
         SqlScript script = new SqlScript("1_x.sql", "SELECT 1;\n-- the end\n");
 
         List<Statement> statements = script.statements();

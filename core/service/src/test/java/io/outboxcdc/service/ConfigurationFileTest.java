@@ -31,7 +31,7 @@ class ConfigurationFileTest {
     }
 
     @Test
-    void aByteOrderMarkIsNoPartOfTheFirstKey() throws Exception {
+    void aByteOrderMarkIsNotPartOfTheFirstKey() throws Exception {
         ConfigurationFile file = read("\uFEFFone=1\n".getBytes(StandardCharsets.UTF_8));
 
         assertThat(file.entries()).containsExactly(Map.entry("one", "1"));
@@ -49,7 +49,7 @@ class ConfigurationFileTest {
     }
 
     @Test
-    void bytesOfAnotherEncodingAreSaidToBeThat() {
+    void aWrongEncodingIsReported() {
         assertThatThrownBy(() -> read("name=Zürich\n".getBytes(StandardCharsets.ISO_8859_1)))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("save it as UTF-8");

@@ -47,7 +47,7 @@ class ReadOnlyServerTest {
 
     /** The JDK's server waits for ever for a client that does not read, unless it is told before the first one is made. */
     @Test
-    void anAnswerThatNobodyReadsIsGivenUp() throws IOException {
+    void anUnreadResponseIsAbandoned() throws IOException {
         try (ReadOnlyServer server = ReadOnlyServer.start("127.0.0.1", 0, (path, accept) -> Answer.notFound())) {
             assertThat(server.url()).isNotNull();
             assertThat(System.getProperty("sun.net.httpserver.maxRspTime")).isEqualTo("30");

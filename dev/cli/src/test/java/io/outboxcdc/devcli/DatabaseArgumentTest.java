@@ -74,7 +74,7 @@ class DatabaseArgumentTest {
                 "jdbc:postgresql://db/shop?password=hunter2",
                 "postgresql://me:hunter2@db/shop"
             })
-    void aUrlBehindTheWrongOptionIsNamedWithoutItsPassword(String url, @TempDir Path folder) throws IOException {
+    void aUrlAfterTheWrongOptionIsNamedWithoutItsPassword(String url, @TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("arguments"), "--jdbc-ur " + url);
 
         assertThat(List.of(

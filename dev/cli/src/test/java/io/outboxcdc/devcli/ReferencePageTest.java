@@ -38,7 +38,7 @@ class ReferencePageTest {
     private static final int SHORTEST_REFERENCED = 60;
 
     @Test
-    void thePageSaysWhatTheCommandsSay() throws IOException {
+    void thePageMatchesTheCommandsHelp() throws IOException {
         String expected = page();
         if (Boolean.getBoolean("docs.write")) {
             Files.writeString(PAGE, expected);

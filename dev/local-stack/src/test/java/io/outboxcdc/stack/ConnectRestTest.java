@@ -53,7 +53,7 @@ class ConnectRestTest {
     }
 
     @Test
-    void repeatsARequestThatMeetsARebalance() {
+    void retriesARequestDuringARebalance() {
         answers.add(new Answer(409, "{\"message\": \"rebalance in progress\"}"));
         answers.add(new Answer(409, "{\"message\": \"rebalance in progress\"}"));
         answers.add(new Answer(201, "{}"));
@@ -144,7 +144,7 @@ class ConnectRestTest {
     }
 
     @Test
-    void saysWhatItSawWhenTheTimeIsOver() {
+    void aTimeoutReportsTheLastStatus() {
         answers.add(new Answer(200, status("UNASSIGNED")));
 
         assertThatThrownBy(() -> rest.awaitRunning("orders", Duration.ofSeconds(1)))

@@ -34,7 +34,7 @@ class ConnectorStatusTest {
     }
 
     @Test
-    void aTraceWithoutCausesSpeaksForItself() {
+    void aTraceWithoutCausesIsItsOwnRootCause() {
         assertThatThrownBy(
                         new ConnectorStatus("c", "FAILED", "w", "java.io.Only: password=hush", List.of())
                                 ::throwIfFailed)
@@ -45,7 +45,7 @@ class ConnectorStatusTest {
     }
 
     @Test
-    void runningPartsAreNoFailure() {
+    void runningComponentsAreNoFailure() {
         ConnectorStatus status = new ConnectorStatus(
                 "orders", "RUNNING", "w", "", List.of(new ConnectorStatus.Task(0, "UNASSIGNED", "w", "")));
 

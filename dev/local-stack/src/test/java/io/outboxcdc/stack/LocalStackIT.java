@@ -49,7 +49,7 @@ class LocalStackIT {
     }
 
     @Test
-    void allPartsAnswer() throws Exception {
+    void allComponentsAnswer() throws Exception {
         probe.produce("answers", "hello");
 
         assertThat(probe.query("SHOW wal_level")).isEqualTo("logical");
@@ -134,7 +134,7 @@ class LocalStackIT {
     }
 
     @Test
-    void stopsPartsInOrderAndStartsThemAgain() throws Exception {
+    void stopsComponentsInOrderAndStartsThemAgain() throws Exception {
         StackProcess postgres = stack.postgresProcess().orElseThrow();
 
         postgres.stop();

@@ -23,7 +23,7 @@ class ParentsEndIT {
     private static final Pattern SPACE = Pattern.compile(" ");
 
     @Test
-    void sigkillLeavesNothingEvenOfFrozenParts() throws Exception {
+    void sigkillLeavesNothingEvenOfFrozenComponents() throws Exception {
         Process holder = holder("frozen");
         try (BufferedReader output = holder.inputReader()) {
             Path folder = Path.of(after("folder ", output));

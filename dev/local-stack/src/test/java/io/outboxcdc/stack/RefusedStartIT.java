@@ -57,7 +57,7 @@ class RefusedStartIT {
 
     @Test
     @Tag("full")
-    void aPartThatDiesIsReportedWithTheEndOfItsLog(@TempDir Path home) throws IOException {
+    void aComponentThatDiesIsReportedWithTheEndOfItsLog(@TempDir Path home) throws IOException {
         List<String> built = List.of("dev/local-broker/target", "dev/local-stack/target");
         for (String folder : built) {
             Files.createDirectories(home.resolve(folder).getParent());

@@ -60,7 +60,7 @@ class SqlInstallationIT {
 
     @ParameterizedTest
     @CsvSource({"never,", "inbox,inbox inbox_message inbox_offset"})
-    void installsOnlyWhatIsAskedFor(String mode, String tables) {
+    void installsOnlyTheRequestedScripts(String mode, String tables) {
         String url = Postgres.newDatabase();
 
         installing(url, mode).run(context -> assertThat(context).hasNotFailed());

@@ -56,7 +56,7 @@ class ModuleArrowsTest {
                     .toList());
 
     @Test
-    void everyModuleIsLookedAt() {
+    void everyModuleIsChecked() {
         for (String module : List.of(
                 "router",
                 "client",
@@ -161,7 +161,7 @@ class ModuleArrowsTest {
     }
 
     @Test
-    void theUpkeepNeedsOnlyTheJdk() {
+    void theMaintenanceNeedsOnlyTheJdk() {
         ArchRule rule = classes()
                 .that()
                 .resideInAPackage("io.outboxcdc.client.upkeep..")
@@ -269,7 +269,7 @@ class ModuleArrowsTest {
     }
 
     @Test
-    void ofTheClientTheMonitorKnowsOnlyTheUpkeep() {
+    void theMonitorUsesOnlyTheClientsMaintenancePackage() {
         ArchRule rule = noClasses()
                 .that()
                 .resideInAPackage("io.outboxcdc.monitor..")
@@ -330,7 +330,7 @@ class ModuleArrowsTest {
     }
 
     @Test
-    void nobodyKnowsTheRelay() {
+    void noModuleDependsOnTheRelay() {
         ArchRule rule = noClasses()
                 .that()
                 .resideOutsideOfPackage("io.outboxcdc.relay..")
@@ -342,7 +342,7 @@ class ModuleArrowsTest {
     }
 
     @Test
-    void whatTheRelayDecidesNeedsOnlyTheJdk() {
+    void theRelaysDecisionLogicNeedsOnlyTheJdk() {
         ArchRule rule = classes()
                 .that()
                 .resideInAPackage("io.outboxcdc.relay.core..")

@@ -44,7 +44,7 @@ class DeployCommandIT extends OnSharedPipeline {
     }
 
     @Test
-    void allThatSpeaksAgainstADeploymentIsSaidAtOnce() throws Exception {
+    void allErrorsOfADeploymentAreReportedTogether() throws Exception {
         ConnectorVariant bad = ConnectorVariant.named("nowhere")
                 .with("errors.tolerance", "all")
                 .with("database.password", "hunter2")
@@ -70,7 +70,7 @@ class DeployCommandIT extends OnSharedPipeline {
 
     /** What would break: the default is looked at in its place, and the advice is to give up what no slot is about to lose. */
     @Test
-    void ofAMisspeltNameNothingButTheNameIsAProblem() throws Exception {
+    void aMisspelledNameCausesOnlyOneFinding() throws Exception {
         ConnectorVariant misspelt = ready("misspelt").without("slot.name").with("slot.nmae", "misspelt");
 
         assertThat(refusal("misspelt", misspelt).lines().filter(line -> line.contains("To do: ")))
@@ -103,7 +103,7 @@ class DeployCommandIT extends OnSharedPipeline {
 
     /** What would break: a start that was killed in the middle leaves a pipeline without events, and the next one is content. */
     @Test
-    void whatAnInterruptedDeploymentHasLeftIsStartedAndWhatIsPausedIsKept() throws Exception {
+    void anInterruptedDeploymentIsCompletedAndAPausedConnectorIsKept() throws Exception {
         ConnectorVariant kept = ready("kept");
         connect().createStopped("kept", kept.json());
 
@@ -117,7 +117,7 @@ class DeployCommandIT extends OnSharedPipeline {
     }
 
     @Test
-    void anOffsetThatDoesNotFitSlotAndServerIsRefusedAlsoWhenItsConnectorIsGone() throws Exception {
+    void anOffsetThatDoesNotFitSlotAndServerIsRefusedAlsoWhenItsConnectorIsMissing() throws Exception {
         ConnectorVariant moved = ready("moved");
         deployed("moved", moved);
         await().atMost(SOON).until(() -> connect().offsets("moved").isPresent());
@@ -168,7 +168,7 @@ class DeployCommandIT extends OnSharedPipeline {
     }
 
     @Test
-    void aTaskThatFailsIsToldInOneLineWithItsRootCauseAndWhatToDo() throws Exception {
+    void aTaskThatFailsIsReportedInOneLineWithItsRootCauseAndWhatToDo() throws Exception {
         Path file = file(ConnectorVariant.named("failing"));
 
         Outboxctl run = Outboxctl.start(
@@ -182,7 +182,7 @@ class DeployCommandIT extends OnSharedPipeline {
     }
 
     @Test
-    void withoutADatabaseToLookAtAQuietConnectorThatRunsIsNoFailure() throws Exception {
+    void anIdleConnectorDeploysWithoutDatabaseChecks() throws Exception {
         ConnectorVariant quiet = ready("quiet")
                 .without("heartbeat.interval.ms")
                 .without("heartbeat.action.query")
@@ -203,7 +203,7 @@ class DeployCommandIT extends OnSharedPipeline {
     }
 
     @Test
-    void aTaskThatFailsAtItsFirstEventDoesNotPassForOneThatDelivers() throws Exception {
+    void aTaskThatFailsAtItsFirstEventIsNotReportedAsDelivering() throws Exception {
         ConnectorVariant strict = ready("strict").with("transforms.outbox.on.invalid.event", "fail");
         outbox.execute("INSERT INTO strict (id, aggregate_type, aggregate_id, payload)"
                 + " VALUES (gen_random_uuid(), 'no topic/', '1', '{}')");

@@ -29,7 +29,7 @@ class EventCommandsIT extends OperatedPipeline {
 
     @Test
     @Tag("smoke")
-    void findTellsWhereAnEventIs() throws Exception {
+    void findReportsWhereAnEventIs() throws Exception {
         UUID dead = outbox.insertUnchecked(OutboxRow.of("il/legal"));
         UUID id = delivered(OutboxRow.of("found").headers("{\"tenant\": \"a\"}").payload("\"secret\""));
         long offset = topics.await("outbox.event.found", id, SOON).offset();
@@ -78,7 +78,7 @@ class EventCommandsIT extends OperatedPipeline {
     }
 
     @Test
-    void aKilledReplayContinuesAndIsNoFaultForVerify() throws Exception {
+    void aKilledReplayContinuesAndIsNotAFaultForVerify() throws Exception {
         OutboxRow row = OutboxRow.of("replayed").headers("{\"tenant\": \"a\"}");
         List<UUID> ids = new ArrayList<>();
         for (int n = 0; n < 6; n++) {

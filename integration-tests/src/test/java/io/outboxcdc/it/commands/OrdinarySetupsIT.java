@@ -113,7 +113,7 @@ class OrdinarySetupsIT extends OperatedPipeline {
     }
 
     @Test
-    void anotherPipelinesOutboxInASharedPublicationIsNoFault() throws Exception {
+    void anotherPipelinesOutboxInASharedPublicationIsNotAFault() throws Exception {
         ConnectorVariant connector = ownTable("shared");
         outbox.execute("ALTER PUBLICATION shared ADD TABLE public.outbox");
         deploy(connector, "shared");

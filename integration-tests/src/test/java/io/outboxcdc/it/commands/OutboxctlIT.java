@@ -68,7 +68,7 @@ class OutboxctlIT {
     /** What would break: whoever lets the demo run gets an alert after an hour. */
     @Test
     @Tag("full")
-    void theDemoSaysWhereItsMonitorIsAndThatFindsNothingWrong() throws Exception {
+    void theDemoPrintsTheAddressOfAHealthyMonitor() throws Exception {
         Outboxctl demo = Outboxctl.start("demo");
 
         demo.awaitError("MONITOR_URL=http://\\S+:\\d+/", LONG_ENOUGH);
@@ -103,7 +103,7 @@ class OutboxctlIT {
 
     @Test
     @Tag("full")
-    void upStartsAKilledPartAgainAndTheEventsGoOn() throws Exception {
+    void upRestartsAKilledComponentAndDeliveryResumes() throws Exception {
         Outboxctl up = Outboxctl.start("up");
         up.awaitLine("CONNECT_PID=\\d+", LONG_ENOUGH);
         OutboxTable outbox = new OutboxTable(PostgresAddress.parse(up.value("JDBC_URL")));
@@ -127,7 +127,7 @@ class OutboxctlIT {
 
     @Test
     @Tag("full")
-    void ctrlCWhileAKilledPartStartsAgainEndsInOrder() throws Exception {
+    void ctrlCDuringAComponentRestartShutsDownCleanly() throws Exception {
         Outboxctl up = Outboxctl.start("up");
         up.awaitLine("MONITOR_URL=\\S+", LONG_ENOUGH);
         Outboxctl.signal(up.value("CONNECT_PID"), "KILL");

@@ -121,7 +121,7 @@ class SharedChecksIT extends OnSharedPipeline {
     }
 
     @Test
-    void aSecondServiceIsToldToTakeItsOwnNameAndPrefix() throws Exception {
+    void aSecondServiceIsAdvisedToUseItsOwnNameAndPrefix() throws Exception {
         ConnectorVariant billing = ConnectorVariant.named("billing").with("topic.prefix", "tenants");
         await().atMost(SOON)
                 .until(() -> pipeline.stack().connect().offsets("tenants").isPresent());
@@ -150,7 +150,7 @@ class SharedChecksIT extends OnSharedPipeline {
 
     /** The producer waits forever for a partition that does not exist, while the task stays RUNNING and holds its slot. */
     @Test
-    void aStalledConnectorIsNotSaidToDeliver() throws Exception {
+    void aStalledConnectorIsNotReportedAsDelivering() throws Exception {
         ConnectorVariant stalled = ConnectorVariant.named("stalled")
                 .with("connector.class", "io.debezium.connector.postgresql.PostgresConnector")
                 .with("transforms.outbox.table.fields.additional.placement", "shard:partition");

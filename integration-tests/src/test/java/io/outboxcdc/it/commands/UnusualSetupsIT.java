@@ -110,7 +110,7 @@ class UnusualSetupsIT extends OnSharedPipeline {
      */
     @ParameterizedTest
     @CsvSource({"initial, route, 7", "initial, drop, 2", "no_data, route, 2"})
-    void aSnapshotPublishesEachRowOnceUnderItsIdWhereThatIsAskedFor(String mode, String events, int published)
+    void aSnapshotPublishesEachRowOnceUnderItsIdIfConfigured(String mode, String events, int published)
             throws SQLException {
         String name = "snapshot_" + mode + "_" + events;
         ConnectorVariant snapshot =

@@ -206,7 +206,7 @@ class ComposeIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"postgres", "kafka", "connect", "monitor", "prometheus", "alertmanager"})
-    void aKilledPartIsStartedAgainAndNothingIsLost(String part) throws Exception {
+    void aKilledComponentIsRestartedAndNothingIsLost(String part) throws Exception {
         String before = stack.state(part);
 
         whileEventsAreWritten(() -> {

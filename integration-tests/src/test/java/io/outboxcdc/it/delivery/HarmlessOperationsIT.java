@@ -237,7 +237,7 @@ class HarmlessOperationsIT extends OperatedPipeline {
     @ParameterizedTest
     @ValueSource(
             strings = {"io.outboxcdc.router.OutboxConnector", "io.debezium.connector.postgresql.PostgresConnector"})
-    void aSignalIsNoEvent(String connector) throws Exception {
+    void aSignalIsNotAnEvent(String connector) throws Exception {
         outbox.execute(
                 "CREATE TABLE commands (id text PRIMARY KEY, type text, data text); ALTER PUBLICATION outbox ADD TABLE commands");
         shop.connector("signal.data.collection=public.commands connector.class=" + connector)

@@ -36,7 +36,7 @@ class TransactionEndIT {
      * @see <a href="https://issues.apache.org/jira/browse/KAFKA-20734">KAFKA-20734</a>
      */
     @Test
-    void whatIsCommittedWhileAPartitionHasNoLeaderIsReadWhenItHasOneAgain() throws Exception {
+    void recordsCommittedWithoutAPartitionLeaderAreReadableOnceItReturns() throws Exception {
         StackOptions options = TestHome.options().withSize(new StackSize(3, 0));
         try (LocalStack stack = LocalStack.start(options, StartupProgress.SILENT)) {
             Map<String, Object> client = Map.of("bootstrap.servers", stack.bootstrapServers());

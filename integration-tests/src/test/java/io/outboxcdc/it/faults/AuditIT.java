@@ -145,7 +145,7 @@ class AuditIT {
 
     @Test
     @Tag("full")
-    void aFilterThatTheMonitorNeverSawIsNoLossButARestartExcusesNothing() throws Exception {
+    void aFilterThatTheMonitorNeverSawIsNotALossButARestartExcusesNothing() throws Exception {
         try (SharedPipeline shared = SharedPipeline.start();
                 AuditedPipeline audited = new AuditedPipeline(shared.stack(), folder)) {
             audited.stopMonitor();

@@ -32,7 +32,7 @@ class ConnectorUpgradeIT {
 
     @ParameterizedTest
     @CsvSource({"DEBEZIUM, EXACTLY_ONCE", "DEBEZIUM, AT_LEAST_ONCE", "CONNECT, EXACTLY_ONCE", "CONNECT, AT_LEAST_ONCE"})
-    void anotherVersionGoesOnWhereTheLastOneWas(Software software, Profile profile, @TempDir Path home)
+    void anotherVersionResumesAtTheStoredOffset(Software software, Profile profile, @TempDir Path home)
             throws Exception {
         WorkerInstallation installation = WorkerInstallation.in(home);
         installation.installEarlier(software);

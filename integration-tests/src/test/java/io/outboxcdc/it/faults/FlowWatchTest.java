@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class FlowWatchTest {
 
     @Test
-    void anEventThatArrivesJustWhenTheNextFaultBeginsIsNoRecoveryFromIt() {
+    void anEventThatArrivesJustWhenTheNextFaultBeginsIsNotARecoveryFromIt() {
         FlowWatch flow = new FlowWatch();
         UUID id = UUID.randomUUID();
         AtomicBoolean over = new AtomicBoolean();

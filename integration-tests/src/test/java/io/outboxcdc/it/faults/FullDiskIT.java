@@ -58,7 +58,7 @@ class FullDiskIT {
     @Tag("alone")
     @ParameterizedTest
     @EnumSource(Profile.class)
-    void withTheLimitThatTheMonitorAdvisesTheDatabaseStaysUpAndTheEventsAreSentAgain(Profile profile) throws Exception {
+    void withTheLimitThatTheMonitorAdvisesTheDatabaseStaysUpAndTheEventsAreReplayed(Profile profile) throws Exception {
         try (TestServer server = start();
                 FaultStack stack = FaultStack.startOn(server.address(), profile);
                 SlotMonitor monitor = watch(stack);
@@ -86,7 +86,7 @@ class FullDiskIT {
     /** Needs the right to mount: a folder is never full. */
     @ParameterizedTest
     @EnumSource(Profile.class)
-    void withoutALimitTheDatabaseStopsAndGoesOnWhenThereIsRoom(Profile profile) throws Exception {
+    void withoutALimitTheDatabaseStopsAndContinuesWhenThereIsRoom(Profile profile) throws Exception {
         assumeThat(volume.isMounted()).isTrue();
         try (TestServer server = start();
                 ServiceAddress address = ServiceAddress.leadingTo(server.port());

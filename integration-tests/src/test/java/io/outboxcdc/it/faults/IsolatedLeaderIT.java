@@ -22,7 +22,7 @@ import static org.awaitility.Awaitility.await;
 class IsolatedLeaderIT {
 
     @Test
-    void aLeaderThatLostItsControllerIsNoLoss(@TempDir Path folder) throws Exception {
+    void aLeaderThatLostItsControllerIsNotALoss(@TempDir Path folder) throws Exception {
         try (FaultStack stack = FaultStack.start(Profile.EXACTLY_ONCE);
                 IsolatedBroker leader = IsolatedBroker.join(stack.stack(), folder)) {
             KafkaIncident incident = KafkaIncident.on(stack, Profile.EXACTLY_ONCE);

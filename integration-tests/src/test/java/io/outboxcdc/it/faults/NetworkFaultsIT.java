@@ -46,7 +46,7 @@ class NetworkFaultsIT extends PipelineTrials {
 
     /** Longer than the connector waits for an answer, and shorter than what the server bears. */
     @Test
-    void theNetworkToTheDatabaseIsAwayForAWhile() throws Exception {
+    void theNetworkToTheDatabaseIsUnavailableForAWhile() throws Exception {
         Outcome outcome = stack.repeat("no network to PostgreSQL for 40 s", 3, () -> wire.hold(Duration.ofSeconds(40)));
 
         assertThat(outcome).matches(Outcome::keepsThePromise);

@@ -55,7 +55,7 @@ class PublicationLossIT {
 
     @ParameterizedTest
     @CsvSource({"PG17, EXACTLY_ONCE", "PG17, AT_LEAST_ONCE", "PG18, EXACTLY_ONCE", "PG18, AT_LEAST_ONCE"})
-    void whatWasWrittenWithoutAPublicationIsThereOnceAndInOrderAfterTheSteps(PostgresVersion version, Profile profile)
+    void eventsWrittenWithoutAPublicationAreRecoveredOnceAndInOrder(PostgresVersion version, Profile profile)
             throws Exception {
         Outcome outcome = undergo(
                 "publication dropped past its guard, then the documented way", version, profile, (stack, trial) -> {

@@ -38,7 +38,7 @@ class RestartPositionsIT extends PipelineTrials {
     private static final int STEPS = 30;
 
     @Test
-    void whereverTheConnectorGoesOnItDeliversJustWhatFollows() throws Exception {
+    void theConnectorResumesExactlyAtEveryPosition() throws Exception {
         restartAtEvery(1);
     }
 

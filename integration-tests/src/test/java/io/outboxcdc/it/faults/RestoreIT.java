@@ -35,7 +35,7 @@ class RestoreIT {
     /** What Kafka has of after the backup, the database does not know; the rest is there, and all that is new. */
     @ParameterizedTest
     @EnumSource(Profile.class)
-    void whatIsWrittenAfterARestoreArrivesThoughTheConnectorWasAhead(Profile profile) throws Exception {
+    void eventsWrittenAfterARestoreArriveAlthoughTheOffsetWasAhead(Profile profile) throws Exception {
         try (TestServer old = TestServer.start(VERSION, folder.resolve("old"));
                 ServiceAddress address = ServiceAddress.leadingTo(old.port());
                 FaultStack stack = FaultStack.startOn(address.postgres(), profile)) {
@@ -68,7 +68,7 @@ class RestoreIT {
     /** The backup holds events that the connector had not read when the server went. */
     @ParameterizedTest
     @EnumSource(Profile.class)
-    void whatWasNotDeliveredBeforeTheBackupArrivesAfterTheRestore(Profile profile) throws Exception {
+    void eventsUndeliveredAtTheBackupArriveAfterTheRestore(Profile profile) throws Exception {
         try (TestServer old = TestServer.start(VERSION, folder.resolve("old"));
                 ServiceAddress address = ServiceAddress.leadingTo(old.port());
                 FaultStack stack = FaultStack.startOn(address.postgres(), profile);

@@ -97,7 +97,7 @@ class StreamFaultsIT extends PipelineTrials {
     }
 
     @Test
-    void columnsComeAndGoWhileTheWorkerIsDown() throws Exception {
+    void columnsAreAddedAndDroppedWhileTheWorkerIsDown() throws Exception {
         try (Trial trial = stack.trial("columns added and dropped, worker down")) {
             trial.fault(() -> {
                 stack.worker().kill();

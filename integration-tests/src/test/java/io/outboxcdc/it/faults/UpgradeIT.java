@@ -51,7 +51,7 @@ class UpgradeIT {
 
     @ParameterizedTest
     @CsvSource({"PG14, EXACTLY_ONCE", "PG14, AT_LEAST_ONCE", "PG17, EXACTLY_ONCE", "PG17, AT_LEAST_ONCE"})
-    void aNewMajorVersionTakesOverWithoutLossOrRepeats(PostgresVersion version, Profile profile) throws Exception {
+    void aNewMajorVersionTakesOverWithoutLossOrDuplicates(PostgresVersion version, Profile profile) throws Exception {
         upgrade("upgrade", version, profile, old -> dumpAndRestore(old, upgraded()));
     }
 

@@ -58,7 +58,7 @@ class StockRouterSwitchIT {
             OUR_ROUTER.with("connector.class", "io.outboxcdc.router.OutboxConnector");
 
     @Test
-    void noEventIsLostDoubledOrChangedByTheSwitchAndTheWayBack() throws Exception {
+    void noEventIsLostDuplicatedOrChangedByTheSwitchAndTheWayBack() throws Exception {
         ExecutorService writer = Executors.newSingleThreadExecutor();
         AtomicBoolean written = new AtomicBoolean();
         try (SharedPipeline pipeline = SharedPipeline.startWithoutConnector();

@@ -92,7 +92,7 @@ class FailingMessagesIT extends ConsumerFixture {
     }
 
     @Test
-    void aMessageIsParkedAfterItsAttemptsUntilAPersonDecides() throws Exception {
+    void aMessageIsParkedAfterItsAttemptsUntilAnOperatorDecides() throws Exception {
         AtomicBoolean broken = new AtomicBoolean(true);
         Effects effects = new Effects(name);
         MessageHandler handler = (connection, message) -> {
@@ -137,7 +137,7 @@ class FailingMessagesIT extends ConsumerFixture {
     }
 
     @Test
-    void aMessageBecomesADeadLetterAfterItsAttemptsAndItsKeyGoesOn() throws Exception {
+    void aMessageBecomesADeadLetterAfterItsAttemptsAndItsKeyContinues() throws Exception {
         Effects effects = new Effects(name);
         MessageHandler handler = (connection, message) -> {
             effects.handle(connection, message);
@@ -166,7 +166,7 @@ class FailingMessagesIT extends ConsumerFixture {
     }
 
     @Test
-    void aDeadLetterIsSentOnceThoughTheMessageBehindItFails() throws Exception {
+    void aDeadLetterIsSentOnceAlthoughTheNextMessageFails() throws Exception {
         AtomicBoolean failed = new AtomicBoolean();
         Effects effects = new Effects(name);
         MessageHandler handler = (connection, message) -> {

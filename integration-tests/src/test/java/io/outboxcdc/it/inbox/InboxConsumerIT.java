@@ -37,7 +37,7 @@ class InboxConsumerIT extends ConsumerFixture {
     }
 
     @Test
-    void whatIsDeliveredAgainHasNoSecondEffect() throws Exception {
+    void aRedeliveredMessageHasNoSecondEffect() throws Exception {
         send(10, 10);
         stack.send(name, "k", null, "1");
         stack.flush();
@@ -54,7 +54,7 @@ class InboxConsumerIT extends ConsumerFixture {
     }
 
     @Test
-    void whileTheDatabaseIsAwayNoOffsetMovesAndNoAttemptCounts() throws Exception {
+    void whileTheDatabaseIsUnavailableNoOffsetMovesAndNoAttemptCounts() throws Exception {
         try (Running consumer = consume(new Effects(name))) {
             send(5, 10);
             awaitEffects(50);
@@ -82,7 +82,7 @@ class InboxConsumerIT extends ConsumerFixture {
 
     /** What would break: the server forgets claims and effects, and Kafka keeps the offsets behind them. */
     @Test
-    void whatASessionCommitsWithoutWaitingForTheDiskIsNotLostInACrash() throws Exception {
+    void anAsynchronousCommitIsNotLostInACrash() throws Exception {
         // So seldom is written to the disk what nobody waits for.
         stack.execute("ALTER SYSTEM SET wal_writer_delay = '10s'");
         stack.execute("SELECT pg_reload_conf()");
@@ -154,7 +154,7 @@ class InboxConsumerIT extends ConsumerFixture {
     }
 
     @Test
-    void rebalancesUnderLoadNeitherRepeatNorSkipNorReorder() throws Exception {
+    void rebalancesUnderLoadNeitherDuplicateNorSkipNorReorder() throws Exception {
         Effects effects = new Effects(name);
         try (Running steady = consume(effects)) {
             for (int round = 0; round < 5; round++) {

@@ -41,7 +41,7 @@ class KilledConsumerIT {
     }
 
     @Test
-    void aProcessThatDiesBetweenTheTwoCommitsLeavesRepeatsWithoutEffect() throws Exception {
+    void aProcessThatDiesBetweenTheTwoCommitsLeavesDuplicatesWithoutEffect() throws Exception {
         stack.createTopic("between", 2);
         for (int n = 1; n <= 50; n++) {
             for (int key = 0; key < KEYS; key++) {

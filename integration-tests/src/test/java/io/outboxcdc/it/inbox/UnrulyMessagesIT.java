@@ -123,7 +123,7 @@ class UnrulyMessagesIT extends ConsumerFixture {
 
     /** A pool hands the connection out again as the handler has left it. */
     @Test
-    void aSessionThatAHandlerHasLeftWithoutRightsStopsNobody() throws Exception {
+    void aHandlerThatDropsItsSessionsPrivilegesBlocksNoOtherMessage() throws Exception {
         stack.execute("CREATE ROLE tenant");
         stack.execute("GRANT INSERT ON effect TO tenant");
         Effects effects = new Effects(name);
@@ -299,7 +299,7 @@ class UnrulyMessagesIT extends ConsumerFixture {
 
     /** As the guide has it: the role's {@code lock_timeout} makes a failure of a handler that would wait. */
     @Test
-    void withALockTimeoutARowThatSomebodyHoldsStopsItsKeyOnly() throws Exception {
+    void withALockTimeoutALockedRowBlocksOnlyItsKey() throws Exception {
         stack.execute("CREATE TABLE held (id int)");
         stack.execute("INSERT INTO held VALUES (1)");
         Effects effects = new Effects(name);
@@ -328,7 +328,7 @@ class UnrulyMessagesIT extends ConsumerFixture {
 
     /** Else nobody would have them until {@code max.poll.interval.ms} is over, five minutes. */
     @Test
-    void aConsumerThatEndsGivesItsPartitionsAwayWhileAHandlerStillWorks() throws Exception {
+    void aClosingConsumerReleasesItsPartitionsWhileAHandlerStillRuns() throws Exception {
         CountDownLatch busy = new CountDownLatch(1);
         CountDownLatch done = new CountDownLatch(1);
         Effects effects = new Effects(name);
@@ -384,7 +384,7 @@ class UnrulyMessagesIT extends ConsumerFixture {
     }
 
     @Test
-    void anyNumberOfMessagesBehindAParkedOneHoldsUpNobodyElse() throws Exception {
+    void messagesThatWaitForAParkedOneDoNotBlockOtherKeys() throws Exception {
         stack.execute(STORED.formatted(name));
         stack.execute("ANALYZE inbox_message");
 

@@ -40,7 +40,7 @@ class StrimziResourcesTest {
 
     @ParameterizedTest
     @MethodSource("connectors")
-    void aConnectorIsMadeFromItsJson(Path json) throws IOException {
+    void eachConnectorResourceMatchesItsJson(Path json) throws IOException {
         ObjectNode config = (ObjectNode) Resources.YAML.readTree(json.toFile());
         ObjectNode resource = resource(
                 "kafka.strimzi.io/v1",

@@ -105,7 +105,7 @@ class ConnectMetricsIT {
     }
 
     @Test
-    void whatHappensToARowIsCountedUnderTheConnectorsName() throws Exception {
+    void rowOutcomesAreCountedUnderTheConnectorsName() throws Exception {
         await().atMost(SOON)
                 .untilAsserted(
                         () -> assertThat(watched.text(exporter))

@@ -24,7 +24,7 @@ class MonitorRestartIT {
     private Path folder;
 
     @Test
-    void startedWhileConnectIsSilentItGoesOnReadingHeartbeatsAndDeadLetters() throws Exception {
+    void startedWhileConnectIsSilentItContinuesReadingHeartbeatsAndDeadLetters() throws Exception {
         try (WatchedPipeline watched = WatchedPipeline.start(folder, Map.of())) {
             watched.awaitHealthy(SOON);
             watched.outbox().insertUnchecked(OutboxRow.of("not a topic/").key("x"));

@@ -109,7 +109,7 @@ class RunningPipelineIT {
 
     /** More than once: a commit on its way is lost with the server, and its transaction's number given to another one. */
     @Test
-    void theWriterGoesOnWhenItsDatabaseHasBeenRestarted() throws Exception {
+    void theWriterContinuesWhenItsDatabaseHasBeenRestarted() throws Exception {
         long before = rows();
         Outboxctl demo = writeWithoutEnd();
 
@@ -137,7 +137,7 @@ class RunningPipelineIT {
 
     @Test
     @SuppressWarnings("try") // the writers work by themselves
-    void aWriterThatIsStoppedBeforeItsNextTryStillAsksWhatBecameOfItsCommit() throws Exception {
+    void aWriterStoppedBeforeItsRetryStillResolvesItsCommit() throws Exception {
         long before = rows();
         Ledger ledger = new Ledger();
         AtomicBoolean failed = new AtomicBoolean();

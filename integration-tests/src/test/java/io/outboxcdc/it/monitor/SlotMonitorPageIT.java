@@ -189,7 +189,7 @@ class SlotMonitorPageIT {
     }
 
     @Test
-    void itNeedsNoOtherHostAndSaysNothingToTheConsole() {
+    void thePageNeedsNoOtherHostAndLogsNothingToTheConsole() {
         try (BrowserContext context = browser.newContext()) {
             Page page = context.newPage();
             List<String> requests = new ArrayList<>();

@@ -81,7 +81,7 @@ class CheckpointCommandsIT extends RetainedHistory {
     }
 
     @Test
-    void aRedriveSeesALaterEventWhoseRowIsGone() throws Exception {
+    void aRedriveSeesALaterEventWhoseRowIsMissing() throws Exception {
         OutboxRow row = OutboxRow.of("redriven");
         UUID letter = outbox.insert(row.headers("[]"));
         topics.await("outbox.dead-letter", letter, SOON);

@@ -38,7 +38,7 @@ class RecoveryHistoryIT extends WatchedRecovery {
     }
 
     @Test
-    void aFilteredRowIsNoGap() throws Exception {
+    void aFilteredRowIsNotAGap() throws Exception {
         OutboxRow row = OutboxRow.of("filtered");
         outbox.execute("DELETE FROM outbox");
         outbox.insert(row.headers("{\"internal\": \"yes\"}"));

@@ -50,7 +50,7 @@ class SlotCommandsIT extends OnSharedPipeline {
     }
 
     @Test
-    void aSlotIsMovedOnlyWhenItsReaderIsStoppedItsOffsetGoneAndTheLossAccepted() throws Exception {
+    void advancingASlotRequiresAStoppedConnectorADeletedOffsetAndAnAcceptedLoss() throws Exception {
         topics.await("outbox.event.moved", outbox.insert(OutboxRow.of("moved").key("before")), SOON);
         String[] advance = {"advance", "outbox", "--to", "end"};
 
@@ -93,7 +93,7 @@ class SlotCommandsIT extends OnSharedPipeline {
     }
 
     @Test
-    void upToTheStoredOffsetNothingIsLostAndTheConnectorGoesOn() throws Exception {
+    void upToTheStoredOffsetNothingIsLostAndTheConnectorContinues() throws Exception {
         topics.await("outbox.event.kept", outbox.insert(OutboxRow.of("kept").key("before")), SOON);
         stopConnector();
         UUID waiting = outbox.insert(OutboxRow.of("kept").key("waiting"));
@@ -116,7 +116,7 @@ class SlotCommandsIT extends OnSharedPipeline {
     }
 
     @Test
-    void aSlotThatWasDroppedIsMadeAnewAndTheConnectorStartsThere() throws Exception {
+    void aSlotThatWasDroppedIsRecreatedAndTheConnectorStartsThere() throws Exception {
         topics.await("outbox.event.anew", outbox.insert(OutboxRow.of("anew").key("before")), SOON);
         stopConnector();
         UUID lost = outbox.insert(OutboxRow.of("anew").key("lost"));
@@ -141,7 +141,7 @@ class SlotCommandsIT extends OnSharedPipeline {
     }
 
     @Test
-    void whatALostSlotHadNotDeliveredIsSentAgainByOneCommand() throws Exception {
+    void oneCommandReplaysTheUndeliveredEventsOfALostSlot() throws Exception {
         topics.await("outbox.event.again", outbox.insert(OutboxRow.of("again").key("before")), SOON);
         stopConnector();
         UUID waiting = outbox.insert(OutboxRow.of("again").key("waiting"));
@@ -171,7 +171,7 @@ class SlotCommandsIT extends OnSharedPipeline {
 
     /** What would break: "loses no event" of an empty slot, and upkeep removes what the slot before it had not delivered. */
     @Test
-    void whileEventsAreOwedNoTimeIsSaidToLoseNone() throws Exception {
+    void noStartTimeIsCalledLosslessWhileAReplayIsPending() throws Exception {
         connect().stop(OutboxPipeline.CONNECTOR);
         await().atMost(SOON).until(outbox::slotIsFree);
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
@@ -191,7 +191,7 @@ class SlotCommandsIT extends OnSharedPipeline {
 
     /** What would break: "loses no event", and one is lost that was committed while the command waited for it. */
     @Test
-    void whatIsOpenIsWaitedForWithTheFormerSlotInPlaceAndSentAgain() throws Exception {
+    void openTransactionsAreAwaitedBeforeTheSlotIsReplacedAndAreReplayed() throws Exception {
         stopConnector();
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
         assertThat(failure(WRONG_ARGUMENTS, "recreate", "outbox", "--send-again-since", "2999-01-01T00:00:00Z"))

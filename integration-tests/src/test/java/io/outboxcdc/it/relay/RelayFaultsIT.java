@@ -61,7 +61,7 @@ class RelayFaultsIT extends OnRelayStack {
 
     @Test
     @Tag("ci")
-    void anInstanceThatWasFrozenIsFencedWhenItGoesOn() throws Exception {
+    void anInstanceThatWasFrozenIsFencedWhenItContinues() throws Exception {
         undergo("frozen", Duration.ofSeconds(20), (relays, random) -> {
             // One that has just been thawed has no shard at first, which others could take.
             await().atMost(LATER)
@@ -94,7 +94,7 @@ class RelayFaultsIT extends OnRelayStack {
     /** All clocks run out: of requests, of transactions, and of a producer that waits to send. */
     @Test
     @Tag("faults")
-    void aBrokerThatIsAwayForNinetySecondsCostsNothing() throws Exception {
+    void aBrokerThatIsUnavailableForNinetySecondsCostsNothing() throws Exception {
         undergo("no-broker-for-90-s", Duration.ofSeconds(1), (relays, random) -> {
             stack.parts().kafkaProcess().kill();
             Thread.sleep(90_000);
@@ -114,7 +114,7 @@ class RelayFaultsIT extends OnRelayStack {
 
     @Test
     @Tag("ci")
-    void anInstanceThatDiesBetweenTheTwoCommitsLeavesNoRepeat() throws Exception {
+    void anInstanceThatDiesBetweenTheTwoCommitsLeavesNoDuplicate() throws Exception {
         OutboxTable outbox = stack.outbox();
         UUID event = outbox.insert(OutboxRow.of("between"));
         try (Topics topics = new Topics(stack.parts().bootstrapServers());

@@ -39,7 +39,7 @@ class RelayIT extends OnRelayStack {
     }
 
     @Test
-    void whatWasWrittenBeforeAnyRelayRanIsPublished() throws Exception {
+    void eventsWrittenBeforeTheFirstRelayStartedArePublished() throws Exception {
         UUID early = outbox.insert(OutboxRow.of("early"));
 
         stack.relay("early", Map.of());
@@ -185,7 +185,7 @@ class RelayIT extends OnRelayStack {
 
     /** What would break: the client waits for the topic for ever, and with it every event of the shard. */
     @Test
-    void aTopicThatIsDeletedIsMadeAgainAndTheOthersFlow() throws Exception {
+    void aTopicThatIsDeletedIsRecreatedAndTheOthersFlow() throws Exception {
         stack.relay("deleted", Map.of("kafka.max.block.ms", "5000", "kafka.transaction.timeout.ms", "3000"));
         topics.await("outbox.event.deleted", outbox.insert(OutboxRow.of("deleted")), SOON);
         try (Admin admin = TestStacks.admin(stack.parts().bootstrapServers())) {
@@ -203,7 +203,7 @@ class RelayIT extends OnRelayStack {
     }
 
     @Test
-    void whatIsNoLegalEventIsADeadLetterAndStopsNothing() throws Exception {
+    void anInvalidEventIsADeadLetterAndStopsNothing() throws Exception {
         UUID poison = outbox.insertUnchecked(OutboxRow.of("No Topic").key("p"));
         UUID withoutKey = outbox.insertUnchecked(OutboxRow.of("poison").key(" "));
         UUID follower = outbox.insert(OutboxRow.of("poison").key("p"));
@@ -283,7 +283,7 @@ class RelayIT extends OnRelayStack {
     }
 
     @Test
-    void anEventThatNobodyCallsForIsFoundAllTheSame() throws Exception {
+    void anEventWithoutANotificationIsStillPublished() throws Exception {
         outbox.execute("ALTER TABLE outbox DISABLE TRIGGER outbox_wake_relays");
         stack.relay("looking", Map.of());
         // Of each shard a lock: all sleep.

@@ -97,7 +97,7 @@ class RelayToolsIT extends OnRelayStack {
 
     /** What would break: advice to apply scripts that refuse such an outbox. */
     @Test
-    void upkeepAndAPipelineOfItsOwnAreToldThatTheRelayPublishes() throws Exception {
+    void maintenanceAndALocalPipelineDetectThatTheRelayPublishes() throws Exception {
         String url = jdbcUrl();
 
         assertThat(refusal("maintain", "--jdbc-url", url))
@@ -140,7 +140,7 @@ class RelayToolsIT extends OnRelayStack {
 
     /** What would break: a relay says that events are late, and where none is left nobody does. */
     @Test
-    void theMonitorTellsOfEventsThatWaitWhereNoRelayIsLeft() throws Exception {
+    void theMonitorReportsWaitingEventsWhenNoRelayRuns() throws Exception {
         publish("late");
         outbox.insert(OutboxRow.of("late"));
         outbox.insert(OutboxRow.of("late").key("other"));
@@ -167,7 +167,7 @@ class RelayToolsIT extends OnRelayStack {
     }
 
     @Test
-    void theMonitorIsReadyAndTellsNobodyOfADatabaseThatHasNoSlots() throws Exception {
+    void theMonitorIsReadyAndRaisesNoAlertForADatabaseWithoutSlots() throws Exception {
         HttpClient client = HttpClient.newHttpClient();
         try (SlotMonitor monitor = monitor()) {
             await().atMost(SOON)

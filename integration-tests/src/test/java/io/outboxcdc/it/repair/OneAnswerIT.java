@@ -21,7 +21,7 @@ class OneAnswerIT extends OperatedPipeline {
 
     @Test
     @Tag("ci")
-    void aConsumersCopyIsNoDuplicateAndADeletedTopicIsALossDespiteAPurge() throws Exception {
+    void aConsumersCopyIsNotADuplicateAndADeletedTopicIsALossDespiteAPurge() throws Exception {
         try (RoutinePipeline routine = start("purged")) {
             routine.deliver("not a topic", 1, "0");
             routine.own.run("deadletters discard --all").expect(0);

@@ -42,7 +42,7 @@ class SendingAgainIT extends OnSharedPipeline {
     }
 
     @Test
-    void whatKafkaHasIsNotSentAgainHoweverMuchItIs() throws Exception {
+    void eventsInKafkaAreNotReplayedHoweverManyThereAre() throws Exception {
         outbox.execute("INSERT INTO outbox (id, aggregate_type, aggregate_id, event_type, payload)"
                 + " SELECT gen_random_uuid(), 'many', n, 'Counted', '{}' FROM generate_series(1, 12000) AS n");
         delivered("many");
@@ -76,7 +76,7 @@ class SendingAgainIT extends OnSharedPipeline {
     }
 
     @Test
-    void behindAGapTheLaterEventsOfThatAggregateAloneAreRepeated() throws Exception {
+    void afterAGapOnlyThatAggregatesLaterEventsAreDuplicated() throws Exception {
         UUID first = delivered("gap");
         loseTheSlot();
         UUID skipped = outbox.insert(OutboxRow.of("gap"));
@@ -111,7 +111,7 @@ class SendingAgainIT extends OnSharedPipeline {
     }
 
     @Test
-    void aDeadLetterIsNoGap() throws Exception {
+    void aDeadLetterIsNotAGap() throws Exception {
         topics.await(
                 "outbox.dead-letter",
                 outbox.insertUnchecked(OutboxRow.of("sound").headers("[1]")),
@@ -186,7 +186,7 @@ class SendingAgainIT extends OnSharedPipeline {
     }
 
     @Test
-    void nothingIsDoneWhereKafkaCannotBeAsked() throws Exception {
+    void nothingChangesWhileKafkaIsUnavailable() throws Exception {
         delivered("unasked");
         loseTheSlot();
 

@@ -163,7 +163,7 @@ abstract class PipelineContract {
     }
 
     @Test
-    void aDeadLetterIsSentAgainAsTheDocsSay() throws Exception {
+    void aDeadLetterIsRedrivenAsDocumented() throws Exception {
         UUID id = outbox.insertUnchecked(OutboxRow.of("a/b").key("again"));
         topics.await("outbox.dead-letter", id, SOON);
         String page = Files.readString(TestHome.path().resolve("docs/how-to/redrive-dead-letters.md"));
@@ -201,7 +201,7 @@ abstract class PipelineContract {
     }
 
     @Test
-    void nobodyElsesMessagesStopOrEnterThePipeline() throws SQLException {
+    void foreignLogicalMessagesNeitherStopNorEnterThePipeline() throws SQLException {
         outbox.execute("SELECT pg_logical_emit_message(true, 'outbox', repeat('x', 2000000))");
         outbox.execute("SELECT pg_logical_emit_message(false, 'outbox', 'small')");
         UUID follower = outbox.insert(OutboxRow.of("messages"));
@@ -211,7 +211,7 @@ abstract class PipelineContract {
     }
 
     @Test
-    void aNumberThatIsNoneInAnotherColumnStopsNothing() throws SQLException {
+    void aNanInAnotherColumnStopsNothing() throws SQLException {
         outbox.execute("ALTER TABLE public.outbox ADD COLUMN extra numeric");
         outbox.execute("ALTER PUBLICATION outbox SET TABLE public.outbox");
         try {
@@ -270,7 +270,7 @@ abstract class PipelineContract {
 
     /** Connect makes the transforms before the producer, and leaves what they registered when that fails. */
     @Test
-    void aConfigurationThatCannotStartIsMendedByTheNextOne() throws SQLException {
+    void aConfigurationThatCannotStartIsFixedByTheNextOne() throws SQLException {
         Map<String, String> good = ConnectorVariant.shipped("outbox-connector.json");
         Map<String, String> wrong = new HashMap<>(good);
         wrong.put("producer.override.compression.type", "zip");
@@ -308,7 +308,7 @@ abstract class PipelineContract {
     }
 
     @Test
-    void aKilledWorkerLosesAndRepeatsNothing() throws Exception {
+    void aKilledWorkerLosesAndDuplicatesNothing() throws Exception {
         Verdict verdict = writeOrders(5_000, () -> {
             pipeline.killWorker();
             pipeline.startWorker();

@@ -26,7 +26,7 @@ class PipelineIT extends PipelineContract {
     @Test
     @Tag("ci")
     @Override
-    void aConfigurationThatCannotStartIsMendedByTheNextOne() throws SQLException {
-        super.aConfigurationThatCannotStartIsMendedByTheNextOne();
+    void aConfigurationThatCannotStartIsFixedByTheNextOne() throws SQLException {
+        super.aConfigurationThatCannotStartIsFixedByTheNextOne();
     }
 }

@@ -111,7 +111,7 @@ class RouterOnAWorkerIT extends OnSharedPipeline {
     }
 
     @Test
-    void whatTheRouterCountsIsSeenOverJmx() throws Exception {
+    void routerMetricsAreExposedOverJmx() throws Exception {
         try (WorkerMetrics metrics = WorkerMetrics.of(pipeline.stack().connectProcess())) {
             long published = metric(metrics, "", "published-total");
             long illegal = metric(metrics, ",reason=TOPIC_ILLEGAL", "dead-letter-total");
@@ -187,7 +187,7 @@ class RouterOnAWorkerIT extends OnSharedPipeline {
     }
 
     @Test
-    void aMessageThatIsNoEventIsADeadLetterAndItsFollowerFlows() throws SQLException {
+    void aMessageThatIsNotAnEventIsADeadLetterAndItsFollowerFlows() throws SQLException {
         UUID outside = UUID.randomUUID();
         outbox.execute("SELECT pg_logical_emit_message(true, 'outbox', 'hi')");
         outbox.execute("SELECT pg_logical_emit_message(false, 'outbox', '{\"id\": \"" + outside

@@ -171,7 +171,7 @@ class SecuredPipelineIT {
 
     @Test
     @Order(1)
-    void aLoginThatSeesNoTopicIsToldItsAclsAndRaisesNoAlert() throws Exception {
+    void aLoginThatSeesNoTopicIsShownItsAclsAndRaisesNoAlert() throws Exception {
         assertThat(doctor(0, "outbox-operator")).doesNotContain("KAFKA_ACL");
         assertThat(doctor(0, "outbox-worker"))
                 .contains(

@@ -114,7 +114,7 @@ class AlertmanagerIT {
     }
 
     @Test
-    void itTakesTheAlertsTellsThoseOfOneDatabaseTogetherAndTheirEnd() throws Exception {
+    void alertmanagerGroupsAlertsByDatabaseAndReportsTheirResolution() throws Exception {
         TestDatabase shop = databases.create(PostgresVersion.PG17);
         TestDatabase stock = databases.create(PostgresVersion.PG17);
         shop.apply();
@@ -144,7 +144,7 @@ class AlertmanagerIT {
 
     /** It gathers alerts before it tells them, and forgets those that are over by then. */
     @Test
-    void anAlertThatWasOverBeforeItRanIsToldAllTheSame() throws Exception {
+    void anAlertThatResolvedBeforeAlertmanagerStartedIsStillDelivered() throws Exception {
         Path program = Path.of(alertmanager.info().command().orElseThrow());
         alertmanager.destroy();
         alertmanager.onExit().join();

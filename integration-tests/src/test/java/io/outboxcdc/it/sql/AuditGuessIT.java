@@ -55,7 +55,7 @@ class AuditGuessIT extends AuditedDatabase {
     }
 
     @Test
-    void aCopyInAnotherTopicIsNoDuplicateAndHidesNoLoss() throws Exception {
+    void aCopyInAnotherTopicIsNotADuplicateAndHidesNoLoss() throws Exception {
         start();
         List<String> delivered = deliver(2);
         List<String> lost = write("order", 1);

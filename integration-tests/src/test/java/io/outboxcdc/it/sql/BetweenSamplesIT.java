@@ -44,7 +44,7 @@ class BetweenSamplesIT {
 
     @ParameterizedTest
     @MethodSource("io.outboxcdc.it.sql.PostgresVersion#available")
-    void aStandbyWithoutAllWalOfTheReaderIsToldFromOneThatHasIt(PostgresVersion version) throws Exception {
+    void aStandbyThatLacksTheConnectorsWalIsDistinguishedFromACurrentOne(PostgresVersion version) throws Exception {
         assertThat(afterPromotion(version, "behind", true))
                 .hasValueSatisfying(skipped -> assertThat(skipped.bytes()).isPositive());
         assertThat(afterPromotion(version, "complete", false)).isEmpty();
@@ -53,7 +53,7 @@ class BetweenSamplesIT {
     /** The copy has no new timeline, and has written past the old end of the WAL before anybody looks. */
     @ParameterizedTest
     @MethodSource("io.outboxcdc.it.sql.PostgresVersion#available")
-    void aCopyOfTheDiskInTheServersPlaceIsToldFromARestart(PostgresVersion version) throws Exception {
+    void aRestoredDiskIsDistinguishedFromARestart(PostgresVersion version) throws Exception {
         Path data = folder.resolve("data");
         Path copy = folder.resolve("copy");
         try (TestServer server = TestServer.start(version, data)) {

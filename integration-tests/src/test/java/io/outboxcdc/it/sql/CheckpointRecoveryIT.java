@@ -238,7 +238,7 @@ class CheckpointRecoveryIT extends AuditedDatabase {
     }
 
     @Test
-    void aVerifiedRecordDoesNotPassForANewRowWithItsId() throws Exception {
+    void aVerifiedRecordDoesNotCountAsANewRowWithItsId() throws Exception {
         start(PARTITIONED, Long.MAX_VALUE);
         String id = deliver(1).get(0);
         checkpoint();

@@ -37,7 +37,7 @@ class InboxAttemptsIT extends EachPostgresVersion {
     }
 
     @Test
-    void anOutageDuringTheHandlerIsNoAttempt() throws SQLException {
+    void anOutageDuringTheHandlerIsNotAnAttempt() throws SQLException {
         AtomicBoolean first = new AtomicBoolean(true);
         InboxReceiver receiver = receiver((connection, message) -> {
             if (first.getAndSet(false)) {

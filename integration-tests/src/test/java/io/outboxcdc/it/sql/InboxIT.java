@@ -42,7 +42,7 @@ class InboxIT extends InboxFixture {
     }
 
     @Test
-    void anEffectThatThrowsLeavesNeitherClaimNorEffectAndComesAgain() throws Exception {
+    void aFailedEffectRollsBackWithItsClaimAndIsRetried() throws Exception {
         assertThatThrownBy(() -> BILLING.handleOnce(consumer, "m1", connection -> {
                     effect(BILLING, "m1").apply(connection);
                     throw new IllegalArgumentException("not today");
@@ -70,7 +70,7 @@ class InboxIT extends InboxFixture {
     }
 
     @Test
-    void ofTwoDeliveriesAtOnceOneHasTheEffect() throws Exception {
+    void onlyOneOfTwoConcurrentDeliveriesHasAnEffect() throws Exception {
         assertThat(deliverWhileAnotherIsOpen(true)).isFalse();
 
         assertThat(effects()).containsExactly("billing m1");
@@ -157,7 +157,7 @@ class InboxIT extends InboxFixture {
     }
 
     @Test
-    void anEffectMayNotPartItselfFromTheClaim() throws Exception {
+    void anEffectCannotBeSeparatedFromItsClaim() throws Exception {
         List<Inbox.Effect> parting = List.of(
                 Connection::commit,
                 Connection::rollback,

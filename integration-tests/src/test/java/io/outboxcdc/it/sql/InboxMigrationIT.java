@@ -87,7 +87,7 @@ class InboxMigrationIT extends EachPostgresVersion {
     }
 
     @Test
-    void whatIsMissingIsSaid() throws Exception {
+    void missingPrerequisitesAreReported() throws Exception {
         assertThatThrownBy(() -> migrate()).hasMessageContaining("Apply 70_inbox.sql first");
         applyInbox();
         assertThatThrownBy(() -> migrate())

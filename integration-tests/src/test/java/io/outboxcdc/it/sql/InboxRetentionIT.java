@@ -48,7 +48,7 @@ class InboxRetentionIT extends InboxFixture {
 
     /** By contract, which the documentation states: the window decides what is a repeat. */
     @Test
-    void aRepeatThatComesAfterItsClaimWasForgottenIsNew() throws Exception {
+    void aDuplicateCountsAsNewAfterItsClaimExpired() throws Exception {
         deliver(BILLING, "m1");
         database.run("UPDATE inbox SET claimed_at = now() - interval '8 days'");
         InboxRetention.of(owner, "billing", InboxRetention.DEFAULT_WINDOW).forget();

@@ -150,7 +150,7 @@ class LeastPrivilegeIT extends EachPostgresVersion {
     }
 
     @Test
-    void anInstallerWhoIsNoSuperuserCanApplyThem(@TempDir Path roles) throws SQLException, IOException {
+    void anInstallerWhoIsNotASuperuserCanApplyThem(@TempDir Path roles) throws SQLException, IOException {
         database.run(
                 "CREATE ROLE installer LOGIN CREATEROLE REPLICATION",
                 "ALTER DATABASE " + database.name() + " OWNER TO installer");
@@ -175,7 +175,7 @@ class LeastPrivilegeIT extends EachPostgresVersion {
     }
 
     @Test
-    void anInstallerWhoMayNotGiveReplicationIsToldWhatToAskFor() throws SQLException {
+    void anInstallerThatCannotGrantReplicationIsShownTheStatements() throws SQLException {
         database.run(
                 "CREATE ROLE installer LOGIN CREATEROLE", "ALTER DATABASE " + database.name() + " OWNER TO installer");
 

@@ -39,7 +39,7 @@ class OperatorSlotIT extends EachPostgresVersion {
 
     @Test
     @Tag("smoke")
-    void whatIsLostIsCountedAndTheSlotMoved() throws SQLException {
+    void lostEventsAreCountedAndTheSlotIsAdvanced() throws SQLException {
         database.run(Events.INSERT, Events.INSERT, "CREATE TABLE noise AS SELECT generate_series(1, 1000)");
         SlotOperation toTheEnd = new SlotOperation.Advance(end());
         database.run(Events.INSERT);
@@ -58,7 +58,7 @@ class OperatorSlotIT extends EachPostgresVersion {
     }
 
     @Test
-    void whatKafkaHasIsNotLost() throws SQLException {
+    void eventsInKafkaDoNotCountAsLost() throws SQLException {
         database.run(Events.INSERT, Events.INSERT);
         Lsn delivered = end();
         database.run(Events.INSERT);
@@ -100,7 +100,7 @@ class OperatorSlotIT extends EachPostgresVersion {
     }
 
     @Test
-    void positionsBehindTheSlotAndBeyondTheWalAreRefused() throws SQLException {
+    void positionsBeforeTheSlotOrBeyondTheWalAreRefused() throws SQLException {
         Lsn old = end();
         database.run(Events.INSERT);
         perform("outbox_cdc", new SlotOperation.Advance(end()), Loss.NONE);
@@ -131,7 +131,7 @@ class OperatorSlotIT extends EachPostgresVersion {
 
     @Test
     @Tag("smoke")
-    void aLostSlotIsMadeAnewAndUpkeepKeepsAllUntilItIsRegisteredAnew() throws SQLException {
+    void aLostSlotIsRecreatedAndRetentionWaitsUntilItIsRegisteredAgain() throws SQLException {
         database.loseSlot();
         assertThat(problems(new SlotOperation.Advance(end()), Optional.empty()))
                 .contains("is lost and cannot be moved");
@@ -157,7 +157,7 @@ class OperatorSlotIT extends EachPostgresVersion {
 
     /** What would break: upkeep takes what was given up for delivered, and nobody can send it again. */
     @Test
-    void upkeepKeepsWhatAnAdvanceHasGivenUpAlsoWhenAnotherSlotHasIt() throws SQLException {
+    void retentionKeepsEventsSkippedByAnAdvanceEvenIfAnotherSlotHasThem() throws SQLException {
         database.run(
                 "SELECT pg_create_logical_replication_slot('second', 'pgoutput')",
                 "INSERT INTO outbox_slot VALUES ('second', 'outbox', '0/0')",
@@ -172,7 +172,7 @@ class OperatorSlotIT extends EachPostgresVersion {
 
     /** What would break: upkeep goes by a slot that has never seen what the former one had not delivered. */
     @Test
-    void upkeepRemembersASlotThatWasGone() throws SQLException {
+    void maintenanceRemembersASlotThatWasMissing() throws SQLException {
         database.run("SELECT pg_drop_replication_slot('outbox')");
         database.one("SELECT public.outbox_delete_old()");
 
@@ -183,7 +183,7 @@ class OperatorSlotIT extends EachPostgresVersion {
 
     /** An offset that somebody has set forward, or of before a restore: nothing before it has reached Kafka by it. */
     @Test
-    void whatWasCommittedAfterTheOffsetWasStoredCountsAsLostAlsoBeforeIt() throws SQLException {
+    void eventsCommittedAfterTheOffsetWasStoredCountAsLostEvenAtEarlierPositions() throws SQLException {
         database.run(Events.INSERT);
         Lsn end = end();
         Instant now = Instant.now();
@@ -195,7 +195,7 @@ class OperatorSlotIT extends EachPostgresVersion {
     }
 
     @Test
-    void aSlotIsMadeAnewByThoseOnlyWhoMayRegisterIt() throws SQLException {
+    void recreatingASlotRequiresThePrivilegeToRegisterIt() throws SQLException {
         try (Connection connection = database.connect("outbox_cdc")) {
             SlotContext found = new SlotDatabase(connection, "outbox").read(Optional.empty());
             assertThat(String.join(" ", SlotPreconditions.problems("outbox", found, RECREATE, Loss.NONE)))
@@ -205,7 +205,7 @@ class OperatorSlotIT extends EachPostgresVersion {
     }
 
     @Test
-    void whoMayNotReplicateIsRefusedByTheServer() throws SQLException {
+    void theServerRefusesARoleWithoutReplication() throws SQLException {
         database.run(Events.INSERT);
 
         assertThatThrownBy(() -> perform("outbox_monitor", DROP, Loss.NONE)).isInstanceOf(SQLException.class);

@@ -82,7 +82,7 @@ class OutboxChecksIT extends EachPostgresVersion {
 
     /** Numbers are short as they are stored, and shorter when they are compressed; as text they have all their digits. */
     @Test
-    void whatIsStoredCompressedCountsAsItsText() throws SQLException {
+    void aCompressedValueCountsWithItsUncompressedSize() throws SQLException {
         database.run(
                 "CREATE TABLE stage (payload jsonb)",
                 "INSERT INTO stage SELECT jsonb_agg(1e131071::numeric) FROM generate_series(1, 400)");
@@ -112,7 +112,7 @@ class OutboxChecksIT extends EachPostgresVersion {
     }
 
     @Test
-    void aRefusalTellsNothingOfPayloadAndHeaders() {
+    void aRefusalQuotesNeitherPayloadNorHeaders() {
         ServerErrorMessage error =
                 refusal("INSERT INTO outbox (id, aggregate_type, aggregate_id, payload, headers) VALUES"
                         + " (gen_random_uuid(), 'a b', '7', '\"" + SECRET + "\"', '{\"token\": \"" + SECRET + "\"}')");

@@ -25,7 +25,7 @@ class OutboxPreflightIT extends EachPostgresVersion {
 
     @Test
     @Tag("smoke")
-    void nothingIsFoundAfterTheScriptsWhoeverAsks() throws SQLException {
+    void aFreshInstallationHasNoFindingsForAnyRole() throws SQLException {
         database.apply();
 
         for (String role : List.of("postgres", "outbox_cdc", "outbox_monitor")) {

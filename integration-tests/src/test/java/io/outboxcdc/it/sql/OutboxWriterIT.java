@@ -132,7 +132,7 @@ class OutboxWriterIT extends EachPostgresVersion {
     }
 
     @Test
-    void oneBadEventKeepsTheWholeBatchOutAndTheTransactionGoesOn() throws SQLException {
+    void oneBadEventKeepsTheWholeBatchOutAndTheTransactionContinues() throws SQLException {
         try (Connection connection = begin()) {
             assertThatThrownBy(() -> OUTBOX.append(
                             connection,
@@ -148,7 +148,7 @@ class OutboxWriterIT extends EachPostgresVersion {
 
     /** Whatever the checks take, the table takes; what the table refuses, the checks refuse or the error names. */
     @Test
-    void whatOnlyTheDatabaseRefusesIsSaidWithoutThePayload() throws SQLException {
+    void aDatabaseRefusalIsReportedWithoutThePayload() throws SQLException {
         List<OutboxEvent> refused = List.of(
                 EVENT.withPayloadText("{\"secret\":"),
                 EVENT.withPayloadText("{\"secret\": \"\\u0000\"}"),

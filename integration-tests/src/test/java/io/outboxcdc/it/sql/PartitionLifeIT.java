@@ -162,7 +162,7 @@ class PartitionLifeIT extends EachPostgresVersion {
     }
 
     @Test
-    void aSlotThatIsGoneKeepsAllOfIt() throws Exception {
+    void aMissingSlotKeepsAllPartitions() throws Exception {
         String sealed = upkeep.pastPartition(30);
         upkeep.round();
         upkeep.confirmAll();
@@ -221,7 +221,7 @@ class PartitionLifeIT extends EachPostgresVersion {
     }
 
     @Test
-    void aSealedPartitionWaitsForTheArchiveWhenToldTo() throws Exception {
+    void aSealedPartitionWaitsForArchivingIfConfigured() throws Exception {
         String partition = upkeep.pastPartition(30);
         database.run("UPDATE outbox_upkeep SET keep_sealed = true");
         upkeep.round();
@@ -236,7 +236,7 @@ class PartitionLifeIT extends EachPostgresVersion {
     }
 
     @Test
-    void aPartitionThatSomebodyUsesOrAttachedAgainStays() throws Exception {
+    void aPartitionThatIsInUseOrReattachedIsKept() throws Exception {
         String used = upkeep.pastPartition(30);
         String attachedAgain = upkeep.pastPartition(31);
         upkeep.round();
@@ -254,7 +254,7 @@ class PartitionLifeIT extends EachPostgresVersion {
     }
 
     @Test
-    void whatWasDroppedByHandIsNotedSo() throws Exception {
+    void aManuallyDroppedPartitionIsRecorded() throws Exception {
         String attached = upkeep.pastPartition(30);
         database.run("DROP TABLE " + attached);
 
@@ -278,7 +278,7 @@ class PartitionLifeIT extends EachPostgresVersion {
     }
 
     @Test
-    void onlyMembersOfTheOwnerMayDoUpkeep() throws SQLException {
+    void onlyMembersOfTheOwnerMayDoMaintenance() throws SQLException {
         database.run("CREATE ROLE shop LOGIN", "GRANT outbox_writer TO shop");
         for (String role : List.of("shop", "outbox_cdc", "outbox_monitor")) {
             for (String upkeepCall : List.of(

@@ -73,7 +73,7 @@ class PartitionLocksIT extends EachPostgresVersion {
     }
 
     @Test
-    void aWriterThatStaysOpenIsWaitedForAndHoldsUpNobodyElse() throws Exception {
+    void anOpenWriterIsAwaitedWithoutBlockingOthers() throws Exception {
         String partition = upkeep.pastPartition(30);
         database.run(Upkeep.insertFrom(30));
         try (Connection open = database.connect();
@@ -180,7 +180,7 @@ class PartitionLocksIT extends EachPostgresVersion {
 
     /** As when the process that ran the round was killed at the worst moment. */
     @Test
-    void aDetachThatNobodyCouldNoteIsSealedByTheNextRound() throws Exception {
+    void anUnrecordedDetachIsSealedByTheNextRound() throws Exception {
         String partition = upkeep.pastPartition(30);
         database.run(
                 Upkeep.insertFrom(30),

@@ -65,7 +65,7 @@ class PartitionMoveIT extends EachPostgresVersion {
     }
 
     @Test
-    void rightsChecksAndPublishedColumnsAreTheSame() throws Exception {
+    void privilegesChecksAndPublishedColumnsAreTheSame() throws Exception {
         prepare();
         prepare();
         swap();
@@ -91,7 +91,7 @@ class PartitionMoveIT extends EachPostgresVersion {
     }
 
     @Test
-    void rightsOnColumnsAndThoseThatWereGivenSinceAreTheSame() throws Exception {
+    void columnPrivilegesAndLaterGrantsAreCopied() throws Exception {
         database.run(
                 "CREATE ROLE careful LOGIN",
                 "GRANT INSERT (id, aggregate_type, aggregate_id, event_type, payload) ON outbox TO careful");
@@ -135,7 +135,7 @@ class PartitionMoveIT extends EachPostgresVersion {
 
     /** As when all migrations are applied at each start of an application. */
     @Test
-    void appliedAgainWhenTheOldTableIsGoneItDoesNothing() throws Exception {
+    void appliedAgainWhenTheOldTableIsMissingItDoesNothing() throws Exception {
         prepare();
         swap();
         database.run("DROP TABLE outbox_unpartitioned", Events.INSERT);
@@ -155,7 +155,7 @@ class PartitionMoveIT extends EachPostgresVersion {
 
     /** It would go on with the old table, which is closed. */
     @Test
-    void aViewIsMadeAgainInTheTransactionOfTheSwap() throws Exception {
+    void aViewIsRecreatedInTheTransactionOfTheSwap() throws Exception {
         String view = "CREATE VIEW orders AS SELECT id, aggregate_type, aggregate_id, event_type, payload FROM outbox";
         database.run(view);
         prepare();
@@ -217,7 +217,7 @@ class PartitionMoveIT extends EachPostgresVersion {
     }
 
     @Test
-    void upkeepBetweenTheStepsHarmsNothing() throws Exception {
+    void maintenanceBetweenTheStepsHarmsNothing() throws Exception {
         database.run("UPDATE outbox_upkeep SET retention = '1 hour'", Events.INSERT);
         prepare();
 

@@ -32,7 +32,7 @@ class PartitionRangesIT extends EachPostgresVersion {
     }
 
     @Test
-    void anOutboxThatIsDroppedAndMadeAnewIsPartitionedAsIsAskedThen() throws Exception {
+    void aRecreatedOutboxUsesTheNewlyRequestedPartitioning() throws Exception {
         Upkeep.of(database, "none");
         for (String partitionBy : List.of("day", "hour", "none", "hour", "day")) {
             database.run("DROP TABLE outbox CASCADE");
@@ -70,7 +70,7 @@ class PartitionRangesIT extends EachPostgresVersion {
 
     /** Upkeep would stop at it each time, and from that day on nobody could write. */
     @Test
-    void aTableThatHasThePartitionsNameIsLeftAloneAndThePartitionIsMade() throws Exception {
+    void aTableThatHasThePartitionsNameIsLeftAloneAndThePartitionIsCreated() throws Exception {
         Upkeep upkeep = Upkeep.of(database, "day");
         String name = database.query(
                         "SELECT 'outbox_' || to_char(now() AT TIME ZONE 'UTC' + interval '9 days', 'YYYYMMDD')")
@@ -85,7 +85,7 @@ class PartitionRangesIT extends EachPostgresVersion {
 
     /** While a server's clock is ahead, partitions are due that are still to be written into. */
     @Test
-    void aPartitionOfTodayThatWasSealedOrDroppedIsMadeAgain() throws Exception {
+    void aPartitionOfTodayThatWasSealedOrDroppedIsRecreated() throws Exception {
         Upkeep upkeep = Upkeep.of(database, "day");
         List<String> names = database.query(
                 "SELECT partition_name FROM outbox_partition WHERE range_to > now() ORDER BY range_from LIMIT 2");

@@ -72,7 +72,7 @@ class PlainRetentionIT extends EachPostgresVersion {
     }
 
     @Test
-    void batchesAreAsLargeAsTold() throws Exception {
+    void batchesHaveTheConfiguredSize() throws Exception {
         database.run(MANY_OLD, "UPDATE outbox_upkeep SET batch_rows = 100");
         upkeep.round();
         upkeep.confirmAll();
@@ -134,7 +134,7 @@ class PlainRetentionIT extends EachPostgresVersion {
 
     @Test
     @Tag("smoke")
-    void aSlotThatIsGoneOrLostKeepsAllRows() throws Exception {
+    void aSlotThatIsMissingOrLostKeepsAllRows() throws Exception {
         database.run(OLD);
         upkeep.round();
         upkeep.confirmAll();
@@ -188,7 +188,7 @@ class PlainRetentionIT extends EachPostgresVersion {
 
     /** What would break: upkeep takes such a row, whose number is higher than its own, for one of ages ago. */
     @Test
-    void anOldRowThatIsCommittedWhileUpkeepRunsStays() throws Exception {
+    void anOldRowThatIsCommittedWhileMaintenanceRunsStays() throws Exception {
         upkeep.round();
         upkeep.confirmAll();
         try (Connection owner = database.connect();
@@ -208,7 +208,7 @@ class PlainRetentionIT extends EachPostgresVersion {
 
     /** What would break: nobody has had the events, and upkeep removes them when the slot has confirmed what came later. */
     @Test
-    void whatWasWrittenWithoutAPublicationStays() throws Exception {
+    void rowsWrittenWithoutAPublicationAreKept() throws Exception {
         upkeep.round();
         database.run(PublicationGuard.dropAnyway("outbox"), OLD);
         database.apply();
@@ -219,7 +219,7 @@ class PlainRetentionIT extends EachPostgresVersion {
     }
 
     @Test
-    void anOutboxThatWasOutOfItsPublicationBetweenTwoRoundsIsToldFromOneWithOtherColumns() throws Exception {
+    void aBrieflyUnpublishedOutboxIsDistinguishedFromAColumnChange() throws Exception {
         upkeep.round();
         database.apply(SqlScripts.inFolder(TestDatabase.SCRIPTS).with("outbox.publish_created_at", "on"));
         upkeep.round();
@@ -234,7 +234,7 @@ class PlainRetentionIT extends EachPostgresVersion {
 
     /** A crash resets the counts by which upkeep knows a slot. */
     @Test
-    void aPublicationThatWasMadeAnewIsKnownWithoutTheServersCounts() throws Exception {
+    void aPublicationThatWasRecreatedIsKnownWithoutTheServersCounts() throws Exception {
         upkeep.round();
         database.run(PublicationGuard.dropAnyway("outbox"), OLD, "SELECT pg_stat_reset_shared('wal')");
         database.apply();
@@ -244,7 +244,7 @@ class PlainRetentionIT extends EachPostgresVersion {
     }
 
     @Test
-    void rowsThatSomebodyHoldsAreNotWaitedFor() throws Exception {
+    void lockedRowsAreSkipped() throws Exception {
         database.run(OLD, OLD);
         upkeep.round();
         upkeep.confirmAll();
@@ -262,7 +262,7 @@ class PlainRetentionIT extends EachPostgresVersion {
     }
 
     @Test
-    void whatWasRestoredFromAnotherServerStartsAnew() throws Exception {
+    void retentionResetsItsMarkAfterARestoreFromAnotherServer() throws Exception {
         database.run(
                 OLD,
                 "UPDATE outbox_retention_mark SET confirmed_before = 9000000000000, pending_before = 9000000000000,"

@@ -46,7 +46,7 @@ class PollingSqlIT extends EachPostgresVersion {
             ORDER BY 1""";
 
     @Test
-    void itIsOffUnlessAskedFor() throws SQLException {
+    void itIsOffUnlessRequested() throws SQLException {
         database.apply();
 
         assertThat(database.query(ADDED)).isEmpty();
@@ -112,7 +112,7 @@ class PollingSqlIT extends EachPostgresVersion {
 
     /** Else a slot would be made that nobody reads, and retention would go by it. */
     @Test
-    void whereTheRelayPublishesNobodyMakesASlotOrDeletesWhatWaits() throws SQLException {
+    void withTheRelayNoSlotIsCreatedAndNoUnpublishedRowIsDeleted() throws SQLException {
         database.apply(polling());
         database.run(
                 "ALTER TABLE outbox ALTER COLUMN published_at DROP DEFAULT",
@@ -196,7 +196,7 @@ class PollingSqlIT extends EachPostgresVersion {
     }
 
     @Test
-    void aRowThatBreaksTheCheckCanBeMarkedByTheRelayAndByNobodyElse(@TempDir Path folder) throws Exception {
+    void onlyTheRelayCanMarkARowThatViolatesTheCheck(@TempDir Path folder) throws Exception {
         SqlScripts scripts = withoutSlot(folder);
         scripts.applyTo(database.connect());
         database.run(
@@ -226,7 +226,7 @@ class PollingSqlIT extends EachPostgresVersion {
 
     /** Some take from PUBLIC the right to execute new functions. */
     @Test
-    void writersNeedNoRightsOfTheirOwnOnFunctions(@TempDir Path folder) throws Exception {
+    void writersNeedNoPrivilegesOfTheirOwnOnFunctions(@TempDir Path folder) throws Exception {
         database.run("ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC");
         try {
             withoutSlot(folder).applyTo(database.connect());
@@ -240,7 +240,7 @@ class PollingSqlIT extends EachPostgresVersion {
     }
 
     @Test
-    void writersDoNotQueueBehindALongReaderWhileTheOutboxIsAltered() throws Exception {
+    void writersDoNotWaitForALongQueryWhileTheOutboxIsAltered() throws Exception {
         database.apply(polling());
         try (Connection reader = database.connect();
                 Statement query = reader.createStatement();
@@ -323,7 +323,7 @@ class PollingSqlIT extends EachPostgresVersion {
     }
 
     @Test
-    void whatTheConnectorPublishesCallsNoRelay() throws Exception {
+    void eventsForTheConnectorNotifyNoRelay() throws Exception {
         database.apply(polling());
         int shard = Integer.parseInt(database.one("SELECT outbox_shard_of('7', 4)"));
         try (Connection relay = database.connect();
@@ -377,7 +377,7 @@ class PollingSqlIT extends EachPostgresVersion {
     }
 
     @Test
-    void whatCannotBeIsRefusedWithWhatToDo() throws SQLException {
+    void invalidSetupsAreRefusedWithAFix() throws SQLException {
         for (Map.Entry<String, String> wrong : Map.of(
                         "outbox.polling", "perhaps", "outbox.polling_shards", "65", "outbox.polling_notify", "x")
                 .entrySet()) {
@@ -390,7 +390,7 @@ class PollingSqlIT extends EachPostgresVersion {
     }
 
     @Test
-    void columnsOfTheseNamesThatAreSomebodyElsesAreLeftAlone() throws SQLException {
+    void unrelatedColumnsWithTheSameNamesAreLeftAlone() throws SQLException {
         database.apply();
         database.run("ALTER TABLE outbox ADD COLUMN seq int");
 

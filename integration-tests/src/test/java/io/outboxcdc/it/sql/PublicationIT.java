@@ -87,7 +87,7 @@ class PublicationIT extends EachPostgresVersion {
     }
 
     @Test
-    void aRoleWithoutRightsOnTheOutboxDropsItsOwnPublications() throws SQLException {
+    void aRoleWithoutPrivilegesOnTheOutboxDropsItsOwnPublications() throws SQLException {
         database.apply();
         database.run("CREATE ROLE shop LOGIN", "GRANT CREATE ON DATABASE " + database.name() + " TO shop");
 
@@ -113,7 +113,7 @@ class PublicationIT extends EachPostgresVersion {
     }
 
     @Test
-    void itCanBeDroppedOnceTheSlotIsGone() throws SQLException {
+    void itCanBeDroppedOnceTheSlotIsMissing() throws SQLException {
         database.apply();
 
         database.run("SELECT pg_drop_replication_slot('outbox')", "DROP PUBLICATION outbox");
@@ -133,7 +133,7 @@ class PublicationIT extends EachPostgresVersion {
     }
 
     @Test
-    void whoMayNotMakeTheGuardIsToldWhomToAskAndLeavesNoPartOfIt() throws SQLException {
+    void anInstallerThatCannotCreateTheGuardIsWarnedAndLeavesNothingOfIt() throws SQLException {
         applyAndHandToInstaller();
         database.run("DROP FUNCTION outbox_guard_publication() CASCADE", "DROP PUBLICATION outbox");
 
@@ -151,7 +151,7 @@ class PublicationIT extends EachPostgresVersion {
 
     /** What would break: whoever owns the function has a superuser run what they like. */
     @Test
-    void aFunctionThatSomebodyPutInTheGuardsPlaceDoesNotStayTheirs() throws SQLException {
+    void anotherRolesFunctionWithTheGuardsNameDoesNotKeepItsOwner() throws SQLException {
         applyAndHandToInstaller();
         database.run("DROP FUNCTION outbox_guard_publication() CASCADE");
         database.runAs(

@@ -171,7 +171,7 @@ class RedeliveryBesideWritersIT extends EachPostgresVersion {
 
     @ParameterizedTest
     @CsvSource({"deleted, false", "deleted, true", "message, false", "message, true", "captured, false"})
-    void whatOnlyTheSlotHoldsIsKept(String kind, boolean duringReplay) throws Exception {
+    void eventsThatExistOnlyInTheSlotAreKept(String kind, boolean duringReplay) throws Exception {
         database.apply();
         database.run("CREATE TABLE captured (note text)", "ALTER PUBLICATION outbox ADD TABLE captured");
         skipped(1);

@@ -31,7 +31,7 @@ class RedeliveryIT extends EachPostgresVersion {
 
     @Test
     @Tag("smoke")
-    void theyAreSentAgainInTheirOrderAndBeforeAllLaterOnes() throws Exception {
+    void eventsAreReplayedInTheirOrderAndBeforeAllLaterOnes() throws Exception {
         database.apply();
         database.run(event("1"), "BEGIN", event("2"), event("3"), "COMMIT");
         database.loseSlot();
@@ -49,7 +49,7 @@ class RedeliveryIT extends EachPostgresVersion {
 
     /** A batch that the driver has rewritten to one statement. */
     @Test
-    void thoseOfOneStatementKeepTheirOrderEachTimeThatTheyAreSentAgain() throws Exception {
+    void eventsOfOneStatementKeepTheirOrderEachTimeThatTheyAreReplayed() throws Exception {
         database.apply();
         database.run(
                 Events.insertWith("aggregate_id", "'key-' || n") + " FROM generate_series(100, 399) AS n",
@@ -68,7 +68,7 @@ class RedeliveryIT extends EachPostgresVersion {
     /** A small row goes into the gap that a large one has left on an earlier page. */
     @ParameterizedTest
     @CsvSource({"none, off", "none, on", "day, off", "day, on"})
-    void thoseOfOneStatementKeepTheirOrderWhereverTheyLieInTheTable(String partitionBy, String commitTimes)
+    void eventsOfOneStatementKeepTheirOrderWhereverTheyLieInTheTable(String partitionBy, String commitTimes)
             throws Exception {
         TestDatabase shop = withCommitTimes(commitTimes);
         Upkeep.of(shop, partitionBy);
@@ -88,7 +88,7 @@ class RedeliveryIT extends EachPostgresVersion {
 
     /** A DELETE that is rolled back is what an interrupted attempt leaves behind. */
     @Test
-    void theyKeepTheirOrderWhateverTheNumbersOfTheirCommandsSay() throws Exception {
+    void eventsKeepTheirOrderRegardlessOfCommandIds() throws Exception {
         TestDatabase shop = withCommitTimes("on");
         shop.apply();
         shop.run(
@@ -132,7 +132,7 @@ class RedeliveryIT extends EachPostgresVersion {
 
     /** The aggregate's row lock orders the writes, not the begins. The server keeps no commit times. */
     @Test
-    void thoseOfATransactionThatBeganFirstAndWroteLastComeLast() throws Exception {
+    void eventsOfATransactionThatBeganFirstAndWroteLastComeLast() throws Exception {
         database.apply();
         try (Connection early = database.connect();
                 Statement statement = early.createStatement()) {
@@ -152,7 +152,7 @@ class RedeliveryIT extends EachPostgresVersion {
 
     /** The transaction began before the time that the operator gives, and was committed after it. */
     @Test
-    void thoseOfALongTransactionAreSentAgainByTheTimeOfItsCommit() throws Exception {
+    void eventsOfALongTransactionAreReplayedByTheTimeOfItsCommit() throws Exception {
         TestDatabase shop = databases.create(version, Map.of("wal_level", "logical", "track_commit_timestamp", "on"));
         shop.apply();
         shop.run("BEGIN", event("1"), "SELECT pg_sleep(0.1)");
@@ -181,7 +181,7 @@ class RedeliveryIT extends EachPostgresVersion {
 
     /** What would break: the slot was empty when it was looked at, and what was committed since then is in no slot. */
     @Test
-    void thoseOfATransactionThatWasOpenAreSentAgainWhateverTimeIsGiven() throws Exception {
+    void eventsOfATransactionThatWasOpenAreReplayedWhateverTimeIsGiven() throws Exception {
         database.apply();
         database.run(event("1"));
         try (Connection writer = database.connect();
@@ -199,7 +199,7 @@ class RedeliveryIT extends EachPostgresVersion {
     }
 
     @Test
-    void whoeverWritesMeanwhileWaitsAndLosesNothing() throws Exception {
+    void concurrentWritersWaitAndLoseNothing() throws Exception {
         database.apply();
         try (ConstantWriters writers = ConstantWriters.start(database, 2, "30s")) {
             database.run("SELECT pg_drop_replication_slot('outbox')");
@@ -214,7 +214,7 @@ class RedeliveryIT extends EachPostgresVersion {
     }
 
     @Test
-    void thoseInPartitionsThatWereTakenOffAreSentAgainToo() throws Exception {
+    void eventsInPartitionsThatWereDetachedAreReplayedToo() throws Exception {
         Upkeep upkeep = Upkeep.of(database, "day");
         String partition = upkeep.pastPartition(30);
         database.run(Upkeep.insertFrom(30), Events.INSERT);
@@ -230,7 +230,7 @@ class RedeliveryIT extends EachPostgresVersion {
 
     /** A query of the outbox does not see its rows any more, and upkeep would drop it after the next slot has confirmed. */
     @Test
-    void thoseInAPartitionThatIsHalfTakenOffAreSentAgainToo() throws Exception {
+    void eventsInAPartitionThatIsHalfDetachedAreReplayedToo() throws Exception {
         Upkeep upkeep = Upkeep.of(database, "day");
         String partition = upkeep.pastPartition(30);
         database.run(Upkeep.insertFrom(30), Events.INSERT);
@@ -245,7 +245,7 @@ class RedeliveryIT extends EachPostgresVersion {
     }
 
     @Test
-    void thoseInAPartitionThatIsClosedAndStillAttachedAreSentAgainToo() throws Exception {
+    void eventsInAPartitionThatIsClosedAndStillAttachedAreReplayedToo() throws Exception {
         Upkeep upkeep = Upkeep.of(database, "day");
         String partition = upkeep.pastPartition(30);
         database.run(
@@ -262,7 +262,7 @@ class RedeliveryIT extends EachPostgresVersion {
 
     /** The steps of docs/how-to/recover-a-slot.md. */
     @Test
-    void byHandThoseOfAllPartitionsAreSentAgainInTheirOrderToo(@TempDir Path slot) throws Exception {
+    void aManualReplayKeepsTheOrderAcrossPartitions(@TempDir Path slot) throws Exception {
         Upkeep upkeep = Upkeep.of(database, "day");
         for (int days : List.of(30, 29, 28)) {
             upkeep.pastPartition(days);

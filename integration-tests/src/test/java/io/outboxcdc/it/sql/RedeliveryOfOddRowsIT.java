@@ -34,7 +34,7 @@ class RedeliveryOfOddRowsIT extends EachPostgresVersion {
     /** So many of the five rows lie in a partition that is taken off. */
     @ParameterizedTest
     @CsvSource({"0, false", "1, false", "2, false", "4, false", "0, true", "1, true", "2, true", "4, true"})
-    void aWritersRetryIsSentAgainInItsPlaceAndSoIsItsFirstTry(int takenOff, boolean byHand, @TempDir Path folder)
+    void aWritersRetryIsReplayedInItsPlaceAndSoIsItsFirstTry(int takenOff, boolean byHand, @TempDir Path folder)
             throws Exception {
         Upkeep upkeep = Upkeep.of(database, "day");
         String partition = upkeep.pastPartition(30);
@@ -57,7 +57,7 @@ class RedeliveryOfOddRowsIT extends EachPostgresVersion {
     }
 
     @Test
-    void anOlderRowWithTheIdOfOneThatIsSentAgainStays() throws Exception {
+    void anOlderRowWithTheIdOfOneThatIsReplayedStays() throws Exception {
         Upkeep.of(database, "day").pastPartition(30);
         write(RETRIED, 1, FORMERLY);
         write(RETRIED, 2, NOW);

@@ -89,7 +89,7 @@ class ScheduledUpkeepIT extends EachPostgresVersion {
     }
 
     @Test
-    void aRoundThatFailsIsCountedAndAlertedAndTheNextOnesGoOn() throws Exception {
+    void aRoundThatFailsIsCountedAndAlertedAndTheNextOnesContinue() throws Exception {
         database.run("REVOKE outbox_owner FROM " + Upkeep.ROLE);
 
         try (SlotMonitor monitor = start(
@@ -109,7 +109,7 @@ class ScheduledUpkeepIT extends EachPostgresVersion {
     }
 
     @Test
-    void partitionsThatAreNotMadeAheadAreToldBeforeTheLastIsFull() throws Exception {
+    void missingFuturePartitionsAreReportedBeforeTheLastOneEnds() throws Exception {
         try (SlotMonitor monitor =
                 start("alert.OutboxPartitionsShort.for=0s", "alert.OutboxPartitionsEndSoon.for=0s")) {
             await().atMost(SOON).until(() -> metric(monitor, "samples_total") > 1);
@@ -155,8 +155,8 @@ class ScheduledUpkeepIT extends EachPostgresVersion {
             ALTER PUBLICATION outbox DROP TABLE outbox  | OutboxPublicationBroken | ALTER PUBLICATION outbox ADD TABLE outbox
             ALTER PUBLICATION outbox SET (publish = '') | OutboxPublicationBroken | ALTER PUBLICATION outbox SET (publish = 'insert')
             """)
-    void eventsThatTheMonitorHasSeenPassedOverAreKeptAndToldOfUntilThatIsSettled(
-            String fault, String alert, String repair) throws Exception {
+    void skippedEventsAreKeptAndReportedUntilTheGapIsResolved(String fault, String alert, String repair)
+            throws Exception {
         String old = upkeep.pastPartition(30);
         try (SlotMonitor monitor = start("alert.OutboxEventsOwed.for=0s")) {
             await().atMost(SOON).until(() -> metric(monitor, "database_up\\{database=\"test\"}") == 1);
@@ -178,7 +178,7 @@ class ScheduledUpkeepIT extends EachPostgresVersion {
 
     @ParameterizedTest
     @ValueSource(strings = {"action.keep=off", "database.test.slot.outbox.publication=misspelt"})
-    void aMonitorThatMayNotOrLooksAtTheWrongNameNotesNothing(String setting) throws Exception {
+    void aMonitorWithoutPrivilegesOrWithTheWrongNameRecordsNothing(String setting) throws Exception {
         database.run("ALTER PUBLICATION outbox DROP TABLE outbox");
         try (SlotMonitor monitor = start(setting)) {
             await().atMost(SOON).until(() -> alerts(monitor).contains("OutboxPublicationBroken"));

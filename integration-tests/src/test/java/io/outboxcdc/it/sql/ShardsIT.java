@@ -113,7 +113,7 @@ class ShardsIT extends EachPostgresVersion {
     }
 
     @Test
-    void aLockedTableIsNoFault() throws SQLException {
+    void aLockedTableIsNotAFault() throws SQLException {
         database.install(scripts(2));
         database.run("ALTER ROLE outbox_monitor SET lock_timeout = '5s'");
         try (Connection locker = database.connect();

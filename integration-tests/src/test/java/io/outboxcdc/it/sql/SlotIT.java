@@ -37,7 +37,7 @@ class SlotIT extends EachPostgresVersion {
     }
 
     @Test
-    void standbysKeepACopyUnlessTold() throws SQLException {
+    void theSlotIsAFailoverSlotByDefault() throws SQLException {
         assumeThat(version.isAtLeast(17)).as("failover slots").isTrue();
 
         database.apply();
@@ -51,7 +51,7 @@ class SlotIT extends EachPostgresVersion {
     }
 
     @Test
-    void aRegisteredSlotThatIsGoneIsNotMadeAgain() throws SQLException {
+    void aRegisteredSlotThatIsMissingIsNotRecreated() throws SQLException {
         database.apply();
         database.run(Events.INSERT, "SELECT pg_drop_replication_slot('outbox')");
 
@@ -62,7 +62,7 @@ class SlotIT extends EachPostgresVersion {
 
     /** The steps of docs/how-to/recover-a-slot.md. */
     @Test
-    void eventsOfALostSlotAreSentAgainByTheReadme(@TempDir Path slot, @TempDir Path grants) throws Exception {
+    void eventsOfALostSlotAreReplayedAsDocumented(@TempDir Path slot, @TempDir Path grants) throws Exception {
         database.apply();
         database.run("CREATE ROLE shop LOGIN", "GRANT outbox_writer TO shop");
         database.runAs("shop", Events.INSERT, Events.INSERT);
@@ -108,7 +108,7 @@ class SlotIT extends EachPostgresVersion {
     }
 
     @Test
-    void makingItWaitsForOpenWritersAndSaysSo() throws Exception {
+    void slotCreationWaitsForOpenWritersAndReportsThat() throws Exception {
         try (Connection writer = database.connect();
                 Statement statement = writer.createStatement()) {
             writer.setAutoCommit(false);

@@ -45,7 +45,7 @@ class SqlSettingsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"jsonb", "json", "text", "bytea"})
-    void thePayloadHasTheTypeThatWasAskedFor(String type) throws SQLException {
+    void thePayloadHasTheTypeThatWasRequested(String type) throws SQLException {
         database.apply(scriptsWith("outbox.payload_type", type));
         database.apply();
 
@@ -127,7 +127,7 @@ class SqlSettingsIT {
     }
 
     @Test
-    void allThatIsWrongWithAnOutboxThatIsThereComesInOneError() throws SQLException {
+    void allProblemsOfAnExistingOutboxAreReportedInOneError() throws SQLException {
         database.run("CREATE UNLOGGED TABLE outbox (id bigint, aggregate_type text, aggregate_id text, payload jsonb,"
                 + " headers text, created_at timestamptz)");
 
@@ -142,7 +142,7 @@ class SqlSettingsIT {
     }
 
     @Test
-    void aTableOfSomebodyElseIsNotTakenAway() throws SQLException {
+    void aTableOfAnotherRoleKeepsItsOwner() throws SQLException {
         database.run(
                 "CREATE ROLE shop",
                 "CREATE TABLE outbox (id uuid PRIMARY KEY, aggregate_type text,"

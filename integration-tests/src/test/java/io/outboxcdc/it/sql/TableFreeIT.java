@@ -24,7 +24,7 @@ class TableFreeIT extends EachPostgresVersion {
     }
 
     @Test
-    void itIsOffUnlessAskedFor() throws SQLException {
+    void itIsOffUnlessRequested() throws SQLException {
         database.apply();
         database.run("CREATE ROLE stranger LOGIN");
 
@@ -103,7 +103,7 @@ class TableFreeIT extends EachPostgresVersion {
     }
 
     @Test
-    void whatTheTableWouldRefuseIsRefused() throws SQLException {
+    void theTablesRulesAlsoApplyToMessages() throws SQLException {
         apply();
         Map<String, String> refused = Map.of(
                 "SELECT outbox_emit('a/b', '7', 'x', '{}')", "event refused by \"outbox_aggregate_type_legal\"",
@@ -147,7 +147,7 @@ class TableFreeIT extends EachPostgresVersion {
     }
 
     @Test
-    void wrongSettingsAndMissingRightsAreRefused() throws SQLException, IOException {
+    void wrongSettingsAndMissingPrivilegesAreRefused() throws SQLException, IOException {
         SqlScripts scripts = SqlScripts.inFolder(TestDatabase.SCRIPTS);
 
         assertThatThrownBy(() -> database.apply(scripts.with("outbox.table_free", "maybe")))

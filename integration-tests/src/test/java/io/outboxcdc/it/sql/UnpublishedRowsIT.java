@@ -31,8 +31,7 @@ class UnpublishedRowsIT extends EachPostgresVersion {
 
     @ParameterizedTest
     @MethodSource("faults")
-    void aPublicationThatLeavesRowsOutIsNoticedAtTheFirstLookAndRemembered(String partitionBy, String fault)
-            throws Exception {
+    void aPublicationThatOmitsRowsIsDetectedAtOnceAndRemembered(String partitionBy, String fault) throws Exception {
         Upkeep upkeep = Upkeep.of(database, partitionBy);
         if (!partitionBy.equals("none")) {
             upkeep.pastPartition(30);

@@ -37,7 +37,7 @@ class UpgradeStepsIT extends EachPostgresVersion {
 
     @Test
     @Tag("smoke")
-    void whoeverHasOnlyReadOrPreparedCanStillWriteAnEvent() throws SQLException {
+    void aTransactionThatHasOnlyReadOrPreparedCanStillWriteAnEvent() throws SQLException {
         try (Connection reader = database.connect();
                 Statement statement = reader.createStatement()) {
             reader.setAutoCommit(false);

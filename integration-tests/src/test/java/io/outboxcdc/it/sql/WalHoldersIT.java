@@ -42,7 +42,7 @@ class WalHoldersIT {
     }
 
     @Test
-    void aStandbyThatIsAwayIsNamedAsTheHolder() throws Exception {
+    void aStandbyThatIsUnavailableIsNamedAsTheHolder() throws Exception {
         TestDatabase database = databases.create(PostgresVersion.PG17);
         database.apply();
         database.run("SELECT pg_create_physical_replication_slot('berlin', true)");
@@ -55,7 +55,7 @@ class WalHoldersIT {
 
     /** What would break: the slot of a connector that was taken down long ago is taken for the one that is watched. */
     @Test
-    void ofTheHoldersTheWatchedSlotIsToldFromTheOthers() throws Exception {
+    void theWatchedSlotIsDistinguishedFromOtherWalHolders() throws Exception {
         TestDatabase database = databases.create(PostgresVersion.PG17);
         database.apply();
         database.run("SELECT pg_create_logical_replication_slot('forgotten', 'pgoutput')");

@@ -70,7 +70,7 @@ class VerifyIT extends VerifiedPipeline {
 
     /** What would break: somebody sends events again that are in a topic which was not read. */
     @Test
-    void lossesAreSaidToDependOnTheTopicsThatWereNamed() throws Exception {
+    void theReportNotesThatLossesDependOnTheSelectedTopics() throws Exception {
         insertAndAwait(OutboxRow.of("named"));
         UUID elsewhere = insertAndAwait(OutboxRow.of("unnamed"));
 
@@ -125,7 +125,7 @@ class VerifyIT extends VerifiedPipeline {
     }
 
     @Test
-    void aRepeatAndAnEventThatCameTooLateAreFoundWhereTheyAre() throws Exception {
+    void aDuplicateAndAnEventThatCameTooLateAreFoundWhereTheyAre() throws Exception {
         List<String> rows = insertBehindTheSlot("swapped", 2);
         for (String id : List.of(rows.get(1), rows.get(0), rows.get(0))) {
             send("outbox.event.swapped", id);
@@ -141,7 +141,7 @@ class VerifyIT extends VerifiedPipeline {
     }
 
     @Test
-    void repeatsAloneAreNoFaultWhereTheyAreExpected() throws Exception {
+    void duplicatesAloneAreNoFaultWhereTheyAreExpected() throws Exception {
         String id = insertBehindTheSlot("repeated", 1).get(0);
         send("outbox.event.repeated", id);
         send("outbox.event.repeated", id);
@@ -152,7 +152,7 @@ class VerifyIT extends VerifiedPipeline {
     }
 
     @Test
-    void aDeadLetterThatGotThroughAtTheSecondAttemptIsNoRepeat() throws Exception {
+    void aDeadLetterThatGotThroughAtTheSecondAttemptIsNotADuplicate() throws Exception {
         String id = insertAndAwait(OutboxRow.of("retried")).toString();
         send("outbox.dead-letter", id);
         send("outbox.dead-letter", id);
@@ -164,7 +164,7 @@ class VerifyIT extends VerifiedPipeline {
     }
 
     @Test
-    void aPartitionedTableWithTheStockRoutersColumnsIsJudgedByItsCounter() throws Exception {
+    void aPartitionedTableWithTheStockRoutersColumnsIsEvaluatedByItsCounter() throws Exception {
         outbox.execute("""
                 CREATE TABLE public.parts (id uuid, aggregatetype text, aggregateid text, payload jsonb, seq bigint,
                     created_at timestamptz DEFAULT now()) PARTITION BY RANGE (created_at)""");
@@ -218,7 +218,7 @@ class VerifyIT extends VerifiedPipeline {
     }
 
     @Test
-    void whatCannotBeCheckedIsNamedWithoutTheSecret() throws Exception {
+    void aFailedCheckIsReportedWithoutTheSecret() throws Exception {
         Outboxctl wrongPassword = Outboxctl.start(
                 "verify",
                 "--bootstrap-servers",
@@ -314,7 +314,7 @@ class VerifyIT extends VerifiedPipeline {
 
     @ParameterizedTest
     @CsvSource({"bytea, 'which is bytea'", "text, 'has no JSON in column payload'"})
-    void aPayloadThatTheServerCannotLookIntoIsRefusedWithAdvice(String type, String advice) throws Exception {
+    void aPayloadThatTheServerCannotParseIsRefusedWithAdvice(String type, String advice) throws Exception {
         String table = "deep_" + type;
         createTable(table, "payload " + type);
         outbox.execute("INSERT INTO %s VALUES (gen_random_uuid(), 'deep', '1', now(), repeat('[', 100000)::%s)"
@@ -328,7 +328,7 @@ class VerifyIT extends VerifiedPipeline {
 
     /** What would break: partitions that wait for a slot go unseen, or an error quotes a payload. */
     @Test
-    void aHiddenListOfPartitionsAndAPayloadThatIsNoJsonAreNamedWithoutItsText() throws Exception {
+    void aHiddenListOfPartitionsAndAPayloadThatIsNotJsonAreNamedWithoutItsText() throws Exception {
         try (TestServer server = TestServer.start(PostgresVersion.PG14, folder.resolve("server"))) {
             server.run(
                     "CREATE TABLE outbox (id uuid, aggregate_type text, aggregate_id text, payload text) PARTITION BY LIST (aggregate_type)",

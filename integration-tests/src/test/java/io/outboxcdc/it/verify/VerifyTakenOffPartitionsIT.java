@@ -27,7 +27,7 @@ class VerifyTakenOffPartitionsIT extends VerifiedPipeline {
                 "slot outbox has confirmed 0/1, not yet 0/2 | 0/2",
                 "it waits for archived_at | FF/0",
             })
-    void whatUpkeepHasTakenOffUnreadLeavesTheResultUndecided(String reason, String position) throws Exception {
+    void unreadDetachedPartitionsLeaveTheResultUndecided(String reason, String position) throws Exception {
         insertAndAwait(OutboxRow.of("sealed"));
         outbox.execute(
                 "INSERT INTO outbox_partition (partition_name, range_from, range_to, sealed_at, sealed_lsn, kept_because)"
@@ -61,7 +61,7 @@ class VerifyTakenOffPartitionsIT extends VerifiedPipeline {
 
     /** What would break: a slot that was moved over the partition's events seems to have confirmed them. */
     @Test
-    void aSealedPartitionOfASlotThatOwesEventsLeavesTheResultUndecided() throws Exception {
+    void aSealedPartitionWithAPendingReplayLeavesTheResultUndecided() throws Exception {
         insertAndAwait(OutboxRow.of("owed"));
         outbox.execute(
                 "INSERT INTO outbox_partition (partition_name, range_from, range_to, sealed_at, sealed_lsn, kept_because)"

@@ -59,7 +59,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
         "half, NULL, seq, order_not_judged",
         "rewritten, 2, commit-time, order_tied"
     })
-    void anOrderThatTellsNoTwoEventsApartIsNotClean(String table, String second, String order, String count)
+    void anOrderInWhichAllEventsTieIsNotClean(String table, String second, String order, String count)
             throws Exception {
         List<String> ids =
                 List.of(UUID.randomUUID().toString(), UUID.randomUUID().toString());
@@ -106,7 +106,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
 
     /** What would break: events are sent again that are in Kafka, behind somebody else's transaction. */
     @Test
-    void whatLiesBehindAnOpenTransactionIsOnItsWay() throws Exception {
+    void recordsAfterAnOpenTransactionArePending() throws Exception {
         insertAndAwait(OutboxRow.of("behind").key("b1"));
         try (KafkaProducer<String, String> other = openTransaction("outbox.event.behind", "b1")) {
             String waiting = outbox.insert(OutboxRow.of("behind").key("b1")).toString();
@@ -138,7 +138,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
 
     /** What would break: an event is called lost, and sent again, that is in a topic which was not there at first. */
     @Test
-    void anOpenTransactionIsWaitedForAlsoInATopicThatIsMadeMeanwhile() throws Exception {
+    void anOpenTransactionIsWaitedForAlsoInATopicThatIsCreatedMeanwhile() throws Exception {
         insertAndAwait(OutboxRow.of("earlier"));
         pipeline.stack().connect().stop(OutboxPipeline.CONNECTOR);
         await().atMost(SOON).until(() -> outbox.slotIsFree());
@@ -172,7 +172,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
 
     /** What would break: events that only wait for the connector are called lost, and sent again. */
     @Test
-    void aStandbyWithoutTheSlotDoesNotTellWhatIsLost() throws Exception {
+    void aStandbyWithoutTheSlotCannotDetermineLosses() throws Exception {
         insertAndAwait(OutboxRow.of("standby"));
         Path copy = folder.resolve("standby");
         String unread;
@@ -224,7 +224,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
 
     /** What would break: a sound pipeline with at least once is out of order whenever retention cuts through a repeated batch. */
     @Test
-    void aRepeatWhoseFirstRecordWasDroppedIsNotCalledLate() throws Exception {
+    void aDuplicateWhoseFirstRecordWasDroppedIsNotCalledLate() throws Exception {
         createTable("cut", "seq bigint");
         List<String> ids =
                 List.of(UUID.randomUUID().toString(), UUID.randomUUID().toString());

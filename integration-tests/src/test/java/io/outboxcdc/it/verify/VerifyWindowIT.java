@@ -87,7 +87,7 @@ class VerifyWindowIT extends VerifiedPipeline {
     }
 
     @Test
-    void theRepeatOfAnOldRecordIsFoundUnlessTheLookBackIsCutShort() throws Exception {
+    void theDuplicateOfAnOldRecordIsFoundUnlessTheLookBackIsCutShort() throws Exception {
         String id = insertBehindTheSlot("echo", 1).get(0);
         send("outbox.event.echo", id, Instant.now().minus(Duration.ofDays(1)));
         send("outbox.event.echo", id);
@@ -102,7 +102,7 @@ class VerifyWindowIT extends VerifiedPipeline {
 
     /** What would break: after a restart with at least once, a sound pipeline is said to be out of order. */
     @Test
-    void aRepeatWhoseFirstRecordLiesBeforeTheLookBackIsNotLate() throws Exception {
+    void aDuplicateWhoseFirstRecordLiesBeforeTheLookBackIsNotLate() throws Exception {
         List<String> rows = insertBehindTheSlot("resent", 2);
         send("outbox.event.resent", rows.get(0), Instant.now().minus(Duration.ofDays(1)));
         send("outbox.event.resent", rows.get(1));
@@ -116,7 +116,7 @@ class VerifyWindowIT extends VerifiedPipeline {
     /** What would break: the record of the old row passes for that of the new one, which was never sent. */
     @ParameterizedTest
     @CsvSource({"reused, P3D", "reused_sent_late, PT0S"})
-    void aLookBackHidesNoLossOfAnIdThatWasUsedBeforeAndMakesNoRepeatOfIt(String table, Duration ageOfOldRecord)
+    void aLookBackHidesNoLossOfAnIdThatWasUsedBeforeAndMakesNoDuplicateOfIt(String table, Duration ageOfOldRecord)
             throws Exception {
         String id = UUID.randomUUID().toString();
         createTable(table, "seq bigint");
@@ -137,7 +137,7 @@ class VerifyWindowIT extends VerifiedPipeline {
 
     /** What would break: the record of another type's row passes for that of a lost one, or for a repeat. */
     @Test
-    void aChoiceOfTypesHidesNoLossOfAnIdThatAnotherTypeHasTooAndMakesNoRepeatOfIt() throws Exception {
+    void aChoiceOfTypesHidesNoLossOfAnIdThatAnotherTypeHasTooAndMakesNoDuplicateOfIt() throws Exception {
         String id = UUID.randomUUID().toString();
         createTable("shared", "seq bigint");
         outbox.execute("INSERT INTO shared VALUES ('%1$s', 'pay', '1', now(), 1), ('%1$s', 'ship', '1', now(), 1)"
@@ -157,7 +157,7 @@ class VerifyWindowIT extends VerifiedPipeline {
 
     /** What would break: one old row that is no JSON keeps every window from being checked. */
     @Test
-    void aPayloadThatIsNoJsonHasNoPlaceInTheOrderAndStopsNothing() throws Exception {
+    void aPayloadThatIsNotJsonHasNoPlaceInTheOrderAndStopsNothing() throws Exception {
         String id = UUID.randomUUID().toString();
         createTable("texts", "payload text");
         outbox.execute(

@@ -85,7 +85,7 @@ class ActionsTest {
     }
 
     @Test
-    void aReaderIsStartedAgainOnceInAStandstill() {
+    void aConnectorIsRestartedOncePerStall() {
         standStill(NOW, AN_HOUR, false);
         assertThat(restarts).hasValue(1);
 
@@ -117,7 +117,7 @@ class ActionsTest {
     }
 
     @Test
-    void aReaderThatIsConnectedIsLeftAloneWhileThereIsTime() {
+    void aConnectorThatIsConnectedIsLeftAloneWhileThereIsTime() {
         forecast = NO_END_IN_SIGHT;
 
         standStill(NOW, AN_HOUR, false);
@@ -126,7 +126,7 @@ class ActionsTest {
     }
 
     @Test
-    void aMonitorThatWasStartedAnewKnowsThatItHasDoneSo() {
+    void aRestartedMonitorRemembersItsActions() {
         standStill(NOW, Duration.ofMinutes(1), false);
         Actions next = new Actions(new Configuration.Actions(true, false, 0, false, false), sources);
         next.restore(actions.save());
@@ -152,7 +152,7 @@ class ActionsTest {
 
     /** What would break: a connector that nobody could start again is taken for one that was started and fails again. */
     @Test
-    void ofAFailedTaskOnlyTheStartThatConnectTookIsCounted() {
+    void onlyRestartsThatConnectAcceptedAreCounted() {
         Observation failed = healthy().taskFailure("reset").build();
         answer.set(409);
         see(NOW, failed);
@@ -190,7 +190,7 @@ class ActionsTest {
     }
 
     @Test
-    void aReaderForWhichTheServerDecodesIsLeftAlone() {
+    void aConnectorForWhichTheServerDecodesIsLeftAlone() {
         standStill(NOW, AN_HOUR, true);
 
         assertThat(restarts).hasValue(0);

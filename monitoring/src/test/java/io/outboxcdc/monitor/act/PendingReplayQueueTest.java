@@ -29,7 +29,7 @@ class PendingReplayQueueTest {
     }
 
     @Test
-    void aDebtThatSomebodyElseHasNotedAndSettledIsForgotten() {
+    void aPendingReplayThatWasRecordedAndResolvedElsewhereIsForgotten() {
         notes.due(begin, gap);
         notes.due(begin, healthy().registered(6_000_000).replayPending().build());
 

@@ -31,7 +31,7 @@ class RestartPlanTest {
     }
 
     @Test
-    void halfAnHourInHealthBeginsAnew() {
+    void halfAnHourOfHealthResetsThePlan() {
         restartAt(0, 30);
 
         plan.healthy(BEGIN.plusSeconds(60));
@@ -54,7 +54,7 @@ class RestartPlanTest {
     }
 
     @Test
-    void aDatabaseThatWasStartedBeginsAnew() {
+    void aDatabaseRestartResetsThePlan() {
         plan.seenDatabase(BEGIN);
         restartAt(0, 30);
 

@@ -23,7 +23,7 @@ class AlertDispatcherTest {
 
     /** What would break: the webhook hangs in the very outage that fills the disk, and nobody looks at the slots. */
     @Test
-    void aReceiverThatHangsHoldsUpNoSampleAndHearsOfAllThatCameMeanwhile() throws Exception {
+    void aHungReceiverDelaysNoSampleAndLaterReceivesAllAlerts() throws Exception {
         AtomicInteger remembered = new AtomicInteger();
         try (AlertDispatcher dispatcher =
                 new AlertDispatcher(new Delivery(new Hanging(), Clock.systemUTC()), remembered::incrementAndGet)) {
@@ -43,7 +43,7 @@ class AlertDispatcherTest {
     }
 
     @Test
-    void whatIsOnItsWayIsWaitedForAtTheEnd() throws Exception {
+    void shutdownWaitsForPendingDeliveries() throws Exception {
         AlertDispatcher dispatcher = new AlertDispatcher(new Delivery(new Hanging(), Clock.systemUTC()), () -> {});
         dispatcher.take(List.of(alert("a")));
         entered.await();

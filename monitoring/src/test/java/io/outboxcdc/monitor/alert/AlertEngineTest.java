@@ -36,7 +36,7 @@ class AlertEngineTest {
     }
 
     @Test
-    void aConditionThatIsGoneInBetweenBeginsAnew() {
+    void anInterruptedConditionResetsItsTimer() {
         at(0, lag(100));
         at(200, lag(10));
 
@@ -73,7 +73,7 @@ class AlertEngineTest {
 
     /** What would break: an all-clear in the middle of a disaster, and the same alert again when the database is back. */
     @Test
-    void whatCannotBeReadIsNotOver() {
+    void anUnreadableSourceDoesNotResolveAnAlert() {
         at(0, state(SlotState.LOST));
 
         assertThat(at(5, state(SlotState.UNKNOWN)).get(0).resolved()).isEmpty();
@@ -84,7 +84,7 @@ class AlertEngineTest {
 
     /** What would break: a slot that nobody reads is lost, and nobody was told but of its publication. */
     @Test
-    void aBrokenPublicationHidesNeitherThatNobodyReadsNorThatTheSlotIsAboutToBeLost() {
+    void aBrokenPublicationHidesNeitherAnInactiveSlotNorItsImminentLoss() {
         List<Measurement> sample = new ArrayList<>(state(SlotState.PUBLICATION_BROKEN));
         sample.add(slot(Metric.ACTIVE, 0));
         sample.add(slot(Metric.SAFE_WAL_BYTES, -1));
@@ -96,7 +96,7 @@ class AlertEngineTest {
     }
 
     @Test
-    void aSampleThatCannotBeReadDoesNotBeginTheWaitAnew() {
+    void anUnreadableSampleDoesNotResetTheTimer() {
         at(0, state(SlotState.INACTIVE));
         at(60, state(SlotState.UNKNOWN));
         assertThat(at(65, state(SlotState.INACTIVE))).isEmpty();
@@ -105,7 +105,7 @@ class AlertEngineTest {
     }
 
     @Test
-    void whatNobodySawForMinutesHasNotLasted() {
+    void unobservedMinutesDoNotCountTowardTheDuration() {
         at(0, state(SlotState.INACTIVE));
         at(5, state(SlotState.UNKNOWN));
         at(130, state(SlotState.UNKNOWN));
@@ -114,7 +114,7 @@ class AlertEngineTest {
     }
 
     @Test
-    void aFailedTaskOfWhichConnectTellsNothingIsNotOver() {
+    void aFailedTaskIsNotResolvedWithoutDataFromConnect() {
         at(0, failedTasks(1, 1));
 
         assertThat(at(5, failedTasks(0, 0)).get(0).resolved()).isEmpty();
@@ -125,7 +125,7 @@ class AlertEngineTest {
 
     /** What would break: a monitor that is started anew says that the disk has room, when nobody can know. */
     @Test
-    void aFullDiskIsNotOverWhileTheDatabaseCannotBeReadAlsoForAMonitorThatIsStartedAnew() {
+    void aFullDiskIsNotResolvedWhileTheDatabaseIsUnreadableEvenAfterARestart() {
         at(0, disk(1, 600));
         at(5, disk(1, 600));
         AlertEngine next = new AlertEngine(SETTINGS);
@@ -146,7 +146,7 @@ class AlertEngineTest {
 
     /** What would break: the page gives an order that has been carried out, or says that it is over when nobody can know. */
     @Test
-    void whatSeemsToBeOverSaysSoAndOnlyWhileItDoes() {
+    void anAlertIsMarkedAsClearingOnlyWhileItClears() {
         at(0, state(SlotState.LOST));
 
         assertThat(at(5, state(SlotState.OK)).get(0).detail())
@@ -156,7 +156,7 @@ class AlertEngineTest {
     }
 
     @Test
-    void anEndSaysSinceWhenItIsOverAndHowItStandsNow() {
+    void aResolvedAlertHasItsEndTimeAndTheCurrentState() {
         at(0, lag(100));
         at(300, lag(100));
         at(310, lag(10));
@@ -169,7 +169,7 @@ class AlertEngineTest {
 
     /** What would break: told as begun, it would not be told when it comes again. */
     @Test
-    void anAlertAboutWhatIsNoLongerMeasuredEnds() {
+    void anAlertAboutWhatIsNotALongerMeasuredEnds() {
         at(0, lag(100));
         at(300, lag(100));
 
@@ -192,7 +192,7 @@ class AlertEngineTest {
     }
 
     @Test
-    void itGoesOnAfterARestart() {
+    void anAlertSurvivesARestart() {
         at(0, lag(100));
         AlertEngine next = new AlertEngine(SETTINGS);
         next.restore(engine.save(), Duration.ofSeconds(30));
@@ -213,7 +213,7 @@ class AlertEngineTest {
     }
 
     @Test
-    void anAlertThatIsToldAnewSaysThatItsReasonIsAnotherOne() {
+    void aResentAlertNotesThatItsReasonChanged() {
         inactive(0, "no Kafka");
         inactive(100, "stopped");
         assertThat(alert(159, "stopped").text()).isEqualTo("what to do");
@@ -244,7 +244,7 @@ class AlertEngineTest {
 
     /** What would break: a page for a moment before a long stop of the monitor, and another one after it. */
     @Test
-    void whatNobodySawBetweenTwoRunsHasNotLasted() {
+    void timeBetweenTwoRunsDoesNotCountTowardTheDuration() {
         at(0, lag(100));
         AlertEngine next = new AlertEngine(SETTINGS);
         next.restore(engine.save(), Duration.ofHours(3));
@@ -262,7 +262,7 @@ class AlertEngineTest {
     }
 
     @Test
-    void partsAboutTheDatabaseGoWithThoseAboutItsSlot() {
+    void databaseConditionsCombineWithThoseOfItsSlot() {
         List<Measurement> held = List.of(
                 slot(Metric.RETAINED_RATIO, 0),
                 slot(Metric.RETAINED_BYTES, 60e9),

@@ -16,7 +16,7 @@ class AlertTest {
 
     /** What would break: five alerts of one fault are a wall of text, and nobody reads the one sentence that differs. */
     @Test
-    void whatOneAlertHasSaidTheNextOneAboutTheSameSlotDoesNotRepeat() {
+    void alertsAboutOneSlotDoNotRepeatDetails() {
         List<Alert> alerts = List.of(
                 alert(AlertRule.SLOT_INACTIVE_LONG, "outbox", STATE),
                 alert(AlertRule.HEARTBEAT_DEAD, "outbox", "The latest heartbeat is 11 min old.\n" + STATE),
@@ -33,7 +33,7 @@ class AlertTest {
     }
 
     @Test
-    void anAlertByItselfSaysAllInOneLine() {
+    void aSingleAlertHasAllDetailsInOneLine() {
         assertThat(alert(AlertRule.HEARTBEAT_DEAD, "outbox", "The latest heartbeat is 11 min old.\n" + STATE)
                         .text())
                 .isEqualTo("The latest heartbeat is 11 min old. " + STATE);

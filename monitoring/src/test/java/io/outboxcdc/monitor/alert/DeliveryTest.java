@@ -66,7 +66,7 @@ class DeliveryTest {
     }
 
     @Test
-    void anAlertIsToldOnceAndItsEndOnce() {
+    void anAlertAndItsResolutionAreEachSentOnce() {
         Delivery delivery = webhook();
 
         deliver(delivery, NOW, List.of(alert(AlertRule.SLOT_MISSING)));
@@ -85,7 +85,7 @@ class DeliveryTest {
 
     /** What would break: Kafka is back, the connector was stopped meanwhile, and people are told no more than "Kafka". */
     @Test
-    void anAlertThatGoesOnForAnotherReasonIsToldAnew() {
+    void anAlertIsResentWhenItsReasonChanges() {
         Delivery delivery = webhook();
 
         for (String reason : List.of("no Kafka", "no Kafka", "connector stopped", "connector stopped")) {
@@ -107,7 +107,7 @@ class DeliveryTest {
     }
 
     @Test
-    void whatIsAboutOneDatabaseIsOneMessageWithTheWorstFirst() {
+    void alertsOfOneDatabaseFormOneMessageWithTheWorstFirst() {
         deliver(webhook(), NOW, List.of(alert(AlertRule.LAG_HIGH), alert(AlertRule.SLOT_LOST)));
 
         assertThat(received).singleElement().satisfies(message -> {
@@ -117,7 +117,7 @@ class DeliveryTest {
     }
 
     @Test
-    void whatWasNotTakenIsSentAgainLaterAndThenOnce() {
+    void aFailedDeliveryIsRetriedUntilItSucceedsOnce() {
         Delivery delivery = webhook();
         answer = 503;
         assertThat(deliver(delivery, NOW, List.of(alert(AlertRule.SLOT_LOST)))).isFalse();
@@ -145,7 +145,7 @@ class DeliveryTest {
     }
 
     @Test
-    void anAlertThatIsOverBeforeItCouldBeToldIsToldLateWithItsEndAndOnce() {
+    void anAlertThatResolvedBeforeDeliveryIsSentOnceWithItsResolution() {
         Delivery delivery = webhook();
         answer = 503;
         deliver(delivery, NOW, List.of(alert(AlertRule.SLOT_LOST)));
@@ -171,7 +171,7 @@ class DeliveryTest {
     }
 
     @Test
-    void whatWasNotTakenSurvivesARestart() {
+    void undeliveredAlertsSurviveARestart() {
         Delivery before = webhook();
         answer = 503;
         deliver(before, NOW, List.of(alert(AlertRule.SLOT_LOST)));
@@ -226,7 +226,7 @@ class DeliveryTest {
     }
 
     @Test
-    void afterARestartNothingIsToldAgain() {
+    void aRestartResendsNothing() {
         Delivery before = webhook();
         deliver(before, NOW, List.of(alert(AlertRule.SLOT_LOST)));
         Delivery after = webhook();

@@ -94,7 +94,7 @@ class PagesTest {
 
     /** What would break: the connector is mended while a standby that is gone for good fills the disk. */
     @Test
-    void whoElseHoldsWalIsShownWhenItIsMoreThanUsual() throws IOException {
+    void otherWalHoldersAreShownWhenTheyRetainMoreThanUsual() throws IOException {
         long segment = 16L << 20;
 
         assertThat(body("/api/detail", healthy().retained(100 * segment).standbyHolds(3 * segment)))

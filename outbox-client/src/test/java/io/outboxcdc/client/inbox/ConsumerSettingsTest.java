@@ -47,7 +47,7 @@ class ConsumerSettingsTest {
     }
 
     @Test
-    void theProducerOfDeadLettersCanBeMadeWhateverTimeoutsAreGivenForTheConsumer() {
+    void theProducerOfDeadLettersCanBeCreatedWhateverTimeoutsAreGivenForTheConsumer() {
         for (Map<String, Object> given : List.<Map<String, Object>>of(
                 Map.of(),
                 Map.of("request.timeout.ms", "60000"),

@@ -10,7 +10,7 @@ class EscapedTextTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", "content-type", "gr\u00f6\u00dfe", "\ud83d\ude00 $1", "a\0b", "C:\\u20ac\\", "\\\\u005c"})
-    void whatIsEscapedInAsciiComesBackAsItWas(String text) {
+    void asciiEscapingRoundTrips(String text) {
         String escaped = EscapedText.escape(text);
 
         assertThat(escaped).matches("[\\x01-\\x7f]*");

@@ -21,7 +21,7 @@ class FailureSearchTest {
             List.of());
 
     @Test
-    void whatCameBeforeTheMessageThatThrewIsDoneFirst() {
+    void messagesBeforeTheFailedOneAreProcessedFirst() {
         search.narrow(stored(3, 4, 7), thrown);
         assertThat(search.end()).isEqualTo(7);
         assertThat(search.culprit()).isNull();

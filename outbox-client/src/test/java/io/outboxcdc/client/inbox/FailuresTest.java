@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class FailuresTest {
 
     @Test
-    void whoHasNoInboxOrNoRightsToItIsToldWhatToDo() {
+    void aMissingInboxOrPrivilegeIsReportedWithItsFix() {
         assertThat(Failures.remedy(new SQLException("relation \"public.inbox\" does not exist", "42P01")))
                 .contains("sql/70_inbox.sql");
         assertThat(Failures.remedy(new SQLException("permission denied for table inbox", "42501")))

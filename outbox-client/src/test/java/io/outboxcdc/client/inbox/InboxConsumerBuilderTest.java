@@ -23,7 +23,7 @@ class InboxConsumerBuilderTest {
     }
 
     @Test
-    void allProblemsComeAtOnce() {
+    void allProblemsAreReportedTogether() {
         assertThatThrownBy(() -> builder()
                         .kafka(Map.of(
                                 "enable.auto.commit", true,

@@ -21,7 +21,7 @@ class LaneSchedulerTest {
 
     /** As with 100,000 keys that wait for their next attempt: else those that are due would wait for such looks. */
     @Test
-    void afterALongLookThatFoundNothingThereIsNoneForALongerTime() throws SQLException {
+    void aSlowEmptyScanDelaysTheNextOne() throws SQLException {
         LaneScheduler scheduler = scheduler(Duration.ofSeconds(2), List.of());
 
         look(scheduler);
@@ -34,7 +34,7 @@ class LaneSchedulerTest {
     }
 
     @Test
-    void whatIsNewIsFoundByTheNextLookWhenLooksAreShortOrFindSomething() throws SQLException {
+    void newMessagesAreFoundByTheNextScanWhenScansAreFastOrProductive() throws SQLException {
         for (LaneScheduler scheduler :
                 List.of(scheduler(Duration.ofMillis(2), List.of()), scheduler(Duration.ofSeconds(2), List.of(HEAD)))) {
             looks.set(0);

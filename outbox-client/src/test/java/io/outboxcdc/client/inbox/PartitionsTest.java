@@ -33,7 +33,7 @@ class PartitionsTest {
 
     /** What would break: the consumer ends, though only a partition has gone to another one. */
     @Test
-    void aPartitionThatIsTakenAwayWhileItIsPausedIsLeftOut() {
+    void aPartitionRevokedWhilePausedIsOmitted() {
         try (LosingConsumer kafka = new LosingConsumer()) {
             Partitions partitions = new Partitions(kafka, "test");
 

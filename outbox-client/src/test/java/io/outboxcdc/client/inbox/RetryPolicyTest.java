@@ -43,7 +43,7 @@ class RetryPolicyTest {
     }
 
     @Test
-    void whatMakesNoSenseIsRefused() {
+    void invalidPoliciesAreRefused() {
         assertThatThrownBy(() -> FOREVER.withDelays(Duration.ZERO, Duration.ofSeconds(1)))
                 .hasMessageContaining("The initial delay must be at least 1 ms");
         assertThatThrownBy(() -> FOREVER.withDelays(Duration.ofSeconds(2), Duration.ofSeconds(1)))

@@ -26,7 +26,7 @@ class BoundedMemoryTest {
 
     @Test
     @Tag("ci")
-    void eventsThatDoNotFitIntoMemoryAreJudgedAllTheSame(@TempDir Path folder) throws Exception {
+    void eventsThatExceedMemoryAreStillEvaluated(@TempDir Path folder) throws Exception {
         Process child = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx" + HEAP_MIB + "m",

@@ -72,7 +72,7 @@ class LedgerTest {
     }
 
     @Test
-    void aRepeatOfAnEarlierEventIsADuplicateAndKeepsTheOrder() {
+    void aDuplicateOfAnEarlierEventIsADuplicateAndKeepsTheOrder() {
         UUID first = commit(ORDER_1, 1);
         UUID second = commit(ORDER_1, 2);
 
@@ -132,7 +132,7 @@ class LedgerTest {
     }
 
     @Test
-    void whatIsForgottenStaysInTheVerdict() {
+    void forgottenEventsStayInTheVerdict() {
         Ledger forgetful = Ledger.forgetting(10);
         UUID lost = UUID.randomUUID();
         forgetful.committed(lost, ORDER_2, 1);

@@ -36,7 +36,7 @@ class ReconciliationPropertyTest {
             IntStream.range(0, 12).mapToObj(i -> new UUID(i - 6, -i)).toList();
 
     @Property
-    void findingsAreThoseOfTheNaiveJudge(
+    void findingsMatchTheNaiveImplementation(
             @ForAll("rows") List<Row> rows,
             @ForAll("records") List<Sighting> records,
             @ForAll("settlements") Settlement settlement,
@@ -65,7 +65,7 @@ class ReconciliationPropertyTest {
     }
 
     @Property
-    void judgingInPartsIsJudgingTheWhole(
+    void evaluatingInPartsEqualsEvaluatingTheWhole(
             @ForAll("rows") List<Row> rows,
             @ForAll("records") List<Sighting> records,
             @ForAll @IntRange(min = 1, max = 40) int inMemory) {

@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class SpillingSortTest {
 
     @Test
-    void itemsOfManyRunsComeBackInOrderAndComeBackAgain(@TempDir Path folder) {
+    void spilledItemsCanBeReadInOrderRepeatedly(@TempDir Path folder) {
         List<Sighting> items = sightings(20_000);
         try (SpillingSort<Sighting> sort = sort(folder, 7)) {
             items.forEach(sort::add);
@@ -40,7 +40,7 @@ class SpillingSortTest {
     }
 
     @Test
-    void whatWasSpilledHasNoNameSoThatItEndsWithTheProcess(@TempDir Path folder) throws IOException {
+    void spillFilesAreUnlinkedSoThatTheyEndWithTheProcess(@TempDir Path folder) throws IOException {
         try (SpillingSort<Sighting> sort = sort(folder, 7);
                 Stream<Path> files = Files.list(folder)) {
             sightings(50).forEach(sort::add);

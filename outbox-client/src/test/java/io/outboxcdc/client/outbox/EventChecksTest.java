@@ -36,7 +36,7 @@ class EventChecksTest {
 
     @ParameterizedTest
     @MethodSource("refused")
-    void whatTheRouterWouldDeadLetterIsRefused(String type, String problem, String id) {
+    void eventsThatTheRouterWouldDeadLetterAreRefused(String type, String problem, String id) {
         assertProblem(OutboxEvent.of(type, id).withPayloadText("{}"), problem);
     }
 
@@ -83,7 +83,7 @@ class EventChecksTest {
     }
 
     @Test
-    void allProblemsOfAllEventsComeAtOnceAndNoPayloadAmongThem() {
+    void allProblemsAreReportedTogetherWithoutPayloads() {
         OutboxEvent bad = OutboxEvent.of("no topic", " ")
                 .withPayloadText("secret\u0000")
                 .withEventType(" ")
@@ -129,7 +129,7 @@ class EventChecksTest {
     }
 
     @Test
-    void anObjectThatIsNoJsonIsRefusedByItsClass() {
+    void anObjectThatIsNotJsonIsRefusedByItsClass() {
         JsonWriter broken = object -> {
             throw new java.io.IOException("secret");
         };

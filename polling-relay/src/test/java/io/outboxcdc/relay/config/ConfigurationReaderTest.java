@@ -114,7 +114,7 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void whatIsMissingIsNamed() {
+    void missingOptionsAreNamed() {
         assertThatThrownBy(() -> ConfigurationReader.read(ConfigurationFile.of("f", Map.of(), Map.of())))
                 .hasMessageContaining("jdbc.url")
                 .hasMessageContaining("kafka.bootstrap.servers is missing");

@@ -32,14 +32,14 @@ class BatchNotePropertyTest {
     }
 
     @Property
-    void whatWasStoredIsReadBack(@ForAll("seqs") List<Long> seqs, @ForAll long digest) {
+    void aNoteRoundTrips(@ForAll("seqs") List<Long> seqs, @ForAll long digest) {
         BatchNote note = new BatchNote(seqs.get(0), seqs, digest);
 
         assertThat(BatchNote.parse(note.text())).contains(note);
     }
 
     @Property
-    void whatFitsIsNotTooLongForABroker(@ForAll("seqs") List<Long> seqs) {
+    void aNoteThatFitsStaysWithinTheBrokersLimit(@ForAll("seqs") List<Long> seqs) {
         List<EventRow> rows = rows(seqs);
 
         int fitting = BatchNote.fitting(rows);
@@ -79,7 +79,7 @@ class BatchNotePropertyTest {
     }
 
     @Property
-    void whatIsNotOursIsNoNote(@ForAll String text) {
+    void foreignMetadataIsNotANote(@ForAll String text) {
         assertThat(BatchNote.parse(text)).isEmpty();
     }
 

@@ -21,7 +21,7 @@ class RefusalsTest {
     }
 
     @Test
-    void whatOnlyTheMomentIsToBlameForIsHeldAgainstNoRecord() {
+    void aTransientFailureIsNotAttributedToARecord() {
         assertThat(Refusals.isOfRecord(new TimeoutException(), "open")).isFalse();
         assertThat(Refusals.isOfRecord(new RecordTooLargeException(), "open")).isTrue();
     }

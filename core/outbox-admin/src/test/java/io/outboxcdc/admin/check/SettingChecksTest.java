@@ -29,7 +29,7 @@ class SettingChecksTest {
 
     @ParameterizedTest
     @MethodSource("shippedFiles")
-    void aShippedFileHasNothingToMend(Path file) throws IOException {
+    void aShippedFileHasNoFindings(Path file) throws IOException {
         assertThat(findings(Shipped.read(file))).isEmpty();
     }
 
@@ -56,7 +56,7 @@ class SettingChecksTest {
         "producer.override.sasl.jaas.config, 'a.B required username=\"u\" password=\"hunter2\";', exposes it",
         "value.converter.schema.registry.url, http://user:hunter2@registry, exposes it"
     })
-    void whatLosesEventsOrShowsASecretIsHarmful(String setting, String value, String why) throws IOException {
+    void settingsThatLoseEventsOrExposeASecretAreErrors(String setting, String value, String why) throws IOException {
         Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector.json"));
         settings.put(setting, value);
 

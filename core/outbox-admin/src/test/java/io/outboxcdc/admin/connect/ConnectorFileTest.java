@@ -80,7 +80,7 @@ class ConnectorFileTest {
                 "\"hunter2\"",
                 ""
             })
-    void whatIsNoConfigurationIsRefusedWithoutQuotingIt(String text) {
+    void anInvalidFileIsRefusedWithoutQuotingIt(String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ConnectorFile.parse(text))
                 .satisfies(

@@ -17,7 +17,7 @@ class TaskFailureTest {
 
     /** What would break: it is started again and again, and nobody knows what to do. */
     @Test
-    void aTopicThatCannotBeMadeSaysWhatToDo() {
+    void aTopicThatCannotBeCreatedSaysWhatToDo() {
         TaskFailure failure = TaskFailure.of(
                         "org.apache.kafka.connect.errors.ConnectException: Error while attempting to"
                                 + " create/find topic(s) 'outbox.event.pay_ment'" + FRAME
@@ -73,7 +73,7 @@ class TaskFailureTest {
 
     /** What would break: a column was renamed, everything stands still, and the alert says DataException. */
     @Test
-    void whatATableLacksIsSaid() {
+    void aMissingColumnIsReported() {
         String found = "Table public.outbox cannot be read as an outbox: there is no column aggregateid or aggregate_id"
                 + " (table.field.event.key). Columns found: id, agg_id.";
 
@@ -117,7 +117,7 @@ class TaskFailureTest {
                 "org.postgresql.util.PSQLException: ERROR: can no longer get changes from replication slot",
                 "org.apache.kafka.common.config.ConfigException: Invalid value"
             })
-    void whatComesBackWithEveryStartIsNotRetriable(String trace) {
+    void aPermanentFailureIsNotRetriable(String trace) {
         assertThat(TaskFailure.of(trace).orElseThrow().retriable()).isFalse();
     }
 
@@ -131,7 +131,7 @@ class TaskFailureTest {
                 "org.postgresql.util.PSQLException: FATAL: terminating connection due to administrator command",
                 "org.apache.kafka.common.errors.ProducerFencedException: fenced"
             })
-    void whatPassesIsRetriable(String trace) {
+    void aTransientFailureIsRetriable(String trace) {
         assertThat(TaskFailure.of(trace).orElseThrow().retriable()).isTrue();
     }
 
@@ -142,7 +142,7 @@ class TaskFailureTest {
 
     /** The worker was frozen, or the slot dropped. */
     @Test
-    void whatIsWrongIsShownWhateverStandsBeforeIt() {
+    void theCauseIsShownEvenAfterALongPrefix() {
         assertThat(cause("org.apache.kafka.connect.errors.ConnectException: LSN flush operation timed out for LSN"
                         + " 'LSN{0/1A2B3C8}'. Task is configured to fail on timeout"))
                 .startsWith("ConnectException: LSN flush operation timed out for LSN");

@@ -83,7 +83,7 @@ class PipelineTest {
     }
 
     @Test
-    void theSignalTableIsNoOutbox() {
+    void theSignalTableIsNotAnOutbox() {
         Pipeline everyTable = Pipeline.of(Map.of(
                 "transforms",
                 "r",

@@ -20,7 +20,7 @@ class BinlogGuardReviewTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"2.7.4.Final", "3.0.8.Final", "3.2.2.Final"})
-    void anOldWorkerIsToldToUpgradeBeforeItAddsTheGuard(String version) {
+    void anOldWorkerGetsAdviceToUpgradeBeforeAddingTheGuard(String version) {
         assertThat(review("", version)).singleElement().satisfies(advice -> {
             assertThat(advice.blocksDeployment()).isFalse();
             assertThat(advice.fix()).contains(version, "3.3").doesNotContain("Copy");

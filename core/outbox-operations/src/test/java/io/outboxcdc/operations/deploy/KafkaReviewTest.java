@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class KafkaReviewTest {
 
     @Test
-    void anAddressThatIsNoneIsOneProblemBesideTheOthers() throws Exception {
+    void anInvalidAddressIsReportedWithTheOtherProblems() throws Exception {
         Properties client = new Properties();
         client.setProperty("bootstrap.servers", "kafka");
 

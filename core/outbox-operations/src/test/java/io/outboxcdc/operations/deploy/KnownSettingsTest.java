@@ -65,7 +65,7 @@ class KnownSettingsTest {
     }
 
     @Test
-    void theSettingsOfAnotherConnectorAreItsOwnMatter() {
+    void settingsOfAnUnknownConnectorClassAreAccepted() {
         Map<String, String> settings = Map.of("connector.class", "x.Connector", "whatever", "x");
 
         assertThat(KnownSettings.of(settings)).containsExactlyInAnyOrderElementsOf(settings.keySet());

@@ -46,12 +46,12 @@ class OffsetReviewTest {
 
     /** A mistyped slot name must not be reported as a loss, or the operator recreates a healthy slot. */
     @Test
-    void theOffsetOfAConnectorThatReadsAnotherSlotSaysNothingOfThisOne() {
+    void anOffsetForAnotherSlotIsIgnored() {
         assertThat(problems("outbxo", context(null, "0/20", "0/30"))).isEmpty();
     }
 
     @Test
-    void aGapIsToldWithItsSizeAndWhatToDo() {
+    void aGapIsReportedWithItsSizeAndWhatToDo() {
         assertThat(problems("outbox", context("0/3000", "0/1000", "0/4000")))
                 .singleElement()
                 .asString()
@@ -61,7 +61,7 @@ class OffsetReviewTest {
 
     /** As after a restore, once the new server's WAL has come as far as the old one's. */
     @Test
-    void anOffsetBeyondASlotThatNobodyHasReadIsThatOfAnotherSlot() {
+    void anOffsetPastAnUnreadSlotBelongsToAnotherSlot() {
         assertThat(problems("outbox", context("0/1000", "0/3000", "0/4000", "0/1000")))
                 .singleElement()
                 .asString()

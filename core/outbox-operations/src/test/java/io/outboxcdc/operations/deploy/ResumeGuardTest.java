@@ -74,7 +74,7 @@ class ResumeGuardTest {
     }
 
     @Test
-    void oneThatGoesOnIsLeftAlone() {
+    void aResumedConnectorIsLeftAlone() {
         try (ResumeGuard connector = new ResumeGuard(connect, "orders", true)) {
             connector.resume();
         }

@@ -24,7 +24,7 @@ class SettingsDiffTest {
     }
 
     @Test
-    void theNameThatConnectAddsIsNoChange() {
+    void theNameThatConnectAddsIsNotAChange() {
         assertThat(SettingsDiff.lines(Map.of("name", "outbox", "a", "b"), Map.of("a", "b")))
                 .isEmpty();
     }

@@ -14,7 +14,7 @@ class WorkerReviewTest {
     private static final Set<String> KNOWN = Set.of("slot.name", "tasks.max", "transforms", "converters");
 
     @Test
-    void anUnknownSettingIsToldWithTheNearestName() {
+    void anUnknownSettingIsReportedWithTheNearestName() {
         assertThat(WorkerReview.problems(Map.of("slot.nmae", "x"), new ConfigCheck(KNOWN, Map.of())))
                 .singleElement()
                 .hasToString("[slot.nmae] unknown setting slot.nmae: Kafka Connect ignores it."
@@ -36,7 +36,7 @@ class WorkerReviewTest {
 
     /** Debezium blames the host's name for every connection that fails. */
     @Test
-    void aRefusedLoginIsToldAsOne() {
+    void aRefusedLoginIsReportedAsOne() {
         ConfigCheck check = new ConfigCheck(
                 Set.of("database.hostname"),
                 Map.of("database.hostname", List.of("FATAL: password authentication failed for user \"cdc\"")));
@@ -71,7 +71,7 @@ class WorkerReviewTest {
     }
 
     @Test
-    void ofAClassThatIsNotThereOnlyTheClassIsAProblem() {
+    void aMissingClassIsReportedWithoutItsSettings() {
         Map<String, String> settings =
                 Map.of("transforms.outbox.type", "x.Router", "transforms.outbox.route.by.field", "y");
         ConfigCheck check = new ConfigCheck(

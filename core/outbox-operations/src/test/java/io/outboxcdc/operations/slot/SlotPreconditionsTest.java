@@ -31,7 +31,7 @@ class SlotPreconditionsTest {
     }
 
     @Test
-    void theOffsetOfAConnectorOfAnotherDatabaseSaysNothing() {
+    void anOffsetForAnotherDatabaseIsIgnored() {
         assertThat(problems("billing", OFFSET)).singleElement().asString().contains("reads database billing, not shop");
     }
 
@@ -42,7 +42,7 @@ class SlotPreconditionsTest {
 
     /** What would break: upkeep takes what was given up for delivered, and removes it before anybody has sent it again. */
     @Test
-    void whoeverGivesUpEventsMustBeAbleToKeepUpkeepFromThem() {
+    void acceptingALossRequiresThePrivilegeToSuspendRetention() {
         Loss loss = new Loss(1, Optional.empty(), "nobody has counted them");
 
         assertThat(problems(server(false), "shop", OFFSET, loss))
@@ -55,7 +55,7 @@ class SlotPreconditionsTest {
 
     /** What would break: the former slot is gone, and the new one waits for what nobody ends. */
     @Test
-    void aForgottenPreparedTransactionIsNamedBeforeASlotIsMadeAnew() {
+    void aForgottenPreparedTransactionIsNamedBeforeASlotIsRecreated() {
         SlotContext found = new SlotContext(server(true, List.of("transfer-7")), Optional.empty(), Optional.empty());
 
         assertThat(SlotPreconditions.problems("outbox", found, new SlotOperation.Recreate(Optional.empty()), Loss.NONE))

@@ -14,7 +14,7 @@ class OrderSourceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"none", "commit-time", "seq", "payload:/version", "payload:/a~1b/c~0d/0", "headers:/"})
-    void whatIsReadIsWrittenAgain(String text) {
+    void parsingAndFormattingRoundTrip(String text) {
         assertThat(OrderSource.parse(text).text()).isEqualTo(text);
     }
 

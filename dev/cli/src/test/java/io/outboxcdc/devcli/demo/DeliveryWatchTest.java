@@ -26,12 +26,12 @@ class DeliveryWatchTest {
     }
 
     @Test
-    void anArrivalBeginsTheWaitAnew() {
+    void anArrivalResetsTheWait() {
         assertThat(watch.isSilent(3, PATIENCE, PATIENCE + SECOND)).isFalse();
     }
 
     @Test
-    void aSilenceIsToldOnceWithWhereToLookAndOnceWhenItIsOver() {
+    void aStallIsReportedOnceWithAdviceAndOnceWhenItEnds() {
         for (long now = PATIENCE; now < PATIENCE + 5 * SECOND; now += SECOND) {
             watch.isSilent(7, 0, now);
             watch.tell(7);

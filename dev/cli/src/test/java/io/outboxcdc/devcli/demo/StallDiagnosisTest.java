@@ -18,7 +18,7 @@ class StallDiagnosisTest {
     }
 
     @Test
-    void withASlotThatNobodyReadsItIsTheConnector() {
+    void anInactiveSlotPointsToTheConnector() {
         assertThat(sentence(FREE)).contains("slot outbox", "outboxctl doctor");
     }
 

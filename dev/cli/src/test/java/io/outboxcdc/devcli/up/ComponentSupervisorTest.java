@@ -24,7 +24,7 @@ class ComponentSupervisorTest {
             new LinkedHashMap<>(Map.of("CONNECT_PID", connect)), new PrintWriter(printed), new PrintWriter(printed));
 
     @Test
-    void aPartThatEndedIsStartedAndItsProcessPrinted() {
+    void aComponentThatEndedIsStartedAndItsProcessPrinted() {
         connect.alive = false;
 
         watch.look();
@@ -34,7 +34,7 @@ class ComponentSupervisorTest {
     }
 
     @Test
-    void aPartThatEndsWhileAnotherOneComesUpIsStartedAfterwards() {
+    void aComponentThatEndsWhileAnotherOneComesUpIsStartedAfterwards() {
         Map<String, StackProcess> parts = new LinkedHashMap<>();
         parts.put("KAFKA_PID", kafka);
         parts.put("CONNECT_PID", connect);
@@ -53,7 +53,7 @@ class ComponentSupervisorTest {
     }
 
     @Test
-    void aPartThatDoesNotComeUpByItselfEndsThePipeline() {
+    void aComponentThatFailsToStartStopsThePipeline() {
         kafka.alive = false;
         connect.alive = false;
 
@@ -61,7 +61,7 @@ class ComponentSupervisorTest {
     }
 
     @Test
-    void aPartThatDoesNotComeUpEndsThePipelineAlsoWhenAnotherOneThatNeedsItHasEnded() {
+    void aFailedStartStopsThePipelineEvenAfterADependentComponentHasExited() {
         Part broken = new Part("Kafka", () -> false);
         Map<String, StackProcess> parts = new LinkedHashMap<>();
         parts.put("KAFKA_PID", broken);
@@ -74,7 +74,7 @@ class ComponentSupervisorTest {
     }
 
     @Test
-    void onceInterruptedItStartsNoFurtherPart() {
+    void onceInterruptedItStartsNoFurtherComponent() {
         Map<String, StackProcess> parts = new LinkedHashMap<>();
         parts.put("KAFKA_PID", kafka);
         parts.put("CONNECT_PID", connect);

@@ -19,7 +19,7 @@ class KafkaClientsTest {
 
     /** What would break: a port of PostgreSQL or of a web server in --bootstrap-servers ends in a stack trace. */
     @Test
-    void aServerOfAnotherKindIsToldAsSuch() throws Exception {
+    void aServerOfAnotherKindIsReportedAsSuch() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             Thread answering = new Thread(() -> answerAll(server));
             answering.setDaemon(true);

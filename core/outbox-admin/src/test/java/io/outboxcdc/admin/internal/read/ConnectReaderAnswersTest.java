@@ -110,7 +110,7 @@ class ConnectReaderAnswersTest {
     /** What would break: a login page in front of it counts for "no connectors", alerts end, and people deploy what is there. */
     @ParameterizedTest
     @CsvSource({"302,''", "200,''", "200,null", "200,[]"})
-    void whatIsNoAnswerOfKafkaConnectIsNotTakenForAnEmptyOne(int status, String body) {
+    void aResponseFromAnotherServiceIsNotTreatedAsEmpty(int status, String body) {
         answer(exchange -> {
             byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(status, bytes.length == 0 ? -1 : bytes.length);
@@ -166,7 +166,7 @@ class ConnectReaderAnswersTest {
 
     /** What would break: a repair that is begun while the cluster rebalances fails, though the cluster would have answered. */
     @Test
-    void aSlowAnswerIsWaitedForAsLongAsTheReaderMay() {
+    void aSlowResponseIsAwaitedUntilTheTimeout() {
         answer(exchange -> {
             LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
             exchange.sendResponseHeaders(200, 2);
@@ -211,7 +211,7 @@ class ConnectReaderAnswersTest {
     /** What would break: with many connectors a sample takes a minute, and nobody looks at the databases meanwhile. */
     @Test
     @Tag("ci")
-    void ofAWorkerThatAnswersSlowlyEachConnectorsOffsetIsReadInItsTurn() {
+    void offsetsOfASlowWorkerAreReadInTurn() {
         Set<String> names = Set.of("a", "b", "c", "d", "e", "f");
         answer(exchange -> {
             if (exchange.getRequestURI().getPath().endsWith("/offsets")) {

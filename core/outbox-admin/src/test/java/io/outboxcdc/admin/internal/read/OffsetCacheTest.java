@@ -41,7 +41,7 @@ class OffsetCacheTest {
 
     @ParameterizedTest
     @CsvSource({"RUNNING, 2", "RUNNING,", "STOPPED,", "PAUSED, 1"})
-    void aGapShowsInTheFirstSampleAfterTheReaderOrStateChanged(String state, @Nullable Integer reader) {
+    void aGapShowsInTheFirstSampleAfterTheConnectorOrStateChanged(String state, @Nullable Integer reader) {
         stream(60);
 
         assertThat(sample(state, reader, 900, 60)).contains(new Gap(new Lsn(900), new Lsn(60)));

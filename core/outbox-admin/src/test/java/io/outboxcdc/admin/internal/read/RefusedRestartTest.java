@@ -40,7 +40,7 @@ class RefusedRestartTest {
 
     @ParameterizedTest
     @ValueSource(strings = {FENCED, "Cannot produce to config topic without claiming write privileges first"})
-    void aLeaderThatIsFencedIsAskedForEachTask(String reason) {
+    void aFencedLeaderGetsOneRestartRequestPerTask(String reason) {
         refusing(reason, "FAILED").restart("outbox", false);
 
         assertThat(requests).endsWith(TASKS + "0/restart", TASKS + "1/restart");

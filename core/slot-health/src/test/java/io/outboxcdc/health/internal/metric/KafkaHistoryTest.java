@@ -23,14 +23,14 @@ class KafkaHistoryTest {
     private static final Instant LATER = NOW.plusSeconds(600);
 
     @Test
-    void aConnectorWithoutHeartbeatsOwesNone() {
+    void noHeartbeatIsExpectedWhenHeartbeatsAreDisabled() {
         assertThat(ageLater(healthy().kafkaUp(0).config(Map.of()))).isZero();
         assertThat(ageLater(healthy().kafkaUp(0).config(Map.of("heartbeat.interval.ms", "0"))))
                 .isZero();
     }
 
     @Test
-    void aConnectorWithoutHeartbeatsOwesNoneWhileConnectIsAway() {
+    void disabledHeartbeatsAreNotExpectedWhileConnectIsUnavailable() {
         KafkaHistory watch = new KafkaHistory();
         watch.take(snapshot(NOW, healthy().kafkaUp(0).config(Map.of())));
         watch.take(snapshot(LATER, healthy().kafkaUp(0).connectDown("refused")));
@@ -39,7 +39,7 @@ class KafkaHistoryTest {
     }
 
     @Test
-    void aConnectorThatNobodyHasSeenYetOwesNone() {
+    void noHeartbeatIsExpectedFromAnUnseenConnector() {
         assertThat(ageLater(healthy().kafkaUp(0).connectDown("refused"))).isZero();
     }
 
@@ -51,7 +51,7 @@ class KafkaHistoryTest {
 
     /** What would break: the alert is told as over while Kafka is still away, and again a minute later. */
     @Test
-    void aMonitorThatIsStartedAnewWhileKafkaIsAwayGoesOnWithTheAge() {
+    void theHeartbeatAgeSurvivesARestartWhileKafkaIsUnavailable() {
         KafkaHistory killed = new KafkaHistory();
         killed.take(snapshot(NOW, beating().kafkaUp(0)));
         killed.take(snapshot(LATER, beating().kafkaDown()));
@@ -67,7 +67,7 @@ class KafkaHistoryTest {
     }
 
     @Test
-    void aMonitorThatIsStartedAnewWhileConnectIsAwayKnowsThatNoHeartbeatsAreOwed() {
+    void disabledHeartbeatsAreRememberedAcrossARestartWhileConnectIsUnavailable() {
         KafkaHistory killed = new KafkaHistory();
         killed.take(snapshot(NOW, healthy().kafkaUp(0).config(Map.of())));
 

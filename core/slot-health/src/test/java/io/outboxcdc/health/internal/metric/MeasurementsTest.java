@@ -62,7 +62,7 @@ class MeasurementsTest {
 
     /** What would break: one fault of the connector calls twice, or a standby that is gone for good fills the disk unseen. */
     @Test
-    void whatAWatchedSlotHoldsIsNotHeldByOthers() {
+    void walOfAWatchedSlotIsNotAttributedToOtherHolders() {
         assertThat(heldByOthers(healthy().retained(GB))).isZero();
         assertThat(heldByOthers(healthy().retained(3 * GB).standbyHolds(2 * GB)))
                 .isEqualTo(2.0 * GB);

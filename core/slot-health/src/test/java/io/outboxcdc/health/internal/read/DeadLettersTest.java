@@ -41,7 +41,7 @@ class DeadLettersTest {
     }
 
     @Test
-    void oneThatComesWhileTheMonitorLooksCountsFromThenOn() {
+    void aDeadLetterThatArrivesDuringMonitoringIsCounted() {
         letters.firstSeen(new TopicPartition("dead", 0), 1);
         letters.add(record(1, CAME), List.of("shop"), RESTARTED);
 

@@ -37,7 +37,7 @@ class KafkaReaderTest {
 
     /** What would break: a broker that starts again tells of its topics one by one, and old dead letters are news. */
     @Test
-    void aDeadLetterTopicThatWasAwayIsReadOn() {
+    void readingResumesAfterTheDeadLetterTopicWasUnavailable() {
         add(HEARTBEATS);
         add(DEAD);
         try (KafkaReader reader = new KafkaReader(consumer)) {
@@ -54,7 +54,7 @@ class KafkaReaderTest {
 
     /** What would break: the password of a connector lies in the monitor's state file. */
     @Test
-    void ofTheSettingsOnlyThoseThatNameTopicsAreKept() {
+    void onlySettingsThatNameTopicsAreKept() {
         Map<String, String> naming = Map.of(
                 "topic.prefix", "shop",
                 "topic.heartbeat.prefix", "beat",

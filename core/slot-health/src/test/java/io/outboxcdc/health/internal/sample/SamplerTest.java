@@ -81,7 +81,7 @@ class SamplerTest {
 
     /** What would break: rules for Prometheus about what is not measured are silent. */
     @Test
-    void ofAConnectorThatIsNotThereItIsKnownThatKafkaHasNothing() {
+    void aMissingConnectorIsKnownToHaveNothingInKafka() {
         Snapshot.ClusterStatus cluster = new Snapshot.ClusterStatus(
                 "main",
                 Reading.known(Map.of()),

@@ -55,7 +55,7 @@ class ServerTrackTest {
     }
 
     @Test
-    void positionsOfAnotherServerSayNothingOfThisOne() {
+    void positionsOfAnotherServerAreIgnored() {
         ServerTrack server = track(Optional.empty());
         take(server, "7000");
 

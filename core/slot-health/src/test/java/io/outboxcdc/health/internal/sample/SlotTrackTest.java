@@ -44,7 +44,7 @@ class SlotTrackTest {
     }
 
     @Test
-    void aGapIsThereUntilConnectTellsThatItIsClosed() {
+    void aGapIsThereUntilConnectReportsThatItIsClosed() {
         assertThat(gap(healthy().offsetAgainstHead(-7))).isEqualTo(7);
         assertThat(gap(healthy().connectDown("refused"))).isEqualTo(7);
         assertThat(gap(healthy().noConnector()))
@@ -64,7 +64,7 @@ class SlotTrackTest {
     }
 
     @Test
-    void anOffsetIsAheadUntilConnectAndTheServerTellThatItIsNot() {
+    void anOffsetIsAheadUntilConnectAndTheServerReportThatItIsNot() {
         assertThat(ahead(healthy().offsetAgainstHead(7))).isEqualTo(7);
         assertThat(ahead(healthy().connectDown("refused"))).isEqualTo(7);
         assertThat(ahead(healthy().headUnreadable())).isEqualTo(7);
@@ -72,7 +72,7 @@ class SlotTrackTest {
     }
 
     @Test
-    void aMonitorThatIsStartedAnewWhileConnectIsSilentGoesOnWithWhatWasKnown() {
+    void theKnownStateSurvivesARestartWhileConnectIsUnavailable() {
         take(healthy().inactive().offsetAgainstHead(-7));
         startAnew();
         SlotStatus gap = take(healthy().inactive().connectDown("refused"));
@@ -112,7 +112,7 @@ class SlotTrackTest {
 
     /** What would break: whoever follows the advice makes the loss final. */
     @Test
-    void whileConnectIsSilentNobodyIsToldToStartAConnectorWhoseSlotIsBeyondItsOffset() {
+    void startingAConnectorWithAGapIsNotAdvisedWhileConnectIsUnavailable() {
         take(healthy().inactive().offsetAgainstHead(-7));
 
         assertThat(take(healthy().inactive().connectDown("refused")).finding().next())
@@ -122,7 +122,7 @@ class SlotTrackTest {
     }
 
     @Test
-    void aReaderIsMissingUntilTheSlotHasOneOrConnectSaysThatNoneShouldRun() {
+    void aConnectorIsMissingUntilTheSlotHasOneOrConnectSaysThatNoneShouldRun() {
         assertThat(readerMissing(healthy().connectDown("refused").inactive())).isFalse();
         assertThat(readerMissing(healthy().inactive())).isTrue();
         assertThat(readerMissing(healthy().inactive().connectDown("refused"))).isTrue();
@@ -135,7 +135,7 @@ class SlotTrackTest {
     }
 
     @Test
-    void theOffsetOfAConnectorThatReadsAnotherSlotSaysNothingOfThisOne() {
+    void anOffsetForAnotherSlotIsIgnored() {
         assertThat(gap(healthy().offsetAgainstHead(-7).config(Map.of("slot.name", "other"))))
                 .isZero();
         assertThat(ahead(healthy().offsetAgainstHead(7).config(Map.of("slot.name", "other"))))
@@ -144,7 +144,7 @@ class SlotTrackTest {
 
     /** What would break: the new primary writes past the old position in a moment, and nobody hears of the events before it. */
     @Test
-    void whatAPromotedServerWroteBeforeThePositionOfItsReaderIsSkipped() {
+    void walThatAPromotedServerWroteBeforeTheConnectorsPositionCountsAsSkipped() {
         storedAt(NOW, 1000);
 
         slot.promoted(NOW.plusSeconds(20), new Promotion(new Lsn(700), 10));
@@ -168,7 +168,7 @@ class SlotTrackTest {
     }
 
     @Test
-    void ofASlotWithoutAWatchedConnectorItsOwnPositionTells() {
+    void aSlotWithoutAWatchedConnectorIsEvaluatedByItsOwnPosition() {
         take(healthy());
         remember(NOW, healthy());
 
@@ -179,7 +179,7 @@ class SlotTrackTest {
 
     /** What would break: the connector goes on behind events that it has never got, and all seems well. */
     @Test
-    void anOffsetThatSomebodySetsForwardSkipsWhatWasWrittenSinceTheReaderLeft() {
+    void anAdvancedOffsetSkipsTheWalWrittenSinceTheConnectorDisconnected() {
         assertThat(skipped(stopped().offsetAgainstHead(-5 * MB)))
                 .as("where its task has left it")
                 .isEmpty();
@@ -192,7 +192,7 @@ class SlotTrackTest {
 
     /** What would break: after a restore the page says "start the connector", as soon as the server has written past its old offset. */
     @Test
-    void whatTheServerWritesUpToAnOffsetThatLiesAheadIsSkippedAlsoWhenItHasPassedThat() {
+    void walBeforeAnOffsetThatWasAheadStaysSkippedAfterTheServerPassesIt() {
         assertThat(skipped(healthy().offsetAgainstHead(3 * MB))).contains(3 * MB);
 
         SlotStatus passed = take(stopped().wroteMore(4 * MB).offsetAgainstHead(-MB));

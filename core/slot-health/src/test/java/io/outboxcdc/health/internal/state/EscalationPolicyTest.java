@@ -31,7 +31,7 @@ class EscalationPolicyTest {
     }
 
     @Test
-    void thereIsNoneWhileThereIsTimeNorWithoutAKnownDisk() {
+    void nothingEscalatesWhileTimeRemainsOrTheDiskSizeIsUnknown() {
         assertThat(EscalationPolicy.limitAdvice(
                         healthy().disk(100 * MB, 100 * MB).server(), SOON + 1))
                 .isEmpty();

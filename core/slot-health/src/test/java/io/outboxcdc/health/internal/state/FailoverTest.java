@@ -40,7 +40,7 @@ class FailoverTest {
     }
 
     @Test
-    void whatNeedNotSurviveHasNoProblems() {
+    void aSlotThatNeedNotSurviveAFailoverHasNoFindings() {
         SampleBuilder sample = SampleBuilder.healthy();
         ExpectedSlot usual = new ExpectedSlot(
                 "shop", "outbox", "outbox", "public.outbox", Optional.empty(), false, Optional.empty(), Set.of());

@@ -20,7 +20,7 @@ class ForecastTest {
     }
 
     @Test
-    void whateverComesFirstIsNamed() {
+    void theEarliestLimitIsNamed() {
         Forecast slotFirst =
                 forecast(healthy().retained(64 * MB).disk(100 * MB, 64 * MB).safeWalSize(10 * MB), MB_A_SECOND);
         Forecast diskFirst =

@@ -18,11 +18,11 @@ class PendingReplayTest {
 
     @ParameterizedTest
     @MethodSource
-    void eventsAreOwed(SampleBuilder sample) {
+    void aPendingReplayIsReported(SampleBuilder sample) {
         assertThat(PendingReplay.of(sample.build())).isPresent();
     }
 
-    static Stream<Named<SampleBuilder>> eventsAreOwed() {
+    static Stream<Named<SampleBuilder>> aPendingReplayIsReported() {
         return Stream.of(
                 named("the slot is beyond the offset", moved()),
                 named("the slot is missing", registered().slotMissing()),

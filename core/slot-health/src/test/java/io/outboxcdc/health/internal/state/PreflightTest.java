@@ -29,7 +29,7 @@ class PreflightTest {
     private static final Path SHIPPED = Path.of("../..", "connector-configs", "outbox-connector.json");
 
     @Test
-    void theShippedConnectorHasNothingToMend() throws IOException {
+    void theShippedConnectorHasNoFindings() throws IOException {
         assertThat(findings(shipped())).isEmpty();
     }
 
@@ -44,7 +44,7 @@ class PreflightTest {
         "publication.autocreate.mode, filtered, [publication.autocreate.mode]",
         "heartbeat.action.query, UPDATE outbox_heartbeat SET at = now(), writes to no table of the slot's publication"
     })
-    void aConnectorThatIsLessSafeIsToldWhy(String setting, String value, String finding) throws IOException {
+    void unsafeConnectorSettingsAreExplained(String setting, String value, String finding) throws IOException {
         Map<String, String> config = shipped();
         if (value == null) {
             config.remove(setting);
@@ -57,7 +57,7 @@ class PreflightTest {
 
     /** What would break: the connector was renamed, and nobody sees any more when its offset does not fit. */
     @Test
-    void aSlotThatIsReadByAConnectorOfAnotherNameIsTold() {
+    void aSlotThatIsReadByAConnectorOfAnotherNameIsReported() {
         assertThat(Preflight.ofWatch(healthy().noConnector().build()))
                 .hasValueSatisfying(finding -> assertThat(finding)
                         .contains("no connector main/outbox", "database.shop.slot.outbox.connector"));
@@ -77,7 +77,7 @@ class PreflightTest {
     }
 
     @Test
-    void aProducerThatMayReorderIsToldUnlessItIsIdempotent() throws IOException {
+    void aProducerThatMayReorderIsReportedUnlessItIsIdempotent() throws IOException {
         Map<String, String> config = shipped();
         config.remove("exactly.once.support");
         config.put("producer.override.max.in.flight.requests.per.connection", "5");
@@ -96,7 +96,7 @@ class PreflightTest {
 
     @ParameterizedTest
     @MethodSource("servers")
-    void aServerThatIsLessSafeIsToldWhyAndWhatIsSafe(SampleBuilder server, String finding) {
+    void unsafeServerSettingsAreExplainedWithSafeValues(SampleBuilder server, String finding) {
         assertThat(Preflight.of(server.server(), Map.of()))
                 .singleElement()
                 .asString()
@@ -117,7 +117,7 @@ class PreflightTest {
     }
 
     @Test
-    void aServerWithTheAdvisedLimitHasNothingToMend() {
+    void aServerWithTheAdvisedLimitHasNoFindings() {
         assertThat(Preflight.of(
                         healthy().slotLimit(88 * MB).disk(100 * MB, 100 * MB).server(), Map.of()))
                 .isEmpty();

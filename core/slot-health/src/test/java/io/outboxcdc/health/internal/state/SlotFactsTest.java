@@ -24,7 +24,7 @@ class SlotFactsTest {
     }
 
     @Test
-    void whereTheServerDoesNotTellWhatIsOnDiskItsCounterSaysIt() {
+    void theSpillCounterIsUsedWhenSpillFilesCannotBeListed() {
         assertThat(isBeingDecoded(healthy().spilled(OptionalLong.empty()), NOT_KNOWN, MB))
                 .isTrue();
         assertThat(isBeingDecoded(healthy().spilled(OptionalLong.empty()), NOT_KNOWN, 0))
@@ -32,7 +32,7 @@ class SlotFactsTest {
     }
 
     @Test
-    void whatAnEndedWalsenderHasLeftOnDiskIsNobodysWork() {
+    void spillFilesOfAnEndedWalSenderDoNotCountAsDecoding() {
         assertThat(isBeingDecoded(healthy().spilled(OptionalLong.of(MB)).inactive(), NOT_KNOWN, 0))
                 .isFalse();
     }

@@ -41,7 +41,7 @@ class SlotMemoryTest {
     }
 
     @Test
-    void aConfirmationThatFallsBackAfterACrashIsNoStandstill() {
+    void aConfirmedPositionThatMovesBackAfterACrashIsNotAStall() {
         SlotMemory first = remember(SlotMemory.begin(NOW), NOW, healthy().unconfirmed(MB), Optional.empty());
 
         assertThat(remember(first, LATER, healthy().unconfirmed(2 * MB), Optional.empty())
@@ -51,7 +51,7 @@ class SlotMemoryTest {
 
     /** What would break: a connector that has just come back is called stuck, and in an emergency started again. */
     @Test
-    void aReaderThatComesBackIsNotBlamedForTheTimeWithoutIt() {
+    void inactiveTimeDoesNotCountAgainstAReconnectedConnector() {
         Instant back = LATER.plusSeconds(60);
         SlotMemory first = remember(SlotMemory.begin(NOW), NOW, healthy().unconfirmed(MB), Optional.empty());
         SlotMemory away = remember(first, LATER, healthy().inactive().unconfirmed(MB), Optional.empty());
@@ -77,7 +77,7 @@ class SlotMemoryTest {
     }
 
     @Test
-    void howFarTheWalWasWhenTheReaderLeftIsRememberedUntilThereIsOneAgain() {
+    void theWalPositionAtADisconnectIsRememberedUntilTheNextConnection() {
         SlotMemory read = remember(SlotMemory.begin(NOW), NOW, healthy(), Optional.empty());
         SlotMemory left = remember(read, LATER, healthy().inactive(), Optional.empty());
         SlotMemory later = remember(left, LATER, healthy().wroteMore(MB).inactive(), Optional.empty());
@@ -129,7 +129,7 @@ class SlotMemoryTest {
     }
 
     @Test
-    void aPublicationThatWasMadeAnewStaysSoAfterAPromotionAndNotOnAnotherServer() {
+    void aPublicationThatWasRecreatedStaysSoAfterAPromotionAndNotOnAnotherServer() {
         SlotMemory before = remember(SlotMemory.begin(NOW), NOW, healthy().unconfirmed(MB), Optional.empty());
         SlotMemory recreatedAt =
                 remember(before, LATER, healthy().unconfirmed(MB).publicationOid(8), Optional.empty());
@@ -156,7 +156,7 @@ class SlotMemoryTest {
 
     /** What would break: while Kafka Connect is silent, people are told to start the connector, which makes the loss final. */
     @Test
-    void aSlotThatMovesWithoutAReaderIsBeyondItsConnectorsOffset() {
+    void aSlotThatMovesWithoutAConnectorIsBeyondItsConnectorsOffset() {
         SlotMemory idle =
                 remember(SlotMemory.begin(NOW), NOW, healthy().inactive().unconfirmed(5 * MB), Optional.empty());
 
@@ -188,7 +188,7 @@ class SlotMemoryTest {
 
     /** What would break: a connector whose offset was deleted makes the missing slot itself, and the alert of the missing one ends. */
     @Test
-    void aSlotThatIsMadeInPlaceOfAMissingOneLeavesAGapUntilItIsRegistered() {
+    void aSlotThatIsCreatedInPlaceOfAMissingOneLeavesAGapUntilItIsRegistered() {
         SlotMemory seen = remember(SlotMemory.begin(NOW), NOW, healthy().registered(9 * MB), Optional.empty());
         SlotMemory gone = seen.after(LATER, healthy().server(), Optional.empty(), Optional.empty(), Optional.empty());
 

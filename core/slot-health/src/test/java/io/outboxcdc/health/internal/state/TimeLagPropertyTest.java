@@ -32,7 +32,7 @@ class TimeLagPropertyTest {
     }
 
     @Property
-    void aReaderThatConfirmsMoreIsNeverMoreBehind(
+    void confirmingMoreNeverIncreasesTheLag(
             @ForAll @Size(min = 2, max = 50) List<@IntRange(max = 1000) Integer> written,
             @ForAll @IntRange(max = 50_000) int one,
             @ForAll @IntRange(max = 50_000) int other) {
@@ -50,7 +50,7 @@ class TimeLagPropertyTest {
     }
 
     @Property
-    void aReaderAtTheHeadHasNoLagHoweverLongNothingIsWritten(@ForAll @LongRange(max = 1L << 50) long position) {
+    void anUpToDateConnectorHasNoLagOnAnIdleServer(@ForAll @LongRange(max = 1L << 50) long position) {
         TimeSeries heads = new TimeSeries(WEEK);
         heads.add(0, position);
         heads.add(86_400_000, position);
@@ -59,7 +59,7 @@ class TimeLagPropertyTest {
     }
 
     @Property
-    void whatIsOlderThanTheLineIsSaidToBeAtLeastThat(@ForAll @LongRange(min = 1, max = 100) long missing) {
+    void aLagOlderThanTheHistoryIsReportedAsALowerBound(@ForAll @LongRange(min = 1, max = 100) long missing) {
         TimeSeries heads = new TimeSeries(WEEK);
         heads.add(0, 1000);
         heads.add(10_000, 2000);

@@ -43,7 +43,7 @@ class WalHolderTest {
 
     @ParameterizedTest
     @MethodSource("holders")
-    void whoHoldsMostIsNamedWithWhatMakesThemLetGo(String who, String next, SampleBuilder sample) {
+    void theLargestWalHolderIsNamedWithItsFix(String who, String next, SampleBuilder sample) {
         WalHolder first = WalHolder.of(sample.server(), Duration.ofSeconds(60)).get(0);
 
         assertThat(first.who()).isEqualTo(who);
