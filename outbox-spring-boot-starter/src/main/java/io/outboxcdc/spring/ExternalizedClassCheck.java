@@ -11,6 +11,7 @@ import org.springframework.core.type.filter.AnnotationTypeFilter;
 import org.springframework.modulith.events.Externalized;
 import org.springframework.util.ClassUtils;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -22,9 +23,10 @@ record ExternalizedClassCheck(ApplicationContext context) {
     private static final String UNLESS_ROUTED =
             " Ignore this if your EventExternalizationConfiguration computes its key.";
 
-    void run() {
+    /** Returns whether the application has any such class. */
+    boolean run() {
         if (!AutoConfigurationPackages.has(context)) {
-            return;
+            return false;
         }
         var scanner = new ClassPathScanningCandidateComponentProvider(false, context.getEnvironment()) {
             @Override
@@ -34,11 +36,13 @@ record ExternalizedClassCheck(ApplicationContext context) {
         };
         scanner.setResourceLoader(context);
         scanner.addIncludeFilter(new AnnotationTypeFilter(Externalized.class, true, true));
-        AutoConfigurationPackages.get(context).stream()
+        List<String> names = AutoConfigurationPackages.get(context).stream()
                 .flatMap(name -> scanner.findCandidateComponents(name).stream())
                 .map(definition -> Objects.requireNonNull(definition.getBeanClassName()))
                 .distinct()
-                .forEach(name -> check(ClassUtils.resolveClassName(name, context.getClassLoader())));
+                .toList();
+        names.forEach(name -> check(ClassUtils.resolveClassName(name, context.getClassLoader())));
+        return !names.isEmpty();
     }
 
     private void check(Class<?> type) {

@@ -103,8 +103,9 @@ final class ExternalizedEvents {
             kafkaFormat.obtain();
         }
         try {
-            new ExternalizedClassCheck(context).run();
-            if (KAFKA) {
+            boolean annotated = new ExternalizedClassCheck(context).run();
+            boolean configured = context.getBeanNamesForType(EventExternalizationConfiguration.class).length > 0;
+            if (KAFKA && (annotated || configured)) {
                 new PlainListenerCheck(context.getBeanFactory(), replacesKafka).run();
             }
         } catch (RuntimeException | LinkageError e) {
