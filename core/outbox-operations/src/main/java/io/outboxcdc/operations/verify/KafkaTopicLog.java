@@ -159,11 +159,13 @@ public final class KafkaTopicLog implements TopicLog {
     Set<TopicPartition> outlastingTransactions(Predicate<String> awaited) throws InterruptedException {
         // A topic may have been created since the last listing.
         findPartitions();
-        Map<TopicPartition, Long> written = written(
-                partitions.stream().filter(each -> awaited.test(each.topic())).toList());
+        List<TopicPartition> waitedFor =
+                partitions.stream().filter(each -> awaited.test(each.topic())).toList();
+        Map<TopicPartition, Long> written = written(waitedFor);
         long end = System.nanoTime() + transactionWait.toNanos();
         while (true) {
-            Map<TopicPartition, Long> readable = ends();
+            Map<TopicPartition, Long> readable =
+                    kafka.partitionRanges(waitedFor).stream().collect(Collectors.toMap(Range::partition, Range::end));
             Set<TopicPartition> open = written.entrySet().stream()
                     .filter(each -> readable.getOrDefault(each.getKey(), Long.MAX_VALUE) < each.getValue())
                     .map(Map.Entry::getKey)
@@ -234,7 +236,17 @@ public final class KafkaTopicLog implements TopicLog {
                     .forEach((partition, last) -> ends.put(partition, last.offset()));
             return ends;
         } catch (ExecutionException e) {
-            throw new CannotVerifyException("Cannot read the end offsets of the topics: " + e.getCause(), e);
+            List<String> offline = awaited.stream()
+                    .map(TopicPartition::topic)
+                    .distinct()
+                    .filter(offline()::contains)
+                    .toList();
+            throw new CannotVerifyException(
+                    "Cannot read the end offsets of the topics: "
+                            + (offline.isEmpty()
+                                    ? e.getCause()
+                                    : "a partition of " + String.join(", ", offline) + " has no leader"),
+                    e);
         }
     }
 }
