@@ -5,8 +5,8 @@ metadata:
   name: outbox-connect-metrics
 data:
   connect-worker.yml: |
-    # What Prometheus' JMX exporter shows of a Kafka Connect worker: docs/how-to/watch-the-connect-worker.md
-    # A worker shows the connectors and tasks that it runs itself. JMX quotes names with special characters.
+    # Prometheus JMX exporter rules for a Kafka Connect worker. See docs/how-to/watch-the-connect-worker.md
+    # Each worker exports only its own connectors and tasks, so scrape all workers. JMX quotes names with special characters.
     includeObjectNames:
       - debezium.postgres:type=connector-metrics,context=streaming,*
       - kafka.connect:type=connect-worker-metrics

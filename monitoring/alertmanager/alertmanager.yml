@@ -1,4 +1,5 @@
-# The Alertmanager of docker-compose.yml. It shows alerts on its page; give the receiver a channel to have them sent.
+# Alertmanager configuration for docker-compose.yml. Alerts appear only in its web UI.
+# To send them, add an integration such as slack_configs to the receiver.
 route:
   receiver: page
   group_by: [alertname]

@@ -1,5 +1,5 @@
-# The slot monitor, which also runs retention: docs/how-to/run-on-kubernetes.md
-# Check the lines that end in "yours".
+# Deploys the slot monitor, which also runs retention. See docs/how-to/run-on-kubernetes.md
+# Replace the values on the lines that end in "yours".
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -7,7 +7,7 @@ metadata:
   labels:
     app.kubernetes.io/name: slot-monitor
 data:
-  # Every option: docs/reference/slot-monitor.md
+  # For all options, see docs/reference/slot-monitor.md
   monitor.properties: |
     http.address=0.0.0.0
     state.file=/var/lib/slot-monitor/slot-monitor.state
@@ -24,7 +24,7 @@ data:
     connect.main.url=${env:CONNECT_URL}
     connect.main.kafka.bootstrap.servers=${env:KAFKA_BOOTSTRAP_SERVERS}
 ---
-# The monitor's state: the server and the WAL positions that it last saw.
+# Stores the monitor's history and open alerts across restarts.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -87,7 +87,7 @@ spec:
                 secretKeyRef:
                   name: outbox-monitor
                   key: password
-            - name: OUTBOX_MONITOR_TOKEN # without it, the page shows no event ids
+            - name: OUTBOX_MONITOR_TOKEN # enables event lookups on the page
               valueFrom:
                 secretKeyRef:
                   name: outbox-monitor
@@ -119,7 +119,7 @@ spec:
             httpGet:
               path: /health/live
               port: http
-          # Not /health/ready: the Service must still reach a monitor that reports an unavailable database.
+          # This probe avoids /health/ready, because the Service must still reach a monitor that reports an unavailable database.
           readinessProbe:
             timeoutSeconds: 5
             httpGet:

@@ -1,5 +1,5 @@
-# Recovers a lost slot whenever that is lossless, and otherwise logs why not: docs/how-to/run-on-kubernetes.md
-# Check the lines that end in "yours".
+# Recovers a lost slot automatically. If that could lose events, it logs the reason instead. See docs/how-to/run-on-kubernetes.md
+# Replace the values on the lines that end in "yours".
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -27,7 +27,7 @@ spec:
           image: "registry.example.com/outbox-monitor:0.6.0" # yours
           command: [outboxctl, slot, recover, --watch, --connector=outbox]
           env:
-            # The primary, without a connection pooler in between.
+            # Connect directly to the primary, not through a connection pooler.
             - name: JDBC_URL
               value: "jdbc:postgresql://postgres:5432/shop" # yours
             - name: CONNECT_URL

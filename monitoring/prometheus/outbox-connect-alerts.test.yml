@@ -1,4 +1,4 @@
-# Every rule fires, and does not fire on what only looks like its fault.
+# promtool tests. Each rule has a case that fires it, and a similar healthy case that does not.
 rule_files:
   - outbox-connect-alerts.yml
 evaluation_interval: 15s

@@ -1,4 +1,4 @@
-# Written from the rules in io.outboxcdc.monitor.alert.WorkerRules; a test holds the two equal.
+# Generated from io.outboxcdc.monitor.alert.WorkerRules. Copy this file to change a threshold.
 groups:
   - name: connect-worker
     rules:

@@ -1,4 +1,4 @@
-# Every rule fires, and does not fire on what only looks like its fault.
+# promtool tests. Each rule has a case that fires it, and a similar healthy case that does not.
 rule_files:
   - outbox-slot-alerts.yml
 evaluation_interval: 15s
@@ -1527,4 +1527,58 @@ tests:
     alert_rule_test:
       - eval_time: 30m
         alertname: OutboxMonitorSilent
+        exp_alerts: []
+  - name: OutboxConsumerStalled fires
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_consumer_stalled_seconds{cluster="main", group="billing", topic="orders"}'
+        values: '60+60x20'
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: OutboxConsumerStalled
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              cluster: main
+              group: billing
+              topic: orders
+            exp_annotations:
+              summary: "Events wait for a consumer group that has stopped (cluster main, group billing, topic orders)"
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxconsumerstalled
+  - name: OutboxConsumerStalled does not fire for a group that lags but moves
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_consumer_stalled_seconds{cluster="main", group="billing", topic="orders"}'
+        values: '5x20'
+      - series: 'outbox_slot_consumer_lag_records{cluster="main", group="billing", topic="orders"}'
+        values: '5000x20'
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: OutboxConsumerStalled
+        exp_alerts: []
+  - name: A discovered slot warns, but does not page for being inactive
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_state{database="shop", slot="old", state="INACTIVE"}'
+        values: '1x20'
+      - series: 'outbox_slot_lag_seconds{database="shop", slot="old"}'
+        values: '5000x20'
+      - series: 'outbox_slot_discovered{database="shop", slot="old"}'
+        values: '1x20'
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: OutboxSlotInactive
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              database: shop
+              slot: old
+            exp_annotations:
+              summary: "The slot is inactive (database shop, slot old)"
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxslotinactive
+      - eval_time: 12m
+        alertname: OutboxSlotInactiveLong
+        exp_alerts: []
+      - eval_time: 12m
+        alertname: OutboxLagVeryHigh
         exp_alerts: []

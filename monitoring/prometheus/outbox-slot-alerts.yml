@@ -1,4 +1,4 @@
-# Written from the rules in io.outboxcdc.health.internal.alert.AlertRule; a test holds the two equal.
+# Generated from io.outboxcdc.health.internal.alert.AlertRule. Copy this file to change a threshold.
 groups:
   - name: slot-monitor
     rules:
@@ -52,7 +52,7 @@ groups:
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxslotunreserved
       - alert: OutboxDiskFullInADay
         expr: '(outbox_slot_disk_full_eta_seconds < 86400) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxDiskFullInADay", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
-        for: 300s
+        for: 5s
         keep_firing_for: 60s
         labels:
           severity: warning
@@ -61,7 +61,7 @@ groups:
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdiskfullinaday
       - alert: OutboxDiskFullInHours
         expr: '(outbox_slot_disk_full_eta_seconds < 14400) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxDiskFullInHours", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
-        for: 60s
+        for: 5s
         keep_firing_for: 60s
         labels:
           severity: page
@@ -88,7 +88,7 @@ groups:
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdisknearlyfull
       - alert: OutboxSlotLostInHours
         expr: '(outbox_slot_lost_eta_seconds < 14400) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxSlotLostInHours", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
-        for: 60s
+        for: 5s
         keep_firing_for: 60s
         labels:
           severity: warning
@@ -150,7 +150,7 @@ groups:
           summary: The slot is inactive (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxslotinactive
       - alert: OutboxSlotInactiveLong
-        expr: '(max by (database, slot) (outbox_slot_state{state="INACTIVE"}) == 1 or (max by (database, slot) (outbox_slot_state{state="PUBLICATION_BROKEN"}) == 1 and on (database, slot) outbox_slot_active == 0)) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxSlotInactiveLong", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
+        expr: '((max by (database, slot) (outbox_slot_state{state="INACTIVE"}) == 1 or (max by (database, slot) (outbox_slot_state{state="PUBLICATION_BROKEN"}) == 1 and on (database, slot) outbox_slot_active == 0)) unless on (database, slot) outbox_slot_discovered == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxSlotInactiveLong", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
         for: 600s
         keep_firing_for: 60s
         labels:
@@ -168,7 +168,7 @@ groups:
           summary: The connector is connected but stalled (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxstalleddownstream
       - alert: OutboxStalledDownstreamLong
-        expr: '(max by (database, slot) (outbox_slot_state{state="STALLED_DOWNSTREAM"}) == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxStalledDownstreamLong", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
+        expr: '(max by (database, slot) (outbox_slot_state{state="STALLED_DOWNSTREAM"}) == 1 unless on (database, slot) outbox_slot_discovered == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxStalledDownstreamLong", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
         for: 600s
         keep_firing_for: 60s
         labels:
@@ -228,7 +228,7 @@ groups:
           summary: Delivery lag is high (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxlaghigh
       - alert: OutboxLagVeryHigh
-        expr: '(outbox_slot_lag_seconds > 900) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxLagVeryHigh", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
+        expr: '(outbox_slot_lag_seconds > 900 unless on (database, slot) outbox_slot_discovered == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxLagVeryHigh", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
         keep_firing_for: 60s
         labels:
           severity: page
@@ -329,6 +329,15 @@ groups:
         annotations:
           summary: Aggregates wait for a dead letter (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxaggregatesheld
+      - alert: OutboxConsumerStalled
+        expr: '(outbox_slot_consumer_stalled_seconds > 30) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxConsumerStalled", alertstate="firing"}) and on (cluster) outbox_slot_kafka_up == 0)'
+        for: 300s
+        keep_firing_for: 60s
+        labels:
+          severity: warning
+        annotations:
+          summary: Events wait for a consumer group that has stopped (cluster {{ $labels.cluster }}, group {{ $labels.group }}, topic {{ $labels.topic }})
+          runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxconsumerstalled
       - alert: OutboxInboxParked
         expr: '(outbox_slot_inbox_parked_messages > 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxInboxParked", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
         keep_firing_for: 60s

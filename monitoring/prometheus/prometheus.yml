@@ -1,4 +1,4 @@
-# The Prometheus of docker-compose.yml.
+# Prometheus configuration for docker-compose.yml.
 global:
   scrape_interval: 5s
   evaluation_interval: 5s

@@ -48,6 +48,7 @@
         <include>docs/**</include>
         <include>examples/node-billing/*.*</include>
         <include>sql/**</include>
+        <include>monitoring/README.md</include>
         <include>monitoring/slot-monitor.properties</include>
         <include>monitoring/alertmanager/**</include>
         <include>monitoring/grafana/**</include>

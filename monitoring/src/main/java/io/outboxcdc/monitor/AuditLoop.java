@@ -4,6 +4,8 @@ import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.health.internal.read.DatabaseTarget;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.state.AcceptedFilter;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.operations.audit.Audit;
 import io.outboxcdc.operations.verify.KafkaTopicLog;
@@ -14,9 +16,16 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /** Repeats the audit of one pipeline until its thread is interrupted. */
-record AuditLoop(DatabaseTarget database, List<ExpectedSlot> shards, Configuration configuration, Duration interval) {
+record AuditLoop(
+        DatabaseTarget database,
+        List<ExpectedSlot> shards,
+        Configuration configuration,
+        Duration interval,
+        Supplier<Snapshot> snapshot) {
 
     private static final Logger LOG = LoggerFactory.getLogger("slot-monitor.audit");
     private static final Duration MAX_EXTENDED_PAUSE = Duration.ofMinutes(1);
@@ -54,8 +63,18 @@ record AuditLoop(DatabaseTarget database, List<ExpectedSlot> shards, Configurati
                 Optional<ConnectTarget> cluster = configuration.clusterWithKafka(shard);
                 Optional<Pipeline> pipeline = cluster.flatMap(found -> found.deployed(shard));
                 if (pipeline.isPresent()) {
+                    Optional<Set<String>> filters = AcceptedFilter.of(
+                            shard,
+                            snapshot.get()
+                                    .lastKnown(shard)
+                                    .map(server -> server.publications().get(shard.slot())));
+                    if (filters.isEmpty()) {
+                        // Without the filter, the rows that it excludes would be reported missing.
+                        return "";
+                    }
                     audit.round(
                             pipeline.get(),
+                            filters.get()::contains,
                             () -> new KafkaTopicLog(cluster.orElseThrow().kafka(), pipeline.get()));
                     return "";
                 }

@@ -2,12 +2,14 @@ package io.outboxcdc.monitor;
 
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.health.internal.read.DatabaseTarget;
+import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.service.Daemons;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Audits each pipeline on its own thread. The results reach the sampler through the database. */
@@ -15,7 +17,7 @@ final class AuditSchedule implements AutoCloseable {
 
     private final List<Thread> threads = new ArrayList<>();
 
-    AuditSchedule(Configuration configuration) {
+    AuditSchedule(Configuration configuration, Supplier<Snapshot> snapshot) {
         for (DatabaseTarget database : configuration.databases()) {
             Duration interval = configuration.audits().get(database.name());
             if (interval == null) {
@@ -24,7 +26,7 @@ final class AuditSchedule implements AutoCloseable {
             database.slots().stream()
                     .collect(Collectors.groupingBy(slot -> Shard.of(slot.slot()).base()))
                     .forEach((name, shards) -> threads.add(Daemons.named("slot-monitor-audit-" + name)
-                            .newThread(new AuditLoop(database, shards, configuration, interval)::run)));
+                            .newThread(new AuditLoop(database, shards, configuration, interval, snapshot)::run)));
         }
     }
 

@@ -18,7 +18,9 @@ record ClusterDetails(Snapshot snapshot) {
 
     String of(AlertRule rule, Map<String, String> labels, boolean over) {
         return snapshot.cluster(labels.get("cluster"))
-                .map(cluster -> of(cluster, rule, labels.getOrDefault("connector", ""), over))
+                .map(cluster -> labels.containsKey("group")
+                        ? group(cluster, labels, over)
+                        : of(cluster, rule, labels.getOrDefault("connector", ""), over))
                 .orElse("");
     }
 
@@ -60,5 +62,15 @@ record ClusterDetails(Snapshot snapshot) {
                             : "Check the brokers; no event is delivered without them.");
         }
         return String.join(" ", sentences);
+    }
+
+    private static String group(ClusterStatus cluster, Map<String, String> labels, boolean over) {
+        return cluster.lags().stream()
+                .filter(lag ->
+                        lag.group().equals(labels.get("group")) && lag.topic().equals(labels.get("topic")))
+                .findFirst()
+                .map(lag -> "Consumer " + lag.describe()
+                        + (over ? "." : ". Check that its application is running, then its log."))
+                .orElse("");
     }
 }

@@ -120,6 +120,6 @@ record DatabaseDetails(Snapshot snapshot, Map<String, MaintenanceCounts> upkeep,
     }
 
     private static String advice(StateFinding finding) {
-        return Words.sentence("That slot is " + finding.state() + ", " + finding.cause()) + " " + finding.next();
+        return "That slot is " + finding.describe() + " " + finding.next();
     }
 }

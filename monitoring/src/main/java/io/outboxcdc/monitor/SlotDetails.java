@@ -34,7 +34,7 @@ record SlotDetails(Snapshot snapshot, List<Measurement> measurements) {
         return slot(labels)
                 .map(slot -> CommandHints.of(slot.expected())
                         .complete(over ? missed(rule, slot) + "Now: " + state(slot) : found(rule, slot)))
-                .orElse("");
+                .orElse(over ? "The slot was dropped, or is no longer watched." : "");
     }
 
     /** Why the slot is in the state that the rule is about. */
@@ -50,6 +50,9 @@ record SlotDetails(Snapshot snapshot, List<Measurement> measurements) {
 
     /** Advice for a resolved alert. After some faults, events can still be missing although the slot is healthy again. */
     private static String missed(AlertRule rule, SlotStatus slot) {
+        if (!slot.expected().servesOutbox()) {
+            return "";
+        }
         return switch (rule) {
             case SLOT_MISSING, SLOT_LOST, OFFSET_GAP, OFFSET_AHEAD, PUBLICATION_BROKEN ->
                 slot.observation().usesDebeziumServer()
@@ -116,7 +119,7 @@ record SlotDetails(Snapshot snapshot, List<Measurement> measurements) {
     private static String state(SlotStatus slot) {
         StateFinding finding = slot.finding();
         List<String> sentences = new ArrayList<>();
-        sentences.add(Words.sentence(finding.state() + ", " + finding.cause()));
+        sentences.add(finding.describe());
         if (finding.state() != SlotState.MISSING) {
             sentences.add("It holds " + Words.bytes(slot.measures().retainedBytes()) + " of WAL.");
         }

@@ -26,7 +26,9 @@ final class SlotDiscovery {
     private SlotDiscovery() {}
 
     static Configuration apply(Configuration given) {
-        if (given.clusters().size() != 1) {
+        if (given.clusters().size() != 1
+                || given.databases().size() != 1
+                || given.databases().get(0).slots().isEmpty()) {
             return given;
         }
         DatabaseTarget database = given.databases().get(0);
@@ -34,7 +36,7 @@ final class SlotDiscovery {
         List<ExpectedSlot> slots = slots(database.slots().get(0), cluster);
         if (slots.isEmpty()) {
             LOG.info(
-                    "Kafka Connect did not provide the connector's slot name. Monitoring the default slot until the next start.");
+                    "Kafka Connect did not provide the connector's slot name. Until the next start, only the default slot can be compared with its connector.");
             return given;
         }
         return new Configuration(

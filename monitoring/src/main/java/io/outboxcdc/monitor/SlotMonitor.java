@@ -91,7 +91,7 @@ public final class SlotMonitor implements AutoCloseable {
                 configuration.secrets(), configuration.thresholds().writerAge());
         this.actions = new Actions(configuration.actions(), sources);
         this.upkeep = new UpkeepSchedule(configuration);
-        this.audits = new AuditSchedule(configuration);
+        this.audits = new AuditSchedule(configuration, () -> view.snapshot());
         this.unresolved = new UnresolvedWatch(configuration.databases(), configuration.clusters());
         this.stateFile = new StateFile(configuration.stateFile());
         this.site = new Inspection(

@@ -1,5 +1,7 @@
 package io.outboxcdc.cli.connector;
 
+import io.outboxcdc.admin.connect.ConnectRestException;
+import io.outboxcdc.admin.internal.read.InactiveSlots;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.cli.arguments.DatabaseCommand;
@@ -21,8 +23,13 @@ public final class ListCommand extends DatabaseCommand {
 
     @Override
     public Integer call() {
-        List<ConnectorControl.Summary> all =
-                new ConnectorControl(connect.client(), connect::reader, database.optional()).list();
+        List<ConnectorControl.Summary> all;
+        try {
+            all = new ConnectorControl(connect.client(), connect::reader, database.optional()).list();
+        } catch (ConnectRestException e) {
+            unusedSlots(List.of());
+            throw e;
+        }
         output.put("connectors", all);
         if (!output.isJson()) {
             output.say(
@@ -35,6 +42,17 @@ public final class ListCommand extends DatabaseCommand {
                         each.name(), each.state(), each.slot(), retained == null ? "-" : Words.bytes(retained)));
             }
         }
+        unusedSlots(all.stream().map(ConnectorControl.Summary::slot).toList());
         return output.finish("listed", 0);
+    }
+
+    private void unusedSlots(List<String> listed) {
+        database.optional().map(address -> InactiveSlots.read(address, listed)).ifPresent(reading -> {
+            reading.reason().ifPresent(why -> output.err().println("Cannot read the slots: " + why));
+            reading.value().ifPresent(slots -> {
+                output.put("unused_slots", slots);
+                slots.forEach(slot -> output.say(slot.finding().toString()));
+            });
+        });
     }
 }

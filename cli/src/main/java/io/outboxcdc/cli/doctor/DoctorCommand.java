@@ -94,6 +94,7 @@ public final class DoctorCommand extends PipelineCommand {
                         failover.findings(target.database(), each.pipeline(), each.findings()).stream()))
                 .distinct()
                 .toList()));
+        findings.addAll(target.applyAccepted(Diagnosis.unusedSlots(target, diagnoses)));
         for (Diagnosis diagnosis : diagnoses) {
             if (probe != null && findings.stream().noneMatch(Finding::blocksDeployment)) {
                 new Probe(diagnosis.pipeline(), database.address(), kafka.client(), output::say, output::put)

@@ -67,6 +67,9 @@ public final class StatusCommand extends PipelineCommand {
                     "How long to wait for the slot to catch up (default: 35s, and up to 3min if it advances rarely).")
     private @Nullable Duration wait;
 
+    @Option(names = "--accept", paramLabel = "CODE", description = "PUBLICATION_ROW_FILTER, if the filter is intended.")
+    private Set<String> accepted = Set.of();
+
     @Option(names = "--watch", description = "Print the status every few seconds until Ctrl-C.")
     private boolean watch;
 
@@ -93,7 +96,8 @@ public final class StatusCommand extends PipelineCommand {
                 connect.name(),
                 Optional.ofNullable(slot),
                 Optional.ofNullable(table),
-                timeout.value()))) {
+                timeout.value(),
+                accepted))) {
             return observe(observer);
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(String.valueOf(e.getMessage()));

@@ -52,6 +52,10 @@ final class StatusReport {
                             slot.expected().slot(),
                             Words.bytes(slot.measures().retainedBytes())));
         }
+        sample.recovery().ifPresent(recovery -> {
+            figures.put("recovery_published", recovery.published());
+            figures.put("recovery_events", recovery.events());
+        });
         rate.ifPresent(value -> figures.put("events_per_second", value));
         lines.add("  Rate       "
                 + rate.map(value -> String.format(Locale.ROOT, "about %.1f events written per second", value))
@@ -71,7 +75,9 @@ final class StatusReport {
             shards.forEach((name, health) -> lines.add("  %-10s %-14s %s".formatted("Shard", health, name)));
             output.put("shards", shards);
         }
-        String cause = !sample.isRelayed() && slot.finding().state() != SlotState.OK
+        String cause = !sample.isRelayed()
+                        && (slot.finding().state() != SlotState.OK
+                                || !slot.finding().next().isEmpty())
                 ? Words.sentence(slot.finding().cause()) + " " + selectionHint(sample)
                         + slot.finding().next()
                 : "";

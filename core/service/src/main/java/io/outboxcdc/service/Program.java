@@ -45,18 +45,32 @@ public final class Program {
         run(program, arguments, endpoints, Optional.empty(), start);
     }
 
+    /** Like the other {@code run}, for a program without options of its own. */
+    public static void run(
+            String program, String[] arguments, List<Endpoint> endpoints, Optional<Check> check, Start start)
+            throws InterruptedException {
+        run(program, "", arguments, endpoints, check, start);
+    }
+
     /**
      * Runs the program. Exits with code 2 for invalid arguments, and with 1 if startup fails.
      *
      * @param program the name of the installed command
+     * @param ownUsage describes the options that the caller has removed from the arguments
      */
     @SuppressWarnings("SystemOut") // before there is a log
     public static void run(
-            String program, String[] arguments, List<Endpoint> endpoints, Optional<Check> check, Start start)
+            String program,
+            String ownUsage,
+            String[] arguments,
+            List<Endpoint> endpoints,
+            Optional<Check> check,
+            Start start)
             throws InterruptedException {
         DriverLog.withholdUrls();
         String usage = ProgramArguments.usage(program, endpoints)
-                + (check.isPresent() ? "\n" + CHECK + " validates the configuration and exits." : "");
+                + (check.isPresent() ? "\n" + CHECK + " validates the configuration and exits." : "")
+                + ownUsage;
         List<String> rest = new ArrayList<>(List.of(arguments));
         boolean checks = check.isPresent() && rest.remove(CHECK);
         if (Stream.of(arguments).anyMatch(Set.of("--help", "-h")::contains)) {

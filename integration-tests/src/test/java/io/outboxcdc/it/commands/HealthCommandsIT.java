@@ -66,15 +66,15 @@ class HealthCommandsIT extends OperatedPipeline {
     }
 
     @Test
-    void withoutHeartbeatsOtherWalIsOnlyAWarning() throws Exception {
+    void withoutHeartbeatsOtherWalIsHealthy() throws Exception {
         outbox.execute("CREATE PUBLICATION quiet FOR TABLE public.outbox WITH (publish = 'insert')");
         outbox.execute("SELECT pg_create_logical_replication_slot('quiet', 'pgoutput')");
         OwnTableCommandsIT.start("quiet", "public.outbox", Map.of("heartbeat.interval.ms", "0"));
         delivered(OutboxRow.of("order"));
         outbox.execute("CREATE TABLE busy AS SELECT generate_series(1, 300000)");
 
-        assertThat(run(3, "status --wait=90s --connector=quiet").output())
-                .startsWith("DEGRADED")
+        assertThat(run(0, "status --wait=90s --connector=quiet").output())
+                .startsWith("HEALTHY")
                 .contains("heartbeat.interval.ms")
                 .doesNotContain("not delivering");
     }

@@ -161,7 +161,7 @@ class MonitorActionsIT {
         ObjectNode without = good.deepCopy();
         without.remove("heartbeat.action.query");
         watched.reconfigure(without);
-        try (MonitorProcess monitor = monitor("action.restart=on", "database.shop.wal.volume=4GB")) {
+        try (MonitorProcess monitor = monitor("action.restart=on", "database.shop.wal.volume=500MB")) {
             writeUntilHeld(8L << 20);
             String written = watched.one("SELECT pg_current_wal_lsn()");
 

@@ -54,6 +54,8 @@ class SlotMonitorIT {
             Map.entry("alert.OutboxBlockedByStandby.for", "1s"),
             Map.entry("connect.main.consumer.groups", "billing"),
             Map.entry("alert.OutboxKafkaUnreadable.for", "1s"),
+            // The group billing only commits once.
+            Map.entry("alert.OutboxConsumerStalled.enabled", "off"),
             Map.entry("action.restart", "off"),
             Map.entry("action.heartbeat", "off"));
 
@@ -142,6 +144,7 @@ class SlotMonitorIT {
     }
 
     @Test
+    @Tag("ci")
     void theStatusHasTheFormThatOthersRelyOn() {
         JsonNode status = watched.get(watched.monitor().url() + "api/status");
 
@@ -160,6 +163,7 @@ class SlotMonitorIT {
     }
 
     @Test
+    @Tag("ci")
     void aStoppedConnectorIsTheCauseOfAnInactiveSlot() {
         watched.connect().stop(OutboxPipeline.CONNECTOR);
         try {
@@ -384,6 +388,7 @@ class SlotMonitorIT {
     }
 
     @Test
+    @Tag("ci")
     void aSlotThatWasDroppedIsMissing() {
         watched.connect().stop(OutboxPipeline.CONNECTOR);
         await().atMost(SOON).until(SlotMonitorIT::nobodyReads);
@@ -469,15 +474,23 @@ class SlotMonitorIT {
 
     @Test
     @Tag("also-faults")
-    void aQuietOutboxBesideABusyTableWithoutHeartbeatsIsExplained() throws SQLException {
+    @Tag("ci")
+    void aQuietOutboxBesideABusyTableWithoutHeartbeatsGetsOnlyAdvice() throws SQLException {
         ObjectNode good = watched.connectorConfig();
         ObjectNode without = good.deepCopy();
         without.remove("heartbeat.action.query");
         watched.reconfigure(without);
         try {
             watched.outbox().writeElsewhere();
-            isSeenAtOnce(standstill(), "STALLED_DOWNSTREAM", "has no heartbeat.action.query");
-            awaitTold("firing OutboxStalledDownstream");
+            watched.outbox().insert(OutboxRow.of("quiet"));
+            await().atMost(SOON).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
+                watched.execute("INSERT INTO public.elsewhere VALUES (1, 'x')");
+                assertThat(is(watched.slot(), "OK", "has no heartbeat.action.query"))
+                        .as(watched.cause())
+                        .isTrue();
+                assertThat(watched.slot().path("lag_seconds").asDouble()).isZero();
+                assertThat(firing(watched.monitor())).isSubsetOf("OutboxDeadLetters", "OutboxDeadLettersUnresolved");
+            });
         } finally {
             watched.reconfigure(good);
         }
@@ -643,6 +656,7 @@ class SlotMonitorIT {
         List<String> lines = new ArrayList<>(Files.readAllLines(folder.resolve("monitor.properties")));
         lines.removeIf(line -> line.startsWith("state.") || line.startsWith("alert."));
         lines.add("state.file=" + own.resolve("state.json"));
+        lines.add("connect.main.consumer.groups=");
         lines.addAll(List.of(settings));
         return WatchedPipeline.monitor(
                 Files.write(own.resolve("monitor.properties"), WatchedPipeline.lastOfEach(lines)));

@@ -1,5 +1,7 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.it.fixture.SqlDatabase;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
@@ -31,16 +33,21 @@ public final class BaseBackup {
 
     /** Copies the server into {@code copy}, which does not exist yet. */
     public static void take(TestServer server, Path copy) throws SQLException, IOException {
+        take(server::connect, server.data(), copy);
+    }
+
+    /** The same for any server on this machine, given its data directory. */
+    public static void take(SqlDatabase server, Path data, Path copy) throws SQLException, IOException {
         try (Connection connection = server.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("SELECT pg_backup_start('backup', true)");
-            copy(server.data(), copy, LEFT_OUT);
+            copy(data, copy, LEFT_OUT);
             try (ResultSet end = statement.executeQuery("SELECT labelfile FROM pg_backup_stop(false)")) {
                 end.next();
                 Files.writeString(copy.resolve("backup_label"), end.getString(1));
             }
         }
-        copy(server.data().resolve("pg_wal"), copy.resolve("pg_wal"), Set.of());
+        copy(data.resolve("pg_wal"), copy.resolve("pg_wal"), Set.of());
         // A server does not start on a folder that others may read.
         Files.setPosixFilePermissions(copy, PosixFilePermissions.fromString("rwx------"));
     }

@@ -74,6 +74,9 @@ class FailoverReadinessIT {
                             + " 'proto_version', '1', 'publication_names', 'outbox')");
                     assertThat(problems(primary, url)).isEmpty();
                 });
+                assertThat(TestMonitors.once(folder, 0, "--jdbc-url", url + "?user=outbox_monitor"))
+                        .containsPattern("outbox +logical +OK");
+
                 // What would break: a failover that was ready is not any more, or the events are gone after it.
                 assertThat(refusal(standby, new SlotOperation.Drop())).contains("the server is a standby");
                 assertThat(refusal(

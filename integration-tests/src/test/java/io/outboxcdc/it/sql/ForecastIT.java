@@ -1,6 +1,14 @@
 package io.outboxcdc.it.sql;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.health.internal.read.DatabaseTarget;
+import io.outboxcdc.health.internal.read.PostgresReader;
+import io.outboxcdc.health.internal.sample.Evaluator;
+import io.outboxcdc.health.internal.state.Forecast;
+import io.outboxcdc.health.internal.state.ServerFacts;
+import io.outboxcdc.health.internal.state.Thresholds;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.monitor.SlotMonitor;
 import org.junit.jupiter.api.Tag;
@@ -12,10 +20,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -137,6 +147,44 @@ class ForecastIT {
                         .isEqualTo("lost");
                 assertThat(alerts).contains("OutboxSlotLostSoon", "OutboxSlotLost");
             }
+        }
+    }
+
+    /** The test sets the clock, so the write rate is 1 MB/s however fast the machine is. */
+    @Test
+    @Tag("ci")
+    void aMinuteIntoAStallTheForecastNamesTheTimeAtWhichTheServerGivesUpTheSlot() throws Exception {
+        Map<String, String> limits =
+                Map.of("max_slot_wal_keep_size", "128MB", "max_wal_size", "64MB", "min_wal_size", "32MB");
+        try (TestServer server = TestServer.start(PostgresVersion.PG18, folder.resolve("data"), limits, Map.of())) {
+            server.run("SELECT pg_create_logical_replication_slot('stalled', 'pgoutput')");
+            DatabaseTarget target =
+                    TestMonitors.target("db", server.address().jdbcUrl(), "postgres", List.of(), List.of());
+            Evaluator evaluator = new Evaluator(List.of(target), Thresholds.USUAL, Duration.ofSeconds(5));
+            List<Evaluator.Input> slot = List.of(new Evaluator.Input(
+                    ExpectedSlot.discovered("db", "stalled"), Optional.empty(), Optional.empty(), Optional.empty()));
+            List<Forecast> forecasts = new ArrayList<>();
+            Instant start = Instant.now();
+            try (PostgresReader reader = new PostgresReader(target)) {
+                while (server.one("SELECT safe_wal_size > 0 FROM pg_replication_slots")
+                        .equals("t")) {
+                    Reading<ServerFacts> facts = await().atMost(LONG_ENOUGH)
+                            .pollDelay(Duration.ZERO)
+                            .until(reader::read, read -> read.value().isPresent());
+                    forecasts.add(evaluator
+                            .evaluate(start.plusSeconds(5L * forecasts.size()), "db", facts, Optional.empty(), slot)
+                            .get(0)
+                            .measures()
+                            .forecast());
+                    server.run("SELECT pg_logical_emit_message(true, 'load', repeat('x', 5 << 20))");
+                }
+            }
+
+            double left = 5.0 * forecasts.size() - 60;
+            assertThat(forecasts.get(12).slotLostSeconds().orElseThrow()).isBetween(left * 0.9, left * 1.02);
+            server.run("CHECKPOINT");
+            assertThat(server.one("SELECT wal_status FROM pg_replication_slots"))
+                    .isEqualTo("lost");
         }
     }
 

@@ -445,6 +445,7 @@ class SlotReadingIT extends EachPostgresVersion {
                         false,
                         new TimeLag(0, false),
                         SlotMemory.begin(Instant.now()),
-                        Cadence.CONTINUOUS));
+                        Cadence.CONTINUOUS,
+                        Optional.empty()));
     }
 }

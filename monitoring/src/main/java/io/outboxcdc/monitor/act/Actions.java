@@ -77,6 +77,9 @@ public final class Actions {
 
     public void after(Snapshot snapshot) {
         for (SlotStatus slot : snapshot.slots()) {
+            if (slot.expected().isDiscovered()) {
+                continue;
+            }
             Optional<ConnectorRef> connector = slot.expected().connector();
             Optional<ConnectorFacts> facts = slot.observation().connectorFacts();
             if (connector.isPresent() && facts.isPresent()) {
@@ -174,6 +177,7 @@ public final class Actions {
         // A slot with unsent WAL can need a heartbeat too: a connector that is searching for its offset needs a new
         // message to finish.
         boolean idle = status.observation().isSlotActive()
+                && status.expected().isReadByConnector()
                 && IDLE.contains(status.finding().state());
         String key = status.expected().key();
         boolean lately = Duration.between(heartbeats.getOrDefault(key, Instant.EPOCH), now)

@@ -43,7 +43,8 @@ final class RestartRules {
 
     /** Whether a restart may help. A task resumes by itself after a Kafka outage, and a restart would repeat long decoding. */
     static boolean isStuck(SlotStatus slot, ConnectorFacts facts) {
-        return STUCK.contains(slot.finding().state())
+        return (STUCK.contains(slot.finding().state()) || slot.observation().isQuiet())
+                && (slot.observation().recovery().isEmpty() || slot.finding().state() == SlotState.INACTIVE)
                 && !slot.observation().beingDecoded()
                 && slot.observation().otherSlot().isEmpty()
                 && facts.saysRunning()

@@ -28,6 +28,13 @@ public record Alert(
         Instant since,
         Optional<Instant> resolved) {
 
+    static final String CLEARING = "The condition has been clear since ";
+
+    /** Whether its condition has ended, and it only waits to resolve. */
+    public boolean clearing() {
+        return detail.startsWith(CLEARING);
+    }
+
     /** Names the alert; the same from when it is raised until it is resolved. */
     public String key() {
         return key(rule, labels);

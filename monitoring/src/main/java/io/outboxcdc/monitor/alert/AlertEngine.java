@@ -1,9 +1,11 @@
 package io.outboxcdc.monitor.alert;
 
 import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.alert.Condition;
 import io.outboxcdc.health.internal.alert.MeasurementIndex;
 import io.outboxcdc.health.internal.alert.Subject;
 import io.outboxcdc.health.internal.metric.Measurement;
+import io.outboxcdc.health.internal.metric.Metric;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -158,13 +160,18 @@ public final class AlertEngine {
     /** The alert's text. Once the condition has cleared, it omits the earlier remedy, which would mislead. */
     private static String detail(Track track, Details details) {
         return track.gone()
-                .map(since -> "The condition has been clear since " + since.truncatedTo(ChronoUnit.SECONDS) + ".\n"
+                .map(since -> Alert.CLEARING + since.truncatedTo(ChronoUnit.SECONDS) + ".\n"
                         + details.of(track.rule(), track.labels(), true))
                 .orElseGet(() -> (track.reason().changed() ? "The cause has changed.\n" : "") + track.detail());
     }
 
     /** Whether the condition's source is unreadable, in which case the last finding remains in effect. */
     private static boolean isUnknown(Track track, MeasurementIndex measured) {
+        // After a restart, discovered slots have no series until their database responds.
+        if (track.labels().containsKey("slot")
+                && new Subject(track.labels()).meets(Condition.is(Metric.DATABASE_UP, 0), measured)) {
+            return true;
+        }
         return track.rule()
                 .unknown()
                 .map(unread -> new Subject(track.labels()).meets(unread, measured))

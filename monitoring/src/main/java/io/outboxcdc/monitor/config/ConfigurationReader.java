@@ -59,7 +59,9 @@ public final class ConfigurationReader {
 
     /** Whether the user has listed slots. Call it before {@link #read}, which adds the default slot to the file. */
     public static boolean namesSlots(ConfigurationFile file) {
-        return file.entries().keySet().stream().anyMatch(Option.DATABASE_SLOTS::matches);
+        return file.entries().keySet().stream()
+                .anyMatch(key -> Option.DATABASE_SLOTS.matches(key)
+                        && !file.entries().getOrDefault(key, "").strip().equals("*"));
     }
 
     private Configuration configuration() {

@@ -28,13 +28,8 @@ final class ConnectionDefaults {
         }
         List<String> databases = names(file, Option.DATABASES, Endpoint.JDBC_URL);
         List<String> clusters = names(file, Option.CLUSTERS, Endpoint.CONNECT_URL, Endpoint.KAFKA_BOOTSTRAP_SERVERS);
-        if (implicit && !file.has(Option.DATABASE_SLOTS.key(NAME))) {
-            file.set(Option.DATABASE_SLOTS.key(NAME), "outbox");
-            if (clusters.size() == 1) {
-                setIfAbsent(file, Option.SLOT_CONNECTOR.key(NAME, "outbox"), clusters.get(0) + "/outbox");
-            }
-        }
         for (String name : databases) {
+            defaultSlot(file, name, databases.size() == 1 ? clusters : List.of());
             new DatabaseOptions(
                             Option.DATABASE_URL.key(name),
                             Option.DATABASE_USER.key(name),
@@ -43,6 +38,20 @@ final class ConnectionDefaults {
         }
         if (clusters.size() == 1) {
             cluster(file, clusters.get(0));
+        }
+    }
+
+    /** Without a list of slots, the default slot must exist only if the file has options for it. */
+    private static void defaultSlot(ConfigurationFile file, String database, List<String> clusters) {
+        String slots = Option.DATABASE_SLOTS.key(database);
+        if (file.has(slots) && !file.entries().getOrDefault(slots, "").strip().equals("*")) {
+            return;
+        }
+        if (!file.under("database." + database + ".slot.outbox.").isEmpty()) {
+            file.set(slots, "outbox,*");
+        }
+        if (clusters.size() == 1) {
+            setIfAbsent(file, Option.SLOT_CONNECTOR.key(database, "outbox"), clusters.get(0) + "/outbox");
         }
     }
 

@@ -12,6 +12,7 @@ import io.outboxcdc.service.Values;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +26,8 @@ record DatabaseSection(Entries entries, List<String> clusters) {
     private static final String NAME = "(\"([^\"]|\"\")+\"|[\\p{L}_][\\p{L}\\p{N}_$]*)";
     private static final Pattern TABLE = Pattern.compile(NAME + "\\." + NAME);
 
-    /** A database without slots needs this explicit value, so that a forgotten option cannot leave a slot unmonitored. */
+    private static final String ALL_SLOTS = "*";
+    private static final String DEFAULT_SLOT = "outbox";
     private static final String NO_SLOT = "none";
 
     DatabaseTarget read() {
@@ -35,21 +37,33 @@ record DatabaseSection(Entries entries, List<String> clusters) {
                     Option.DATABASE_WAL_PATH,
                     "is '" + wal.get() + "', which is not a directory; the disk space forecast needs it");
         }
+        List<String> names =
+                entries.each(Option.DATABASE_SLOTS).stream().map(Entries::name).toList();
         return new DatabaseTarget(
                 entries.name(),
                 entries.text(Option.DATABASE_URL),
                 entries.text(Option.DATABASE_USER),
                 entries.text(Option.DATABASE_PASSWORD),
-                entries.each(Option.DATABASE_SLOTS).stream()
-                        .filter(slot -> !slot.name().equals(NO_SLOT))
-                        .map(this::slot)
-                        .toList(),
+                slots(names),
                 wal,
                 entries.parsed(Option.DATABASE_WAL_VOLUME, Values::size)
                         .map(OptionalLong::of)
                         .orElse(OptionalLong.empty()),
                 entries.optional(Option.DATABASE_IDENTIFIER),
-                entries.parsed(Option.DATABASE_STANDBYS, this::standbys).orElse(List.of()));
+                entries.parsed(Option.DATABASE_STANDBYS, this::standbys).orElse(List.of()),
+                names.contains(ALL_SLOTS));
+    }
+
+    private List<ExpectedSlot> slots(List<String> names) {
+        List<ExpectedSlot> slots = new ArrayList<>();
+        names.stream()
+                .filter(name -> !name.equals(NO_SLOT) && !name.equals(ALL_SLOTS))
+                .distinct()
+                .forEach(name -> slots.add(slot(entries.of(name))));
+        if (names.contains(ALL_SLOTS) && !names.contains(DEFAULT_SLOT)) {
+            slots.add(slot(entries.of(DEFAULT_SLOT)).as(ExpectedSlot.Kind.ASSUMED));
+        }
+        return slots;
     }
 
     private List<String> standbys(String text) {

@@ -65,7 +65,7 @@ record Entries(ConfigurationFile file, Set<String> known, List<String> scope) {
     List<Entries> each(Option option) {
         List<String> names = Values.names(text(option));
         for (String name : names) {
-            if (!name.matches("[A-Za-z0-9_-]+")) {
+            if (!name.matches("[A-Za-z0-9_-]+") && !(option == Option.DATABASE_SLOTS && name.equals("*"))) {
                 problem(option, "has the name '" + name + "'; use only letters, digits, underscores and hyphens");
             }
         }

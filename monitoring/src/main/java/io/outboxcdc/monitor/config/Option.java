@@ -19,7 +19,7 @@ enum Option {
             "http.token",
             Kind.SECRET,
             "",
-            "Enables the page's lists and event lookups for those who know it; at least 16 characters."),
+            "Enables the page's lists and event lookups, and hides event ids from requests without it; at least 16 characters."),
     STATE_FILE("state.file", Kind.TEXT, "slot-monitor.state", "File that holds the monitor's state across restarts."),
 
     DATABASES("databases", Kind.NAMES, null, "Comma-separated labels of the databases to monitor."),
@@ -29,8 +29,8 @@ enum Option {
     DATABASE_SLOTS(
             "database.<database>.slots",
             Kind.NAMES,
-            null,
-            "Expected replication slots, or none with the polling relay."),
+            "*",
+            "Slots that must exist, separated by commas. `*` adds every other slot of the server; none watches no slot."),
     DATABASE_WAL_PATH(
             "database.<database>.wal.path", Kind.TEXT, "", "A directory on the WAL volume, if it is mounted locally."),
     DATABASE_WAL_VOLUME("database.<database>.wal.volume", Kind.SIZE, "", "Size of a remote, dedicated WAL volume."),
@@ -96,7 +96,7 @@ enum Option {
             "database.<database>.slot.<slot>.accept",
             Kind.TEXT,
             "",
-            "Finding codes that do not raise OutboxPreflight, separated by commas."),
+            "Finding codes that do not raise OutboxPreflight, separated by commas. PUBLICATION_ROW_FILTER accepts the current [row filter](#row-filters)."),
     SLOT_CONNECTOR(
             "database.<database>.slot.<slot>.connector",
             Kind.TEXT,

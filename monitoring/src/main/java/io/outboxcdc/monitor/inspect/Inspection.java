@@ -6,6 +6,7 @@ import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.serve.Pages;
+import io.outboxcdc.monitor.serve.View;
 import io.outboxcdc.service.Answer;
 import io.outboxcdc.service.Daemons;
 import io.outboxcdc.service.ReadOnlyServer;
@@ -58,22 +59,23 @@ public final class Inspection implements ReadOnlyServer.Site, AutoCloseable {
 
     @Override
     public Answer at(String path, @Nullable String accept) throws IOException {
-        return pages.at(path, accept);
+        return at(new Request(path, Map.of(), accept, ""));
     }
 
     @Override
     public Answer at(Request request) throws IOException {
         String route = request.path().startsWith(PREFIX) ? request.path().substring(PREFIX.length()) : "";
         if (!ROUTES.contains(route)) {
-            return pages.at(request);
+            return configuration.httpToken().isEmpty() || hasToken(request) ? pages.at(request) : withoutIds(request);
         }
         if (configuration.httpToken().isEmpty()) {
             return error(403, "To list and find events here, set http.token in the monitor's configuration.");
         }
-        if (!MessageDigest.isEqual(
-                request.token().getBytes(StandardCharsets.UTF_8),
-                configuration.httpToken().get().getBytes(StandardCharsets.UTF_8))) {
-            return error(401, "To list and find events, enter the monitor's http.token.");
+        if (!hasToken(request)) {
+            return error(
+                    401,
+                    (request.token().isEmpty() ? "" : "The token is wrong. ")
+                            + "To list and find events, enter the monitor's http.token.");
         }
         Optional<InspectedPipeline> pipeline = InspectedPipeline.find(
                 configuration, pages.view().get(), request.query().getOrDefault("pipeline", ""), TIMEOUT);
@@ -95,6 +97,19 @@ public final class Inspection implements ReadOnlyServer.Site, AutoCloseable {
             case "findings" -> list.findings(start);
             default -> pipeline.get().event(id);
         });
+    }
+
+    private boolean hasToken(Request request) {
+        return MessageDigest.isEqual(
+                request.token().getBytes(StandardCharsets.UTF_8),
+                configuration.httpToken().orElseThrow().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The answer and the filter must be of the same sample. */
+    private Answer withoutIds(Request request) throws IOException {
+        View view = pages.view().get();
+        return new EventIdFilter(view.snapshot())
+                .applyTo(new Pages(() -> view, pages.clock(), pages.started(), pages.longestSilence()).at(request));
     }
 
     private Answer read(Callable<Object> query) {

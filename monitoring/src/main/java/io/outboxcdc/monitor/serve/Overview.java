@@ -3,6 +3,7 @@ package io.outboxcdc.monitor.serve;
 import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.metric.Metric;
 import io.outboxcdc.health.internal.sample.SlotStatus;
@@ -37,9 +38,15 @@ record Overview(View view) {
 
     /**
      * The first command that an operator should run for this alert. The page groups a pipeline's alerts by this command, because
-     * alerts with the same command have the same cause.
+     * alerts with the same command have the same cause. Empty if no command of ours applies.
      */
     String command(Alert alert) {
+        List<SlotStatus> about = concerned(alert.labels()).toList();
+        boolean noOutbox = !about.isEmpty()
+                && about.stream().noneMatch(found -> found.expected().servesOutbox());
+        if (alert.rule() == AlertRule.CONSUMER_STALLED || (noOutbox && alert.rule() != AlertRule.INBOX_PARKED)) {
+            return "";
+        }
         Optional<SlotStatus> slot = slotOf(alert.labels());
         boolean needsRecovery = slot.filter(
                         found -> NEED_RECOVERY.contains(found.finding().state()))

@@ -30,6 +30,8 @@ final class PageFile {
             "charts.js",
             "/lists.js",
             "lists.js",
+            "/wal.js",
+            "wal.js",
             "/overview.js",
             "overview.js",
             "/uPlot.js",

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 record PipelineRows(View view) {
     void addTo(ArrayNode rows) {
         Map<String, List<SlotStatus>> pipelines = view.snapshot().slots().stream()
+                .filter(slot -> !slot.expected().isDiscovered())
                 .collect(Collectors.groupingBy(
                         slot -> slot.expected().pipelineKey(), LinkedHashMap::new, Collectors.toList()));
         pipelines.forEach((key, shards) -> figures(

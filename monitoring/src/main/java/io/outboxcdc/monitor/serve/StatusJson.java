@@ -22,6 +22,8 @@ import io.outboxcdc.monitor.alert.Alert;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The last sample as JSON. The status is a stable API, while the detail is only for the monitor's page. */
 final class StatusJson {
@@ -115,10 +117,12 @@ final class StatusJson {
         Overview overview = new Overview(view);
         health(detail, view);
         new PipelineRows(view).addTo(detail.putArray("overview"));
+        detail.set("wal", JSON.valueToTree(SlotSummary.all(view.snapshot())));
         ArrayNode slots = detail.putArray("slots");
         for (SlotStatus slot : view.snapshot().slots()) {
             ObjectNode json = slot(slots.addObject(), view, slot);
             slot.expected().connector().ifPresent(connector -> json.put("connector", connector.toString()));
+            json.put("serves_outbox", slot.expected().servesOutbox());
             json.put("since", slot.since().toEpochMilli());
             json.put(
                     "next",
@@ -145,9 +149,10 @@ final class StatusJson {
             json.set("dead_letter_reasons", JSON.valueToTree(overview.deadLetters(slot.expected())));
             slot.measures()
                     .facts()
-                    .ifPresent(facts -> facts.safeWalSize()
-                            .ifPresent(safe ->
-                                    json.put("wal_limit_bytes", slot.measures().retainedBytes() + safe)));
+                    .flatMap(facts -> view.snapshot().lastKnown(slot.expected()))
+                    .ifPresent(server -> server.settings()
+                            .maxSlotWalKeepBytes()
+                            .ifPresent(limit -> json.put("wal_limit_bytes", limit)));
             if (pipeline.isPresent() && !pipeline.get().equals(slot.expected().pipelineKey())) {
                 continue;
             }
@@ -175,6 +180,8 @@ final class StatusJson {
         List<Alert> urgentFirst = view.alerts().stream()
                 .sorted(Comparator.comparing(alert -> alert.rule().severity()))
                 .toList();
+        Set<String> clearing =
+                urgentFirst.stream().filter(Alert::clearing).map(Alert::key).collect(Collectors.toSet());
         for (Alert alert : Alert.withoutRepeats(urgentFirst)) {
             ObjectNode json = alerts.addObject();
             json.put("name", alert.rule().alertName());
@@ -183,6 +190,7 @@ final class StatusJson {
             json.put("about", String.join(" ", alert.labels().values()));
             json.put("since", alert.since().toEpochMilli());
             json.put("detail", alert.text());
+            json.put("clearing", clearing.contains(alert.key()));
             json.put("subject", overview.subject(alert));
             json.put("command", overview.command(alert));
             overview.pipelines(alert.labels()).forEach(json.putArray("pipelines")::add);
@@ -201,6 +209,7 @@ final class StatusJson {
     private static Optional<OutboxFacts> outbox(View view, SlotStatus slot) {
         return view.snapshot()
                 .lastKnown(slot.expected())
+                .filter(any -> slot.expected().servesOutbox())
                 .map(facts -> facts.outboxes().get(slot.expected().slot()));
     }
 }

@@ -24,7 +24,7 @@ public final class Trends {
     public Histories after(Snapshot snapshot, Map<String, List<Point>> stored) {
         for (SlotStatus slot : snapshot.slots()) {
             String key = slot.expected().key();
-            if (slot.observation().slot().isPresent()) {
+            if (slot.observation().slot().isPresent() && !slot.expected().isDiscovered()) {
                 add(
                         key + "/lag",
                         snapshot.time().toEpochMilli(),

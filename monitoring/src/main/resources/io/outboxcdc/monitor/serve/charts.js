@@ -2,7 +2,7 @@
 
 /** Round numbers where a kB is 1024 bytes. */
 const BYTE_STEPS = Array.from({ length: 50 }, (_, power) => 2 ** power);
-const CHART_TITLES = { rate: "Events written", lag: "Delivery lag", wal: "WAL" };
+const CHART_TITLES = { wal: "WAL", lag: "Delivery lag", rate: "Events written" };
 const charts = new Map();
 
 /** An axis label, as precise as the step between two labels. Both arguments are in seconds. */
@@ -63,6 +63,7 @@ function showCharts(card, slot) {
   const retained = slot.retained ?? [];
   // A distant limit would flatten the other lines.
   const limit = retained.some(([, value]) => value > slot.wal_limit_bytes / 20) ? slot.wal_limit_bytes : null;
+  card.querySelectorAll(".rate, .lag").forEach(chart => chart.parentElement.hidden = !slot.serves_outbox);
   plot(card.querySelector(".rate"), slot.rate, thousandths, ["Rate"], value => number(value) + "/s", 1);
   plot(card.querySelector(".lag"), slot.lag, thousandths, ["Lag"], value => number(value) + " s", 1);
   plot(card.querySelector(".wal"), retained, [([, value]) => value, ([time]) => unconfirmed.get(time) ?? null, () => limit],
@@ -72,7 +73,7 @@ function showCharts(card, slot) {
 
 function forecast(slot) {
   if (slot.eta_seconds !== null) return slot.eta_event + " in " + duration(slot.eta_seconds);
-  return slot.disk_known ? "no limit approaching" : "unknown: set wal.path or wal.volume";
+  return slot.disk_known || slot.wal_limit_bytes ? "no limit approaching" : "unknown: set wal.path or wal.volume";
 }
 
 function figures(slot) {

@@ -53,13 +53,18 @@ function eventLink(id) {
   return id ? link("#" + new URLSearchParams({ pipeline: inspected.pipeline, event: id }), id) : "(no id)";
 }
 
+function authorization() {
+  const token = sessionStorage.getItem("token");
+  return token ? { Authorization: "Bearer " + token } : {};
+}
+
 /** Resolves to the result, or to `{ error }`. */
 async function inspect(route, parameters) {
-  const token = sessionStorage.getItem("token");
   try {
     const response = await fetch("api/pipeline/" + route + "?" + new URLSearchParams({ pipeline: inspected.pipeline, ...parameters }),
-      { headers: token ? { Authorization: "Bearer " + token } : {} });
+      { headers: authorization() });
     byId("token").hidden = response.status !== 401;
+    byId("token-wrong").hidden = !sessionStorage.getItem("token");
     return await response.json();
   } catch (failure) {
     return { error: "The monitor is unreachable." };

@@ -43,7 +43,7 @@ function showOverview(rows, selected) {
   replaceChildren(document.querySelector("#overview tbody"),
     sorted.slice(first, first + ROWS_PER_PAGE).map(row => overviewRow(row, !selected)));
   showPager(byId("overview-pager"), overviewPage, overviewPage + 1 < pages);
-  byId("all").hidden = !selected || rows.length === 1;
+  byId("pipelines-section").hidden = selected ? !rows.includes(selected) : rows.length === 0;
 }
 
 function showPager(pager, page, more) {

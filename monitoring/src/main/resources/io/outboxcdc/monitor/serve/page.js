@@ -5,6 +5,8 @@ const HEALTH = {
   DEGRADED: ["middling", "Degraded"],
   FAILING: ["bad", "Failing"],
   UNKNOWN: ["middling", "Unknown"],
+  RECOVERING: ["middling", "Recovering"],
+  ALERTING: ["middling", "Healthy"],
   NOT_MONITORED: ["quiet", "Not monitored"],
 };
 const REFRESH_MS = 2000;
@@ -98,9 +100,11 @@ function causeCard(group, key) {
   const details = element("details");
   details.dataset.key = key;
   details.append(element("summary", "quiet", "Details"), ...group.map(alert => element("p", "", alert.summary + ". " + alert.detail)));
+  const clearing = group.every(alert => alert.clearing);
   const card = element("div", "group");
   card.append(heading(group[0].summary, group[0].subject + ", for " + duration((Date.now() - since) / 1000)),
-    names, commandBox(group[0].command), details);
+    names, clearing ? element("p", "", "The condition has ended, and the alert is about to resolve.")
+      : group[0].command ? commandBox(group[0].command) : element("p", "", group[0].detail), details);
   return card;
 }
 
@@ -113,6 +117,7 @@ function showAlerts(alerts, resolved) {
   const cards = [...groups].slice(0, ROWS_PER_PAGE).map(([key, group]) => causeCard(group, key));
   if (groups.size > cards.length) cards.push(element("p", "quiet", "and " + (groups.size - cards.length) + " more; open a pipeline to see its alerts"));
   replaceChildren(byId("alerts"), cards.length ? cards : [element("p", "group quiet", "None.")]);
+  byId("alerts-section").classList.toggle("firing", cards.length > 0);
   byId("resolved-section").hidden = resolved.length === 0;
   replaceChildren(byId("resolved"), resolved.slice(0, 10).map(alert =>
     line(runbook(alert), " lasted " + duration((alert.until - alert.since) / 1000) + " and ended " + time(alert.until))));
@@ -131,10 +136,14 @@ function brief(stage) {
   return stage.health === "FAILING" ? stage.detail.split(/\. | \(/)[0].replace(/^(task FAILED: [A-Z_]+):.*/, "$1") : stage.detail;
 }
 
-function showHeadline(detail) {
+function showHeadline(detail, rows, alerts) {
+  if ((selected ?? detail).verdict === "HEALTHY" && alerts.length) {
+    const open = alerts.filter(alert => !alert.clearing).length;
+    return open ? showVerdict("ALERTING", count(open, "alert") + " to review") : showVerdict("RECOVERING", count(alerts.length, "alert") + " clearing");
+  }
   if (!selected) {
-    const troubled = detail.overview.filter(row => URGENCY.indexOf(row.verdict) < URGENCY.indexOf("HEALTHY")).length;
-    return showVerdict(detail.verdict, troubled ? troubled + " of " + detail.overview.length + " pipelines" : "");
+    const troubled = rows.filter(row => URGENCY.indexOf(row.verdict) < URGENCY.indexOf("HEALTHY")).length;
+    return showVerdict(detail.verdict, troubled ? troubled + " of " + rows.length + (rows.length > detail.overview.length ? " slots" : " pipelines") : "");
   }
   const worst = selected.parts.flatMap(part => detail.pipelines[part]).find(stage => stage.health === selected.verdict);
   const reason = worst ? worst.name + " (" + brief(worst) + ")" : detail.conditions.find(each => each.health === selected.verdict)?.summary;
@@ -182,11 +191,14 @@ function show(detail) {
   const age = Date.now() - detail.time;
   freshness.className = age > STALE_MS ? "stale" : "";
   freshness.textContent = age > STALE_MS ? "The last sample is " + duration(age / 1000) + " old" : "Sampling; " + count(detail.alerts.length, "active alert");
-  const wanted = detail.overview.length === 1 ? detail.overview[0].pipeline : place().get("pipeline");
-  selected = detail.overview.find(row => row.pipeline === wanted);
+  const rows = selectable(detail);
+  selected = rows.length === 1 ? rows[0] : rows.find(row => row.pipeline === place().get("pipeline"));
+  const narrowed = Boolean(selected) && rows.length > 1;
+  byId("all").hidden = !narrowed;
+  showWal(detail.wal.filter(slot => !narrowed || slot.pipeline === selected.pipeline), detail.databases.length > 1);
   const own = alert => !selected || alert.pipelines.includes(selected.pipeline);
   if (age > STALE_MS) showVerdict("UNKNOWN", "no current sample");
-  else showHeadline(detail);
+  else showHeadline(detail, rows, detail.alerts.filter(own));
   showOverview(detail.overview, selected);
   showAlerts(detail.alerts.filter(own), selected ? detail.resolved.filter(own) : []);
   document.querySelectorAll(".pipeline").forEach(part => part.hidden = !selected);
@@ -196,6 +208,9 @@ function show(detail) {
 function showPipeline(detail, alerts) {
   const slots = detail.slots.filter(slot => selected.parts.includes(slotKey(slot)));
   const explained = slot => alerts.some(alert => alert.subject === slotKey(slot) && alert.command.includes("slot recover"));
+  const plain = slots.some(slot => !slot.serves_outbox);
+  byId("find-section").hidden = plain;
+  byId("connectors-section").hidden = plain && !slots[0].connector;
   showStages(detail);
   showLists(selected);
   document.querySelectorAll("article").forEach(card => selected.parts.includes(card.dataset.key) || removeCard(card));
@@ -219,7 +234,7 @@ function detailUrl() {
 async function load() {
   const wanted = detailUrl();
   try {
-    const response = await fetch(wanted, { cache: "no-store" });
+    const response = await fetch(wanted, { cache: "no-store", headers: authorization() });
     if (!response.ok) throw new Error("HTTP " + response.status);
     const detail = await response.json();
     // The user may have chosen another range or pipeline meanwhile.
@@ -264,6 +279,7 @@ function restore() {
 range.addEventListener("change", () => { remember("range", range.value.slice(1)); load(); });
 addEventListener("hashchange", () => { restore(); load(); });
 addPager(byId("overview-pager"), step => { overviewPage += step; load(); });
+addPager(byId("wal-pager"), step => { walPage += step; load(); });
 startLists();
 restore();
 refresh();

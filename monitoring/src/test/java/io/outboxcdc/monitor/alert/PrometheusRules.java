@@ -65,7 +65,7 @@ final class PrometheusRules {
 
     private static String file(Class<?> source, String group, List<PrometheusRule> rules, String runbook) {
         return """
-                # Written from the rules in %s; a test holds the two equal.
+                # Generated from %s. Copy this file to change a threshold.
                 groups:
                   - name: %s
                     rules:

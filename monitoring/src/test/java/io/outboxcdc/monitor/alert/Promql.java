@@ -24,6 +24,10 @@ final class Promql {
             return "max by (database, slot) (" + Metric.STATE.queryName() + "{state=\""
                     + inState.state().name() + "\"}) == 1";
         }
+        if (condition instanceof Condition.Unless unless) {
+            return part(unless.condition()) + " unless on ("
+                    + String.join(", ", unless.exception().of().labels()) + ") " + part(unless.exception());
+        }
         if (condition instanceof All all) {
             String labels = all.parts().stream()
                     .map(part -> part.of().labels())

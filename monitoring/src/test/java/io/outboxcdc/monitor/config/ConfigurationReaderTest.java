@@ -165,7 +165,7 @@ class ConfigurationReaderTest {
         assertThatThrownBy(() -> ConfigurationReader.read(
                         ConfigurationFile.of("f", Map.of("databases", "shop"), Map.of()), RULES))
                 .hasMessageContaining("database.shop.jdbc.url is missing. jdbc:postgresql://host:port/database")
-                .hasMessageContaining("database.shop.slots is missing. Expected replication slots");
+                .hasMessageNotContaining("database.shop.slots");
     }
 
     /** What would break: with a misspelt folder no forecast is made, and the first news is a database that has stopped. */

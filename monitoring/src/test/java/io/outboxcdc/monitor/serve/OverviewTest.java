@@ -55,7 +55,8 @@ class OverviewTest {
                 false,
                 usual.lag(),
                 usual.memory(),
-                Cadence.CONTINUOUS);
+                Cadence.CONTINUOUS,
+                Optional.empty());
         SlotStatus slot =
                 new SlotStatus(new StateFinding(SlotState.OK, "", ""), usual.now(), sample, SlotStatus.Measures.NONE);
         Snapshot snapshot = new Snapshot(usual.now(), Duration.ZERO, List.of(), List.of(slot), List.of());

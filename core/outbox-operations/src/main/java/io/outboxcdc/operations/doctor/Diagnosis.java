@@ -10,6 +10,7 @@ import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
+import io.outboxcdc.admin.internal.read.InactiveSlots;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.Words;
@@ -92,6 +93,17 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
             diagnoses.add(diagnosis.withAudit(deployed));
         }
         return diagnoses;
+    }
+
+    /** Names the server's other inactive slots. If the connector is unknown, even a small one may be its slot. */
+    public static List<Finding> unusedSlots(DeploymentRequest target, List<Diagnosis> diagnoses) {
+        List<String> own = diagnoses.stream()
+                .filter(each -> !each.pipeline.settings().raw().isEmpty())
+                .flatMap(each -> each.pipeline.slot().stream())
+                .toList();
+        return target.database()
+                .map(database -> InactiveSlots.findings(database, own, slot -> own.isEmpty() || slot.retainsWal()))
+                .orElse(List.of());
     }
 
     private Diagnosis withAudit(DeploymentRequest target) {

@@ -8,6 +8,7 @@ import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Divergence;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.RecoveryProgress;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.WorkerSettings;
 import io.outboxcdc.admin.model.Pipeline;
@@ -198,7 +199,11 @@ public final class ConnectReader {
                         Optional.of(json.path("offset_flush_interval_ms").asLong())
                                 .filter(millis -> millis > 0)
                                 .map(Duration::ofMillis)),
-                safeguardsOff(json));
+                safeguardsOff(json),
+                Optional.of(new RecoveryProgress(
+                                json.path(ListPosition.PUBLISHED).asLong(),
+                                json.path(ListPosition.EVENTS).asLong()))
+                        .filter(progress -> progress.published() < progress.events()));
     }
 
     private static Set<Safeguard> safeguardsOff(JsonNode json) {

@@ -8,11 +8,14 @@ import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 
@@ -33,14 +35,21 @@ public final class GroupReader implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupReader.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration COUNTING = Duration.ofSeconds(1);
 
     private final Properties settings;
     private final List<String> groups;
+    private final Properties consumerSettings;
+    private final Map<String, WaitingRecords> waiting = new HashMap<>();
+    private @Nullable KafkaConsumer<byte[], byte[]> consumer;
     private @Nullable Admin admin;
+    private boolean mayRead = true;
     private String lastWarning = "";
 
     public GroupReader(Map<String, String> kafka, List<String> groups) {
         this.groups = groups;
+        this.consumerSettings = KafkaClients.settings(
+                KafkaClients.withTimeout(kafka, KafkaClients.timeout(kafka).orElse(TIMEOUT)));
         this.settings = settings(
                 KafkaClients.withTimeout(kafka, KafkaClients.timeout(kafka).orElse(TIMEOUT)));
         settings.put(AdminClientConfig.CLIENT_ID_CONFIG, "slot-monitor");
@@ -81,6 +90,9 @@ public final class GroupReader implements AutoCloseable {
 
     @Override
     public void close() {
+        if (consumer != null) {
+            consumer.close(CloseOptions.timeout(Duration.ZERO));
+        }
         if (admin != null) {
             admin.close(TIMEOUT);
         }
@@ -108,14 +120,33 @@ public final class GroupReader implements AutoCloseable {
                 .all()
                 .get();
         List<GroupLag> lags = new ArrayList<>();
+        long deadline = System.nanoTime() + COUNTING.toNanos();
         committed.forEach((group, offsets) -> {
-            Map<String, Long> byTopic = new TreeMap<>();
-            offsets.forEach((partition, offset) -> {
-                long end = Objects.requireNonNull(ends.get(partition)).offset();
-                byTopic.merge(partition.topic(), Math.max(0, end - offset.offset()), Long::sum);
-            });
-            byTopic.forEach((topic, records) -> lags.add(new GroupLag(group, topic, records)));
+            WaitingRecords records = waiting.computeIfAbsent(group, WaitingRecords::new);
+            records.update(
+                    offsets,
+                    partition -> Objects.requireNonNull(ends.get(partition)).offset());
+            try {
+                if (mayRead) {
+                    records.count(this::consumer, deadline);
+                }
+            } catch (AuthorizationException e) {
+                mayRead = false;
+                LOG.info(
+                        "Consumer lag includes transaction markers, because the monitor may not read the topics: {}",
+                        e.getMessage());
+            } catch (KafkaException e) {
+                LOG.debug("Cannot count the records that wait for group {}.", group, e);
+            }
+            lags.addAll(records.lags());
         });
         return lags;
+    }
+
+    private KafkaConsumer<byte[], byte[]> consumer() {
+        if (consumer == null) {
+            consumer = KafkaClients.consumer(consumerSettings);
+        }
+        return consumer;
     }
 }

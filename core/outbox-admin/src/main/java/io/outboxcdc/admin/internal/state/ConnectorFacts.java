@@ -83,7 +83,10 @@ public record ConnectorFacts(
 
     /** Whether it confirms WAL only when an event is written. */
     public boolean lacksHeartbeats() {
-        Pipeline pipeline = pipeline();
+        return lacksHeartbeats(pipeline());
+    }
+
+    public static boolean lacksHeartbeats(Pipeline pipeline) {
         return !pipeline.sendsHeartbeats()
                 || pipeline.settings().text("heartbeat.action.query").isEmpty();
     }

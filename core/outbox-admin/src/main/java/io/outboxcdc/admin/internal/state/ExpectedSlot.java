@@ -23,7 +23,63 @@ public record ExpectedSlot(
         Optional<ConnectorRef> connector,
         boolean failoverRequired,
         Optional<Pipeline> declared,
-        Set<String> accepted) {
+        Set<String> accepted,
+        Kind kind) {
+
+    /** Why a slot is watched, which decides the checks that apply. */
+    public enum Kind {
+        /** Configured or registered, with the checks of an outbox. */
+        OUTBOX,
+        /** The default slot of a configuration that names none. It is watched only if something refers to it. */
+        ASSUMED,
+        /** Configured, but it serves no outbox. */
+        PLAIN,
+        /** Only found on the server: it may be dropped, and the monitor takes no action for it. */
+        DISCOVERED
+    }
+
+    public ExpectedSlot(
+            String database,
+            String slot,
+            String publication,
+            String table,
+            Optional<ConnectorRef> connector,
+            boolean failoverRequired,
+            Optional<Pipeline> declared,
+            Set<String> accepted) {
+        this(database, slot, publication, table, connector, failoverRequired, declared, accepted, Kind.OUTBOX);
+    }
+
+    public static ExpectedSlot discovered(String database, String slot) {
+        return new ExpectedSlot(
+                database,
+                slot,
+                "outbox",
+                "public.outbox",
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                Set.of(),
+                Kind.DISCOVERED);
+    }
+
+    public ExpectedSlot as(Kind other) {
+        return new ExpectedSlot(
+                database, slot, publication, table, connector, failoverRequired, declared, accepted, other);
+    }
+
+    public boolean servesOutbox() {
+        return kind == Kind.OUTBOX || kind == Kind.ASSUMED;
+    }
+
+    public boolean isDiscovered() {
+        return kind == Kind.DISCOVERED;
+    }
+
+    /** Whether its client is known to be a connector, and not a standby, a subscription or another program. */
+    public boolean isReadByConnector() {
+        return servesOutbox() || connector.isPresent();
+    }
 
     /** A connector in one of the watched Connect clusters. */
     public record ConnectorRef(String cluster, String name) {
@@ -41,7 +97,7 @@ public record ExpectedSlot(
 
     /** The same for all shards of a pipeline. */
     public String pipelineKey() {
-        return database + "/" + Shard.of(slot).base();
+        return isDiscovered() ? key() : database + "/" + Shard.of(slot).base();
     }
 
     public TableId tableId() {

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * @param timeline of these positions; stored only by a task that checks continuity
  * @param divergence kept by the task for seven days
  * @param deliveryGuard whether the task had installed its delivery guard
+ * @param recovery empty unless the task still has a recovery's events to publish
  */
 public record StoredOffset(
         Optional<Lsn> committed,
@@ -29,7 +30,34 @@ public record StoredOffset(
         Optional<Boolean> deliveryGuard,
         Optional<String> systemIdentifier,
         WorkerSettings worker,
-        Set<Safeguard> safeguardsOff) {
+        Set<Safeguard> safeguardsOff,
+        Optional<RecoveryProgress> recovery) {
+
+    /** An offset of a task that streams. */
+    public StoredOffset(
+            Optional<Lsn> committed,
+            Optional<Lsn> processed,
+            Optional<Lsn> latest,
+            Optional<Instant> time,
+            Optional<Integer> timeline,
+            Optional<Divergence> divergence,
+            Optional<Boolean> deliveryGuard,
+            Optional<String> systemIdentifier,
+            WorkerSettings worker,
+            Set<Safeguard> safeguardsOff) {
+        this(
+                committed,
+                processed,
+                latest,
+                time,
+                timeline,
+                divergence,
+                deliveryGuard,
+                systemIdentifier,
+                worker,
+                safeguardsOff,
+                Optional.empty());
+    }
 
     public Optional<Lsn> farthest() {
         return Stream.of(committed, processed, latest).flatMap(Optional::stream).max(Lsn::compareTo);

@@ -19,7 +19,7 @@ import static io.outboxcdc.health.internal.alert.Condition.state;
 import static io.outboxcdc.health.internal.alert.Severity.PAGE;
 import static io.outboxcdc.health.internal.alert.Severity.WARNING;
 
-/** The alert rules. The more distant a forecast, the longer it must hold, so that a burst does not fire it. */
+/** The alert rules. All forecasts must hold equally long, so that a warning never follows its page. */
 @SuppressWarnings("ImmutableEnumChecker") // conditions are records of enums and numbers
 public enum AlertRule {
     SLOT_MISSING(PAGE, state(SlotState.MISSING), Hold.NONE, "The slot does not exist"),
@@ -46,12 +46,12 @@ public enum AlertRule {
     DISK_FULL_IN_A_DAY(
             WARNING,
             below(Metric.DISK_FULL_ETA_SECONDS, EscalationPolicy.INVESTIGATE.seconds()),
-            Hold.MINUTES_5,
+            Hold.TWO_SAMPLES,
             "The WAL disk will be full within a day"),
     DISK_FULL_IN_HOURS(
             PAGE,
             below(Metric.DISK_FULL_ETA_SECONDS, EscalationPolicy.ACT.seconds()),
-            Hold.MINUTE,
+            Hold.TWO_SAMPLES,
             "The WAL disk will be full within four hours"),
     DISK_FULL_IN_MINUTES(
             PAGE,
@@ -63,7 +63,7 @@ public enum AlertRule {
     SLOT_LOST_IN_HOURS(
             WARNING,
             below(Metric.LOST_ETA_SECONDS, 14_400),
-            Hold.MINUTE,
+            Hold.TWO_SAMPLES,
             "The slot will be invalidated within four hours"),
     SLOT_LOST_SOON(
             PAGE,
@@ -95,11 +95,14 @@ public enum AlertRule {
             "WAL retention by other slots or the archiver is critical"),
 
     SLOT_INACTIVE(WARNING, unread(), Hold.MINUTES_2, "The slot is inactive"),
-    SLOT_INACTIVE_LONG(PAGE, unread(), Hold.MINUTES_10, "The slot remains inactive"),
+    SLOT_INACTIVE_LONG(PAGE, unread().unless(discovered()), Hold.MINUTES_10, "The slot remains inactive"),
     STALLED_DOWNSTREAM(
             WARNING, state(SlotState.STALLED_DOWNSTREAM), Hold.MINUTE, "The connector is connected but stalled"),
     STALLED_DOWNSTREAM_LONG(
-            PAGE, state(SlotState.STALLED_DOWNSTREAM), Hold.MINUTES_10, "The connector remains stalled"),
+            PAGE,
+            state(SlotState.STALLED_DOWNSTREAM).unless(discovered()),
+            Hold.MINUTES_10,
+            "The connector remains stalled"),
     HUNG_CLIENT(
             WARNING, state(SlotState.HUNG_CLIENT), Hold.NONE, "The replication client is connected but unresponsive"),
     BLOCKED_BY_STANDBY(
@@ -114,7 +117,8 @@ public enum AlertRule {
     HEARTBEAT_DEAD(
             PAGE, above(Metric.HEARTBEAT_OVERDUE_SECONDS, 300), Hold.NONE, "A heartbeat is five minutes overdue"),
     LAG_HIGH(WARNING, above(Metric.LAG_SECONDS, 60), Hold.MINUTES_5, "Delivery lag is high"),
-    LAG_VERY_HIGH(PAGE, above(Metric.LAG_SECONDS, 900), Hold.NONE, "Delivery lag exceeds 15 minutes"),
+    LAG_VERY_HIGH(
+            PAGE, above(Metric.LAG_SECONDS, 900).unless(discovered()), Hold.NONE, "Delivery lag exceeds 15 minutes"),
     SPILL_STORM(
             WARNING,
             above(Metric.SPILLED_RECENTLY_BYTES, 1e9).or(above(Metric.SPILL_ON_DISK_BYTES, 5e9)),
@@ -144,6 +148,11 @@ public enum AlertRule {
     DEAD_LETTERS_UNRESOLVED(
             WARNING, above(Metric.DEAD_LETTERS_UNRESOLVED, 0), Hold.MINUTES_10, "Dead letters are unresolved"),
     AGGREGATES_HELD(WARNING, above(Metric.HELD_AGGREGATES, 0), Hold.MINUTES_5, "Aggregates wait for a dead letter"),
+    CONSUMER_STALLED(
+            WARNING,
+            above(Metric.CONSUMER_STALLED_SECONDS, 30),
+            Hold.MINUTES_5,
+            "Events wait for a consumer group that has stopped"),
     INBOX_PARKED(WARNING, above(Metric.INBOX_PARKED_MESSAGES, 0), Hold.NONE, "A consumer has parked messages"),
     PARTITIONS_SHORT(
             WARNING,
@@ -212,6 +221,11 @@ public enum AlertRule {
         return state(SlotState.INACTIVE).or(state(SlotState.PUBLICATION_BROKEN).and(is(Metric.ACTIVE, 0)));
     }
 
+    /** Nothing says that a discovered slot is still needed, so only its WAL pages. */
+    private static Condition discovered() {
+        return is(Metric.DISCOVERED, 1);
+    }
+
     public static Set<String> names() {
         return Arrays.stream(values()).map(AlertRule::alertName).collect(Collectors.toUnmodifiableSet());
     }
@@ -242,6 +256,7 @@ public enum AlertRule {
             case SLOT -> Optional.of(state(SlotState.UNKNOWN));
             case DATABASE -> Optional.of(is(Metric.DATABASE_UP, 0));
             case CONNECTOR -> Optional.of(is(Metric.CONNECT_UP, 0));
+            case GROUP -> Optional.of(is(Metric.KAFKA_UP, 0));
             default -> Optional.empty();
         };
     }

@@ -44,6 +44,8 @@ public sealed interface Condition {
 
     record Any(List<Condition> parts) implements Condition {}
 
+    record Unless(Condition condition, Condition exception) implements Condition {}
+
     static Condition above(Metric metric, double bound) {
         return new Compare(metric, Comparison.ABOVE, bound);
     }
@@ -72,6 +74,10 @@ public sealed interface Condition {
         return new Any(List.of(this, other));
     }
 
+    default Condition unless(Condition exception) {
+        return new Unless(this, exception);
+    }
+
     default Set<Metric> metrics() {
         Set<Metric> found = new LinkedHashSet<>();
         if (this instanceof Compare compare) {
@@ -80,6 +86,9 @@ public sealed interface Condition {
             found.add(Metric.STATE);
         } else if (this instanceof All all) {
             all.parts().forEach(part -> found.addAll(part.metrics()));
+        } else if (this instanceof Unless unless) {
+            found.addAll(unless.condition().metrics());
+            found.addAll(unless.exception().metrics());
         } else if (this instanceof Any any) {
             any.parts().forEach(part -> found.addAll(part.metrics()));
         }

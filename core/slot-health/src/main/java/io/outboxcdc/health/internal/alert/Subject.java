@@ -39,6 +39,9 @@ public record Subject(Map<String, String> labels) {
                     .anyMatch(found -> found.value() == 1
                             && found.label("state").equals(inState.state().name()));
         }
+        if (condition instanceof Condition.Unless unless) {
+            return meets(unless.condition(), measured) && !meets(unless.exception(), measured);
+        }
         if (condition instanceof All all) {
             return all.parts().stream().allMatch(part -> meets(part, measured));
         }

@@ -54,10 +54,17 @@ public final class KafkaHistory {
                             ? pipeline.settings().keyword("heartbeat.interval.ms", "0")
                             : "0")
                     .ifPresent(interval -> intervals.put(key, interval));
-            boolean none = "0".equals(intervals.getOrDefault(key, "0"));
+            boolean none = "0".equals(intervals.getOrDefault(key, "0"))
+                    || slot.observation().recovery().isPresent();
             (none ? Optional.of(snapshot.time()) : facts.flatMap(KafkaFacts::newestHeartbeat))
                     .ifPresentOrElse(
-                            seen -> heartbeats.put(key, seen), () -> heartbeats.putIfAbsent(key, snapshot.time()));
+                            seen -> heartbeats.put(
+                                    key,
+                                    slot.observation()
+                                            .idleUntil()
+                                            .filter(until -> hasHeartbeatQuery(slot) && until.isAfter(seen))
+                                            .orElse(seen)),
+                            () -> heartbeats.putIfAbsent(key, snapshot.time()));
             facts.ifPresent(seen -> latest.put(key, seen));
         }
     }
@@ -75,5 +82,13 @@ public final class KafkaHistory {
         return Optional.ofNullable(latest.get(key))
                 .map(seen -> seen.deadLettersRecently(now))
                 .orElse(0L);
+    }
+
+    /** Such a connector is idle only during a recovery, which sends no heartbeats. */
+    private static boolean hasHeartbeatQuery(SlotStatus slot) {
+        return slot.observation()
+                .connectorFacts()
+                .filter(facts -> !facts.lacksHeartbeats())
+                .isPresent();
     }
 }

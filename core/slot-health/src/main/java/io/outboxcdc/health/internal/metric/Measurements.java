@@ -85,6 +85,7 @@ public final class Measurements {
         Optional<Walsender> walsender = facts.flatMap(SlotFacts::walsender);
         Optional<ServerFacts> server = snapshot.lastKnown(status.expected());
         flag(Metric.PRESENT, facts.isPresent());
+        flag(Metric.DISCOVERED, status.expected().isDiscovered());
         flag(Metric.ACTIVE, facts.map(SlotFacts::active).orElse(false));
         add(Metric.RETAINED_BYTES, measures.retainedBytes());
         add(Metric.RETAINED_RATIO, ratio(measures.retainedBytes(), server));
@@ -93,7 +94,7 @@ public final class Measurements {
         add(Metric.UNSENT_BYTES, walsender.map(Walsender::unsentBytes));
         add(Metric.LAG_SECONDS, measures.lag().seconds());
         add(Metric.GROWTH_BYTES_PER_SECOND, measures.growth().orElse(0));
-        add(Metric.SAFE_WAL_BYTES, safe(facts));
+        add(Metric.SAFE_WAL_BYTES, measures.safeWalBytes());
         add(Metric.LOST_ETA_SECONDS, measures.forecast().slotLostSeconds().orElse(INFINITE));
         add(
                 Metric.ETA_SECONDS,
@@ -101,7 +102,7 @@ public final class Measurements {
         add(
                 Metric.REPLY_AGE_SECONDS,
                 walsender.map(found -> found.replyAgeSeconds().orElse(0)));
-        add(Metric.STANDSTILL_SECONDS, standstill(status));
+        add(Metric.STANDSTILL_SECONDS, status.standstillSeconds());
         add(Metric.OFFSET_GAP_BYTES, measures.offsetGapBytes());
         add(Metric.OFFSET_AHEAD_BYTES, measures.offsetAheadBytes());
         add(Metric.SKIPPED_BYTES, sample.mismatch().skipped().map(Skipped::bytes));
@@ -133,6 +134,13 @@ public final class Measurements {
                         .orElse(true));
         flag(Metric.READER_MISSING, sample.mismatch().readerMissing());
         kafka(status);
+        if (!status.expected().isDiscovered()) {
+            outbox(status, server.filter(any -> status.expected().servesOutbox()));
+        }
+    }
+
+    private void outbox(SlotStatus status, Optional<ServerFacts> server) {
+        String name = status.expected().slot();
         audit(status, server.map(known -> known.audits().get(name)));
         Optional<OutboxFacts> outbox = server.map(known -> known.outboxes().get(name));
         add(Metric.OUTBOX_ROWS, outbox.map(OutboxFacts::estimatedRows));
@@ -215,7 +223,9 @@ public final class Measurements {
         flag(Metric.CONNECT_UP, status.reading().value().isPresent());
         status.kafka().ifPresent(kafka -> flag(Metric.KAFKA_UP, kafka.value().isPresent()));
         for (GroupLag lag : status.lags()) {
-            add(Metric.CONSUMER_LAG_RECORDS, List.of(status.name(), lag.group(), lag.topic()), lag.records());
+            labels = List.of(status.name(), lag.group(), lag.topic());
+            add(Metric.CONSUMER_LAG_RECORDS, lag.records());
+            add(Metric.CONSUMER_STALLED_SECONDS, lag.stalledSeconds());
         }
         for (String name : status.watched()) {
             labels = List.of(status.name(), name);
@@ -254,12 +264,6 @@ public final class Measurements {
         add(Metric.SAMPLE_DURATION_SECONDS, List.of(), snapshot.duration().toMillis() / MILLIS);
     }
 
-    private static double standstill(SlotStatus status) {
-        return status.measures().unconfirmedBytes() == 0
-                ? 0
-                : Math.max(0, status.observation().standstill().toMillis() / MILLIS);
-    }
-
     private static double oldest(Optional<ServerFacts> server, Predicate<OpenWriter> which) {
         return server.stream()
                 .flatMap(facts -> facts.writers().stream())
@@ -272,11 +276,6 @@ public final class Measurements {
     private static double ratio(long retained, Optional<ServerFacts> server) {
         long total = server.map(facts -> facts.wal().diskTotal().orElse(0)).orElse(0L);
         return total == 0 ? 0 : (double) retained / total;
-    }
-
-    private static double safe(Optional<SlotFacts> facts) {
-        OptionalLong safe = facts.map(SlotFacts::safeWalSize).orElse(OptionalLong.empty());
-        return safe.isPresent() ? (double) safe.getAsLong() : INFINITE;
     }
 
     /** Adds 1 or 0. */

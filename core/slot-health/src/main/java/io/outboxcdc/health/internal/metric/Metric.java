@@ -7,6 +7,7 @@ import java.util.Locale;
 public enum Metric {
     STATE(Of.SLOT_STATE, "1 for the slot's current state, 0 for the others"),
     PRESENT(Of.SLOT, "Whether the slot exists"),
+    DISCOVERED(Of.SLOT, "1 if the slot is neither configured nor known to serve an outbox"),
     ACTIVE(Of.SLOT, "Whether a client is reading the slot"),
     RETAINED_BYTES(Of.SLOT, "WAL retained by the slot; 0 if it is lost"),
     RETAINED_RATIO(Of.SLOT, "Retained WAL as a fraction of the WAL volume; 0 if the volume is unknown"),
@@ -14,7 +15,7 @@ public enum Metric {
     HELD_BEFORE_CONFIRM_BYTES(Of.SLOT, "WAL that is confirmed but still retained"),
     UNSENT_BYTES(Of.SLOT, "WAL flushed but not yet sent to the client"),
     LAG_SECONDS(Of.SLOT, "Estimated delivery lag; the age of the confirmed position once a confirmation is overdue"),
-    GROWTH_BYTES_PER_SECOND(Of.SLOT, "Sustained growth rate of retained WAL"),
+    GROWTH_BYTES_PER_SECOND(Of.SLOT, "Expected growth rate of retained WAL; 0 while the slot keeps up"),
     SAFE_WAL_BYTES(Of.SLOT, "WAL that can be written before the slot risks invalidation; +Inf without a limit"),
     LOST_ETA_SECONDS(Of.SLOT, "Estimated time until the slot is invalidated"),
     ETA_SECONDS(Of.SLOT, "Estimated time until the slot is invalidated or the disk is full"),
@@ -88,7 +89,10 @@ public enum Metric {
     CONNECTOR_RESTARTS(Kind.COUNTER, Of.CONNECTOR, "Restarts requested by the monitor and accepted by Kafka Connect"),
     CONNECTOR_RESTARTS_RECENTLY(Of.CONNECTOR, "Restarts by the monitor in the last 15 minutes"),
 
-    CONSUMER_LAG_RECORDS(Of.GROUP, "Consumer group lag on the topic; up to 1 per partition when caught up"),
+    CONSUMER_LAG_RECORDS(
+            Of.GROUP, "Consumer group lag on the topic; includes transaction markers while the group moves"),
+    CONSUMER_STALLED_SECONDS(
+            Of.GROUP, "Time for which events have waited in a partition without a commit by the group"),
 
     ACTIONS(Kind.COUNTER, Of.ACTION, "Actions attempted by the monitor"),
     SAMPLES(Kind.COUNTER, Of.MONITOR, "Samples taken"),

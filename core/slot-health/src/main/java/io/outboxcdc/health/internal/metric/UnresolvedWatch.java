@@ -5,6 +5,7 @@ import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.health.internal.read.DatabaseTarget;
 import io.outboxcdc.health.internal.read.UnresolvedCounts;
+import io.outboxcdc.health.internal.sample.SlotStatus;
 import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.state.Backlog;
 
@@ -47,6 +48,10 @@ public final class UnresolvedWatch implements AutoCloseable {
         for (Snapshot.DatabaseStatus database : snapshot.databases()) {
             String name = database.name();
             UnresolvedCounts counts = Objects.requireNonNull(byDatabase.get(name));
+            counts.watch(snapshot.slotsOf(name).stream()
+                    .map(SlotStatus::expected)
+                    .filter(ExpectedSlot::servesOutbox)
+                    .toList());
             database.reading().value().ifPresent(facts -> counts.refresh(facts.publications()));
             counts.parked()
                     .ifPresent(parked ->

@@ -17,6 +17,7 @@ import java.util.OptionalLong;
  * @param walVolumeBytes the size of a dedicated WAL volume
  * @param systemIdentifier the expected one; by default the first one seen
  * @param standbyUrls standbys that must synchronize the slots, read with the same login
+ * @param discovers whether the server's other slots are watched too
  */
 public record DatabaseTarget(
         String name,
@@ -27,11 +28,34 @@ public record DatabaseTarget(
         Optional<Path> walPath,
         OptionalLong walVolumeBytes,
         Optional<String> systemIdentifier,
-        List<String> standbyUrls) {
+        List<String> standbyUrls,
+        boolean discovers) {
+
+    public DatabaseTarget(
+            String name,
+            String jdbcUrl,
+            String user,
+            String password,
+            List<ExpectedSlot> slots,
+            Optional<Path> walPath,
+            OptionalLong walVolumeBytes,
+            Optional<String> systemIdentifier,
+            List<String> standbyUrls) {
+        this(name, jdbcUrl, user, password, slots, walPath, walVolumeBytes, systemIdentifier, standbyUrls, false);
+    }
 
     public DatabaseTarget watching(List<ExpectedSlot> others) {
         return new DatabaseTarget(
-                name, jdbcUrl, user, password, others, walPath, walVolumeBytes, systemIdentifier, standbyUrls);
+                name,
+                jdbcUrl,
+                user,
+                password,
+                others,
+                walPath,
+                walVolumeBytes,
+                systemIdentifier,
+                standbyUrls,
+                discovers);
     }
 
     public DatabaseAddress address() {

@@ -1,5 +1,7 @@
 package io.outboxcdc.health.internal.read;
 
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.health.internal.state.KafkaFacts;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The dead letters that were read, by the connector's name. Not thread-safe. */
 final class DeadLetters {
@@ -52,5 +55,14 @@ final class DeadLetters {
         all.headMap(now.minus(KafkaFacts.RECENTLY), true).clear();
         all.tailMap(now, false).clear();
         return Map.copyOf(all);
+    }
+
+    /** The shipped topic, and the one that {@code outboxctl init} pairs with this slot. */
+    static List<String> usualTopics(ExpectedSlot slot) {
+        String name = Shard.of(slot.slot()).base().replaceFirst("_outbox$", "");
+        return Stream.of("outbox", name, name.replace('_', '-'))
+                .distinct()
+                .map(prefix -> prefix + ".dead-letter")
+                .toList();
     }
 }

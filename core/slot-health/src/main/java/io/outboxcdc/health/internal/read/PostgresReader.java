@@ -28,7 +28,7 @@ public final class PostgresReader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PostgresReader.class);
     private static final int TABLE_SIZES_EVERY = 12;
 
-    private final DatabaseTarget target;
+    private final DatabaseTarget configured;
     private final ReconnectingSession connection;
     private final List<StandbyReader> standbys;
     private final Replies replies = new Replies();
@@ -36,12 +36,14 @@ public final class PostgresReader implements AutoCloseable {
     private final Publications publications;
     private final Capabilities capabilities;
     private List<TableId> measured = List.of();
+    private DatabaseTarget target;
     private int samples;
 
     public PostgresReader(DatabaseTarget target) {
+        this.configured = target;
         this.target = target;
         this.capabilities = new Capabilities(target.name());
-        this.publications = new Publications(target.slots());
+        this.publications = new Publications();
         this.connection = new ReconnectingSession(target.jdbcUrl(), target);
         this.standbys = target.standbyUrls().stream()
                 .map(url -> new StandbyReader(url, target))
@@ -51,6 +53,10 @@ public final class PostgresReader implements AutoCloseable {
     /** The state of the server, its slots and its publications. */
     public Reading<ServerFacts> read() {
         Reading<ServerFacts> facts = connection.attempt(open -> {
+            if (configured.discovers()) {
+                target = configured.watching(RegisteredSlots.addTo(configured, open));
+            }
+            publications.watch(target.slots());
             List<TableId> tables = target.slots().stream()
                     .filter(slot -> !publications.isTableFree(slot))
                     .flatMap(slot -> publications.tables(slot).stream())
@@ -70,6 +76,11 @@ public final class PostgresReader implements AutoCloseable {
                 ? facts
                 : facts.map(known ->
                         known.with(standbys.stream().map(StandbyReader::read).toList()));
+    }
+
+    /** The target, including the registered slots that the last sample found. */
+    public DatabaseTarget target() {
+        return target;
     }
 
     /** The objects of a slot's pipeline. Later samples read the same pipeline. */

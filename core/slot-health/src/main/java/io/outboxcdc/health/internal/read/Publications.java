@@ -3,17 +3,22 @@ package io.outboxcdc.health.internal.read;
 import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.CatalogTable;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.SlotRegistrations;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.health.internal.state.OutboxWrites;
 import io.outboxcdc.health.internal.state.PublicationFacts;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Reads each slot's catalog objects. Remembers the connectors' pipelines, because a sample reads Connect after the database. */
 final class Publications {
@@ -21,8 +26,11 @@ final class Publications {
     private final Map<ExpectedSlot, Pipeline> pipelines = new HashMap<>();
     private final Map<ExpectedSlot, PublicationFacts> latest = new HashMap<>();
 
-    Publications(List<ExpectedSlot> slots) {
-        slots.forEach(slot -> pipelines.put(slot, slot.assumedPipeline()));
+    /** Sets the slots to read. */
+    void watch(List<ExpectedSlot> slots) {
+        pipelines.keySet().retainAll(slots);
+        latest.keySet().retainAll(slots);
+        slots.forEach(slot -> pipelines.computeIfAbsent(slot, ExpectedSlot::assumedPipeline));
     }
 
     Map<String, PublicationFacts> read(Connection connection) throws SQLException {
@@ -40,9 +48,32 @@ final class Publications {
         if (isAnotherPipelinesDefault(connection, slot, pipeline, catalog) || isTableFree(pipeline, catalog)) {
             catalog = reader.read(pipeline);
         }
-        PublicationFacts found = new PublicationFacts(pipeline, catalog, slot.accepted());
+        PublicationFacts found =
+                new PublicationFacts(pipeline, catalog, slot.accepted(), writes(connection, pipeline, catalog));
         latest.put(slot, found);
         return found;
+    }
+
+    /** Empty if heartbeats make the counters needless. Events that are logical messages are not counted. */
+    private static Optional<OutboxWrites> writes(Connection connection, Pipeline pipeline, Catalog catalog)
+            throws SQLException {
+        if (!ConnectorFacts.lacksHeartbeats(pipeline)) {
+            return Optional.empty();
+        }
+        List<OutboxWrites> all = new ArrayList<>();
+        for (CatalogTable table : catalog.tables()) {
+            // The counters cannot tell which rows pass a filter.
+            if (table.rowFilter().isEmpty() && catalog.shards().isEmpty()) {
+                all.addAll(Sql.list(
+                        connection,
+                        ServerSql.WRITES,
+                        row -> new OutboxWrites(row.getLong(1), row.getLong(2)),
+                        table.id().sql()));
+            }
+        }
+        return Optional.of(new OutboxWrites(
+                all.stream().mapToLong(OutboxWrites::inserted).sum(),
+                all.stream().mapToLong(OutboxWrites::committed).sum()));
     }
 
     /** Whether all of a slot's events are logical messages, as last read. */

@@ -2,6 +2,7 @@ package io.outboxcdc.health.internal.read;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The age of each client's last reply. {@code reply_time} is by the client's clock, so only its changes count. Not thread-safe.
@@ -19,5 +20,10 @@ final class Replies {
         Reply reply =
                 last.merge(slot, new Reply(time, now), (known, found) -> known.time.equals(found.time) ? known : found);
         return (now - reply.seen) / NANOS;
+    }
+
+    /** Forgets the slots that were dropped. */
+    void retain(Set<String> slots) {
+        last.keySet().retainAll(slots);
     }
 }

@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -47,6 +48,7 @@ record ServerReading(Connection connection, DatabaseTarget target, Replies repli
         Map<String, SlotRegistration> registered = registered(source);
         // Read the slots before the end of the WAL, so that none appears to be past it.
         List<SlotFacts> rows = slots();
+        replies.retain(rows.stream().map(SlotFacts::name).collect(Collectors.toSet()));
         Wal wal = wal();
         List<OpenWriter> writers = writers();
         Map<String, PublicationFacts> publications = source.read(connection);
@@ -68,6 +70,9 @@ record ServerReading(Connection connection, DatabaseTarget target, Replies repli
                     settings,
                     wal,
                     logicalSlots(rows),
+                    rows.stream()
+                            .collect(Collectors.toMap(
+                                    SlotFacts::name, slot -> slot, (first, last) -> last, TreeMap::new)),
                     holders(rows, head, wal, settings.walSegmentBytes()),
                     writers,
                     standbys(row.getString("standby_slots"), rows),

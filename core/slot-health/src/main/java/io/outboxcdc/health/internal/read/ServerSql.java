@@ -103,6 +103,12 @@ final class ServerSql {
             FROM root CROSS JOIN covered
             """.replace("$table", TABLE);
 
+    /** The counters of a table and its partitions. Unlike pg_partition_tree, this takes no lock. */
+    static final String WRITES = """
+            WITH RECURSIVE tree (oid) AS (SELECT $table UNION SELECT inhrelid FROM pg_inherits JOIN tree ON inhparent = tree.oid)
+            SELECT sum(pg_stat_get_tuples_inserted(oid)), sum(pg_stat_get_live_tuples(oid) + pg_stat_get_tuples_deleted(oid)) FROM tree
+            """.replace("$table", TABLE);
+
     static final String MAKE_AHEAD = "SELECT extract(epoch FROM make_ahead) FROM %s";
 
     /** The outboxes that have the polling relay's tables, and whether those may be read. */

@@ -27,6 +27,7 @@ final class SlotRows {
                 row.getLong("catalog_xmin_age"),
                 Optional.ofNullable(row.getString("invalidation_reason")),
                 row.getBoolean("conflicting"),
+                row.getBoolean("temporary"),
                 walsender(row, replies),
                 decoding(row));
     }

@@ -38,7 +38,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
  * Counts one database's unresolved dead letters, held aggregates and parked inbox messages. It has its own thread and connection, because a flood of
@@ -52,7 +52,7 @@ public final class UnresolvedCounts implements AutoCloseable {
             SELECT nspname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace JOIN pg_attribute ON attrelid = c.oid
             WHERE right(relname, 5) = '_slot' AND attname = 'registered_lsn'""";
 
-    private final DatabaseTarget database;
+    private volatile DatabaseTarget database;
     private final Function<ExpectedSlot, Map<String, String>> kafka;
     private final ReconnectingSession connection;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(Daemons.named("unresolved-counts"));
@@ -73,6 +73,15 @@ public final class UnresolvedCounts implements AutoCloseable {
         this.database = database;
         this.kafka = kafka;
         this.connection = new ReconnectingSession(database.jdbcUrl(), database);
+    }
+
+    public synchronized void watch(List<ExpectedSlot> slots) {
+        database = database.watching(slots);
+        Set<String> names = slots.isEmpty()
+                ? Set.of("")
+                : slots.stream().map(ExpectedSlot::slot).collect(Collectors.toSet());
+        letters.keySet().retainAll(names);
+        held.keySet().retainAll(names);
     }
 
     /** Starts a read, unless one is running. */
@@ -151,7 +160,7 @@ public final class UnresolvedCounts implements AutoCloseable {
                     .toList();
         });
         parkedByPipeline.put(
-                database.name(), logged("parked messages", messages.flatMap(found -> countParked(found, Set.of()))));
+                database.name(), logged("parked messages", messages.flatMap(found -> ParkedCount.of(found, Set.of()))));
         List<String> schemas = connection
                 .attempt(open -> Sql.texts(open, OUTBOX_SCHEMAS))
                 .value()
@@ -162,7 +171,7 @@ public final class UnresolvedCounts implements AutoCloseable {
                     .map(facts -> facts.tables(slot))
                     .orElse(List.of(slot.tableId()))
                     .forEach(table -> foreign.remove(table.schema()));
-            parkedByPipeline.put(slot.key(), messages.flatMap(found -> countParked(found, foreign)));
+            parkedByPipeline.put(slot.key(), messages.flatMap(found -> ParkedCount.of(found, foreign)));
         }
         for (ExpectedSlot slot : database.slots()) {
             PublicationFacts facts = bySlot.get(slot.slot());
@@ -230,23 +239,6 @@ public final class UnresolvedCounts implements AutoCloseable {
         count.value().ifPresent(known -> held.put(slot, known));
     }
 
-    /**
-     * Counts parked messages, except in {@code foreignSchemas}: an inbox in the schema of another pipeline's outbox belongs to
-     * another service.
-     */
-    private static Reading<Long> countParked(ParkedMessages messages, Set<String> foreignSchemas) {
-        long total = messages.counts().stream()
-                .filter(count -> !foreignSchemas.contains(count.inbox().schema()))
-                .mapToLong(ParkedMessages.Count::messages)
-                .sum();
-        List<TableId> unreadable = messages.unreadable().stream()
-                .filter(table -> !foreignSchemas.contains(table.schema()))
-                .toList();
-        return total > 0 || unreadable.isEmpty()
-                ? Reading.known(total)
-                : Reading.unknown("cannot read " + unreadable + ". " + ParkedMessages.UNREADABLE_FIX);
-    }
-
     private Reading<Long> countLetters(Connection open, ExpectedSlot slot, PublicationFacts facts) throws SQLException {
         if (Shard.of(slot.slot()).follows(letters.keySet().stream())) {
             letters.put(slot.slot(), Map.of());
@@ -258,7 +250,7 @@ public final class UnresolvedCounts implements AutoCloseable {
             }
             TopicScanner scanner = scanners.computeIfAbsent(kafka.apply(slot), TopicScanner::new);
             List<String> topics =
-                    facts.pipeline().configured() ? facts.pipeline().deadLetterTopics() : usualTopics(slot);
+                    facts.pipeline().configured() ? facts.pipeline().deadLetterTopics() : DeadLetters.usualTopics(slot);
             Map<String, Long> byReason = readers.computeIfAbsent(slot.slot(), first -> new DeadLetterReader(scanner))
                     .unresolved(open, facts.tables(slot), topics);
             TransformChain chain = facts.pipeline().chain();
@@ -280,15 +272,6 @@ public final class UnresolvedCounts implements AutoCloseable {
                             .getSimpleName() + " from Kafka"
                     + KafkaAcls.missing(kafka.apply(slot), e).map(". "::concat).orElse(""));
         }
-    }
-
-    /** The shipped topic, and the one that {@code outboxctl init} pairs with this slot. */
-    private static List<String> usualTopics(ExpectedSlot slot) {
-        String name = Shard.of(slot.slot()).base().replaceFirst("_outbox$", "");
-        return Stream.of("outbox", name, name.replace('_', '-'))
-                .distinct()
-                .map(prefix -> prefix + ".dead-letter")
-                .toList();
     }
 
     /** Logs each problem once. */

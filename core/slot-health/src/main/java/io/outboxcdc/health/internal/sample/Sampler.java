@@ -10,23 +10,16 @@ import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
-import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.health.internal.read.DatabaseTarget;
 import io.outboxcdc.health.internal.sample.Snapshot.ClusterStatus;
 import io.outboxcdc.health.internal.sample.Snapshot.DatabaseStatus;
-import io.outboxcdc.health.internal.state.DeliveryLag;
-import io.outboxcdc.health.internal.state.Forecast;
-import io.outboxcdc.health.internal.state.KafkaFacts;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.Preflight;
 import io.outboxcdc.health.internal.state.PublicationFacts;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.SlotFacts;
-import io.outboxcdc.health.internal.state.SlotMemory;
-import io.outboxcdc.health.internal.state.StateDecision;
 import io.outboxcdc.health.internal.state.Thresholds;
-import io.outboxcdc.health.internal.state.TimeLag;
 import io.outboxcdc.health.internal.state.TimeSeries;
 
 import java.time.Clock;
@@ -45,20 +38,21 @@ public final class Sampler {
 
     private final Clock clock;
     private final Sources sources;
-    private final Map<String, ServerTrack> servers = new LinkedHashMap<>();
-    private final Map<String, SlotTrack> slots = new LinkedHashMap<>();
+    private final Evaluator evaluator;
+
+    /** The slots of each database, as of its last successful sample. */
+    private final Map<String, List<ExpectedSlot>> watched = new LinkedHashMap<>();
 
     public Sampler(
             Clock clock, Sources sources, List<DatabaseTarget> databases, Thresholds thresholds, Duration interval) {
         this.clock = clock;
         this.sources = sources;
-        StateDecision decision = new StateDecision(thresholds);
-        for (DatabaseTarget database : databases) {
-            servers.put(database.name(), new ServerTrack(database, interval));
-            for (ExpectedSlot slot : database.slots()) {
-                slots.put(slot.key(), new SlotTrack(slot, decision, interval));
-            }
-        }
+        this.evaluator = new Evaluator(databases, thresholds, interval);
+        databases.forEach(database -> watched.put(
+                database.name(),
+                database.slots().stream()
+                        .filter(slot -> slot.kind() != ExpectedSlot.Kind.ASSUMED)
+                        .toList()));
     }
 
     /** Part of the state file. Older files lack {@code topics}, the settings that name each connector's topics. */
@@ -68,28 +62,23 @@ public final class Sampler {
             Optional<Map<String, Map<String, String>>> topics) {}
 
     public Saved save() {
-        Map<String, ServerTrack.Saved> ofServers = new LinkedHashMap<>();
-        servers.forEach((name, track) -> ofServers.put(name, track.save()));
-        Map<String, SlotTrack.Saved> ofSlots = new LinkedHashMap<>();
-        slots.forEach((name, track) -> ofSlots.put(name, track.save()));
+        Saved saved = evaluator.save();
         Map<String, Map<String, String>> topics = new HashMap<>();
         sources.clusters().forEach(cluster -> cluster.saveTopics(topics));
-        return new Saved(ofServers, ofSlots, Optional.of(topics));
+        return new Saved(saved.servers(), saved.slots(), Optional.of(topics));
     }
 
     /** Ignores databases and slots that are no longer configured. */
     public void restore(Saved saved) {
-        servers.forEach(
-                (name, track) -> Optional.ofNullable(saved.servers().get(name)).ifPresent(track::restore));
-        slots.forEach(
-                (key, track) -> Optional.ofNullable(saved.slots().get(key)).ifPresent(track::restore));
+        evaluator.restore(saved);
         sources.clusters().forEach(cluster -> saved.topics().ifPresent(cluster::restoreTopics));
     }
 
     /** Each slot's WAL over time, as {@code database/slot/retained} and {@code database/slot/unconfirmed}. */
     public Map<String, List<TimeSeries.Point>> histories() {
         Map<String, List<TimeSeries.Point>> all = new HashMap<>();
-        slots.forEach((key, track) -> {
+        evaluator.tracks().forEach(track -> {
+            String key = track.expected().key();
             all.put(key + "/retained", track.retained().points());
             all.put(key + "/unconfirmed", track.unconfirmed().points());
         });
@@ -105,30 +94,60 @@ public final class Sampler {
         facts.replaceAll((name, reading) -> reading.map(server -> server.with(publications(name, server))));
         Instant now = clock.instant();
 
-        facts.forEach((name, reading) -> track(name).take(now, reading));
+        select(facts);
         List<SlotStatus> statuses = new ArrayList<>();
-        for (SlotTrack slot : slots.values()) {
-            ServerTrack server = track(slot.expected().database());
-            Observation observation = observe(now, slot, facts, clusters, heads);
-            statuses.add(slot.take(observation, server));
+        List<DatabaseStatus> databases = new ArrayList<>();
+        watched.forEach((name, slots) -> {
+            Reading<ServerFacts> reading = facts.getOrDefault(name, Reading.unknown("not read"))
+                    .map(server -> server.with(ofOutboxes(slots, server)));
+            List<SlotStatus> own = evaluator.evaluate(
+                    now,
+                    name,
+                    reading,
+                    heads.getOrDefault(name, Optional.empty()),
+                    slots.stream().map(slot -> input(slot, clusters)).toList());
+            statuses.addAll(own);
+            databases.add(evaluator.status(
+                    name,
+                    reading,
+                    server -> preflight(
+                            server, own.stream().map(SlotStatus::observation).toList())));
+        });
+        return new Snapshot(now, Duration.between(begin, now), databases, statuses, List.copyOf(clusters.values()));
+    }
+
+    private void select(Map<String, Reading<ServerFacts>> facts) {
+        SlotSelection selection = new SlotSelection(
+                evaluator::hasServedOutbox, slot -> slot.connector().flatMap(this::lastKnown));
+        facts.forEach((name, reading) -> reading.value()
+                .ifPresent(server -> watched.put(name, new ArrayList<>(selection.expected(target(name), server)))));
+        facts.forEach((name, reading) -> reading.value()
+                .ifPresent(server ->
+                        Objects.requireNonNull(watched.get(name)).addAll(selection.discovered(target(name), server))));
+    }
+
+    private DatabaseTarget target(String database) {
+        return sources.database(database).target();
+    }
+
+    /** The publications to check: those of the slots that serve an outbox. */
+    private Map<String, PublicationFacts> ofOutboxes(List<ExpectedSlot> slots, ServerFacts server) {
+        Map<String, PublicationFacts> publications = new HashMap<>();
+        for (ExpectedSlot slot : slots) {
+            PublicationFacts found = server.publications().get(slot.slot());
+            if (found != null && slot.servesOutbox()) {
+                publications.put(slot.slot(), evaluator.track(slot).filter().applyTo(found));
+            }
         }
-        return new Snapshot(
-                now,
-                Duration.between(begin, now),
-                databases(facts, statuses),
-                statuses,
-                List.copyOf(clusters.values()));
+        return publications;
     }
 
     /** The publications that the connectors read, which may differ from the configured ones. */
     private Map<String, PublicationFacts> publications(String database, ServerFacts server) {
         Map<String, PublicationFacts> publications = new HashMap<>(server.publications());
-        for (SlotTrack track : slots.values()) {
-            ExpectedSlot slot = track.expected();
+        for (ExpectedSlot slot : target(database).slots()) {
             Optional<ConnectorFacts> connector = slot.connector().flatMap(this::lastKnown);
-            if (!slot.database().equals(database)) {
-                continue;
-            }
+
             if (connector.isEmpty()) {
                 if (hasUnconfirmedNames(slot, server)) {
                     publications.remove(slot.slot());
@@ -173,8 +192,9 @@ public final class Sampler {
     /** The slots' positions, by cluster and connector name. */
     private Map<String, Map<String, SlotPosition>> positions(Map<String, Reading<ServerFacts>> facts) {
         Map<String, Map<String, SlotPosition>> positions = new HashMap<>();
-        for (SlotTrack track : slots.values()) {
-            ExpectedSlot slot = track.expected();
+        for (ExpectedSlot slot : watched.keySet().stream()
+                .flatMap(name -> target(name).slots().stream())
+                .toList()) {
             SlotPosition position = Optional.ofNullable(facts.get(slot.database()))
                     .flatMap(Reading::value)
                     .map(server -> server.slots().get(slot.slot()))
@@ -188,70 +208,15 @@ public final class Sampler {
         return positions;
     }
 
-    private ServerTrack track(String database) {
-        return Objects.requireNonNull(servers.get(database), database);
-    }
-
-    private Observation observe(
-            Instant now,
-            SlotTrack slot,
-            Map<String, Reading<ServerFacts>> facts,
-            Map<String, ClusterStatus> clusters,
-            Map<String, Optional<Lsn>> heads) {
-        ExpectedSlot expected = slot.expected();
-        ServerTrack server = track(expected.database());
-        Reading<ServerFacts> reading = facts.getOrDefault(expected.database(), Reading.unknown("not read"));
-        Optional<ClusterStatus> cluster = expected.connector().map(reference -> clusters.get(reference.cluster()));
-        String name = expected.connector().map(ConnectorRef::name).orElse("");
-        Optional<Reading<Optional<ConnectorFacts>>> connector =
-                cluster.map(status -> status.reading().map(all -> Optional.ofNullable(all.get(name))));
-        Optional<Reading<KafkaFacts>> kafka = cluster.filter(
-                        status -> sources.cluster(status.name()).readsHeartbeats(name))
-                .flatMap(status -> status.kafkaOf(name));
-        Optional<StoredOffset> offset =
-                connector.flatMap(Reading::value).flatMap(found -> found).flatMap(ConnectorFacts::storedOffset);
-        Optional<SlotFacts> found = reading.value().map(known -> known.slots().get(expected.slot()));
-        server.promotion().ifPresent(promotion -> slot.promoted(now, promotion));
-        SlotMemory memory = slot.remember(now, reading.value(), found, offset);
-        TimeLag lag = found.flatMap(SlotFacts::confirmed)
-                .map(confirmed -> TimeLag.of(server.heads(), confirmed, now.toEpochMilli()))
-                .orElse(new TimeLag(0, false));
-        Observation sample = new Observation(
-                now,
-                expected,
-                reading,
-                connector,
-                heads.getOrDefault(expected.database(), Optional.empty()),
-                kafka,
-                server.change(),
-                reading.value().isPresent() && slot.isBeingDecoded(now, found),
-                lag,
-                memory,
-                slot.cadence(expected.connector().flatMap(this::lastKnown), offset));
-        TimeLag sent = found.flatMap(SlotFacts::walsender)
-                .flatMap(SlotFacts.Walsender::sent)
-                .map(position -> TimeLag.of(server.heads(), position, now.toEpochMilli()))
-                .orElse(lag);
-        return sample.withLag(DeliveryLag.of(sample, lag, sent));
-    }
-
-    private List<DatabaseStatus> databases(Map<String, Reading<ServerFacts>> facts, List<SlotStatus> statuses) {
-        List<DatabaseStatus> all = new ArrayList<>();
-        servers.forEach((name, track) -> {
-            List<Observation> samples = statuses.stream()
-                    .filter(slot -> slot.expected().database().equals(name))
-                    .map(SlotStatus::observation)
-                    .toList();
-            all.add(new DatabaseStatus(
-                    name,
-                    facts.getOrDefault(name, Reading.unknown("not read")),
-                    track.lastKnown(),
-                    track.lastKnown()
-                            .map(server -> Forecast.diskFull(server, track.growth()))
-                            .orElse(Forecast.NONE.diskFullSeconds()),
-                    track.lastKnown().map(server -> preflight(server, samples)).orElse(List.of())));
-        });
-        return all;
+    private Evaluator.Input input(ExpectedSlot slot, Map<String, ClusterStatus> clusters) {
+        Optional<ClusterStatus> cluster = slot.connector().map(reference -> clusters.get(reference.cluster()));
+        String name = slot.connector().map(ConnectorRef::name).orElse("");
+        return new Evaluator.Input(
+                slot,
+                cluster.map(status -> status.reading().map(all -> Optional.ofNullable(all.get(name)))),
+                slot.connector().flatMap(this::lastKnown),
+                cluster.filter(status -> sources.cluster(status.name()).readsHeartbeats(name))
+                        .flatMap(status -> status.kafkaOf(name)));
     }
 
     /** The findings about a slot's connector, brokers and tables. */

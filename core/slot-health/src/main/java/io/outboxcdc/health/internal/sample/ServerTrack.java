@@ -10,11 +10,11 @@ import io.outboxcdc.health.internal.state.TimeSeries.Point;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.stream.DoubleStream;
 
 /** A server's history. Not thread-safe. */
 final class ServerTrack {
@@ -24,10 +24,10 @@ final class ServerTrack {
     static final long KEPT_MILLIS = Duration.ofDays(7).toMillis();
 
     private final DatabaseTarget target;
-    private final long intervalMillis;
+    private final Duration interval;
     private final TimeSeries heads = new TimeSeries(KEPT_MILLIS);
     private final TimeSeries held = new TimeSeries(KEPT_MILLIS);
-    private final Map<String, Duration> releaseIntervals = new HashMap<>();
+    private OptionalDouble growth = OptionalDouble.empty();
     private Optional<String> identifier = Optional.empty();
     private Optional<Instant> expectedSeen = Optional.empty();
     private Optional<Integer> timeline = Optional.empty();
@@ -37,7 +37,7 @@ final class ServerTrack {
 
     ServerTrack(DatabaseTarget target, Duration interval) {
         this.target = target;
-        this.intervalMillis = interval.toMillis();
+        this.interval = interval;
     }
 
     /** Part of the state file. {@code expectedSeen} is when the server with this identifier last responded. */
@@ -161,16 +161,18 @@ final class ServerTrack {
         return lastKnown;
     }
 
-    /** Records how often a slot releases WAL; zero if it does so continuously, or is not healthy. */
-    void expectRelease(String slot, Duration interval) {
-        releaseIntervals.put(slot, interval);
+    /** Sets the growth of all retained WAL: that of the fastest watched slot, or of the largest other holder. */
+    void expectGrowth(Map<String, Double> bySlot) {
+        lastKnown.ifPresent(server -> growth = DoubleStream.concat(
+                        bySlot.values().stream().mapToDouble(Double::doubleValue),
+                        server.holders().stream()
+                                .filter(holder -> !bySlot.containsKey(holder.name()))
+                                .limit(1)
+                                .mapToDouble(holder -> Growth.ofUnwatched(holder, server, heads, held, interval)))
+                .max());
     }
 
     OptionalDouble growth() {
-        Duration ofLargestHolder = lastKnown
-                .flatMap(server -> server.holders().stream().findFirst())
-                .map(holder -> releaseIntervals.get(holder.name()))
-                .orElse(Duration.ZERO);
-        return Growth.bytesPerSecond(held, intervalMillis, ofLargestHolder);
+        return growth;
     }
 }

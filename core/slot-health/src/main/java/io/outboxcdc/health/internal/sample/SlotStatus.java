@@ -3,6 +3,7 @@ package io.outboxcdc.health.internal.sample;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.Observation;
+import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.SlotFacts;
 import io.outboxcdc.health.internal.state.StateFinding;
 import io.outboxcdc.health.internal.state.TimeLag;
@@ -10,6 +11,7 @@ import io.outboxcdc.health.internal.state.TimeLag;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.OptionalLong;
 
 /** A slot's state and when it began. The measures are from the last successful sample. */
 public record SlotStatus(StateFinding finding, Instant since, Observation observation, Measures measures) {
@@ -35,9 +37,44 @@ public record SlotStatus(StateFinding finding, Instant since, Observation observ
 
         public static final Measures NONE = new Measures(
                 Optional.empty(), 0, 0, 0, new TimeLag(0, false), 0, 0, OptionalDouble.empty(), Forecast.NONE, 0);
+
+        /** Infinite without a limit. */
+        public double safeWalBytes() {
+            OptionalLong safe = facts.map(SlotFacts::safeWalSize).orElse(OptionalLong.empty());
+            return safe.isPresent() ? (double) safe.getAsLong() : Double.POSITIVE_INFINITY;
+        }
     }
 
     public ExpectedSlot expected() {
         return observation.expected();
+    }
+
+    /** Adds the forecast, which needs the growth of all the server's slots. */
+    SlotStatus withForecast(ServerFacts server, OptionalDouble serverGrowth) {
+        Measures own = measures;
+        Forecast forecast = own.facts
+                .map(slot -> Forecast.of(slot, server, own.growth, serverGrowth))
+                .orElse(Forecast.NONE);
+        return new SlotStatus(
+                finding,
+                since,
+                observation,
+                new Measures(
+                        own.facts,
+                        own.retainedBytes,
+                        own.unconfirmedBytes,
+                        own.heldBeforeConfirmBytes,
+                        own.lag,
+                        own.offsetGapBytes,
+                        own.offsetAheadBytes,
+                        own.growth,
+                        forecast,
+                        own.spilledRecently));
+    }
+
+    public double standstillSeconds() {
+        return measures.unconfirmedBytes == 0
+                ? 0
+                : Math.max(0, observation.standstill().toMillis() / 1000.0);
     }
 }

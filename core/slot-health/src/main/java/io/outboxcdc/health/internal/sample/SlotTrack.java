@@ -8,8 +8,11 @@ import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.WorkerSettings;
 import io.outboxcdc.health.internal.sample.SlotStatus.Measures;
+import io.outboxcdc.health.internal.state.AcceptedFilter;
+import io.outboxcdc.health.internal.state.DeliveryLag;
 import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.Growth;
+import io.outboxcdc.health.internal.state.IdleDetector;
 import io.outboxcdc.health.internal.state.Mismatch;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.Promotion;
@@ -19,6 +22,7 @@ import io.outboxcdc.health.internal.state.SlotMemory;
 import io.outboxcdc.health.internal.state.SlotState;
 import io.outboxcdc.health.internal.state.StateDecision;
 import io.outboxcdc.health.internal.state.StateFinding;
+import io.outboxcdc.health.internal.state.TimeLag;
 import io.outboxcdc.health.internal.state.TimeSeries;
 import io.outboxcdc.health.internal.state.TimeSeries.Point;
 
@@ -26,6 +30,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.function.Function;
 
 /** A slot's history. Not thread-safe. */
 final class SlotTrack {
@@ -36,14 +42,22 @@ final class SlotTrack {
 
     private static final double MILLIS = 1000;
 
-    private final ExpectedSlot expected;
+    /** A server can have hundreds of discovered slots, so their charts are shorter. */
+    private static final long DISCOVERED_KEPT_MILLIS = Duration.ofDays(1).toMillis();
+
     private final StateDecision decision;
-    private final long intervalMillis;
-    private final TimeSeries retained = new TimeSeries(ServerTrack.KEPT_MILLIS);
+    private final Cadence assumedCadence;
+    private final Growth growth;
+    private final IdleDetector idle = new IdleDetector();
+    private final TimeSeries retained;
     private final TimeSeries unconfirmed = new TimeSeries(ServerTrack.KEPT_MILLIS);
     private final TimeSeries spilled = new TimeSeries(RECENTLY.toMillis());
     private final TimeSeries offsets = new TimeSeries(RECENTLY.toMillis());
     private Optional<SlotMemory> memory = Optional.empty();
+    private ExpectedSlot expected;
+    private AcceptedFilter filter = new AcceptedFilter(Optional.empty());
+    private Growth.Ages ages = Growth.Ages.NONE;
+    private boolean lagEstablished;
     private SlotState state = SlotState.UNKNOWN;
     private Instant since = Instant.EPOCH;
     private Measures measures = Measures.NONE;
@@ -61,27 +75,41 @@ final class SlotTrack {
     SlotTrack(ExpectedSlot expected, StateDecision decision, Duration interval) {
         this.expected = expected;
         this.decision = decision;
+        this.assumedCadence = Cadence.of(expected.assumedPipeline(), WorkerSettings.UNKNOWN);
         this.publication = expected.publication();
-        this.intervalMillis = interval.toMillis();
+        this.growth = new Growth(decision.thresholds(), interval);
+        this.retained = new TimeSeries(expected.isDiscovered() ? DISCOVERED_KEPT_MILLIS : ServerTrack.KEPT_MILLIS);
     }
 
-    /** Part of the state file. Older files lack {@code publication}. */
+    /** Part of the state file. Older files lack the last three components. */
     record Saved(
             Optional<SlotMemory> memory,
             SlotState state,
             Instant since,
             List<Point> retained,
             List<Point> unconfirmed,
-            Optional<String> publication) {}
+            Optional<String> publication,
+            Optional<String> rowFilter,
+            Optional<IdleDetector.Saved> idle) {}
 
     Saved save() {
-        return new Saved(memory, state, since, retained.points(), unconfirmed.points(), Optional.of(publication));
+        return new Saved(
+                memory,
+                state,
+                since,
+                retained.points(),
+                unconfirmed.points(),
+                Optional.of(publication),
+                filter.save(),
+                Optional.of(idle.save()));
     }
 
     void restore(Saved saved) {
         memory = saved.memory();
         state = saved.state();
         since = saved.since();
+        filter = new AcceptedFilter(saved.rowFilter());
+        saved.idle().ifPresent(idle::restore);
         publication = saved.publication().orElse(publication);
         saved.retained().forEach(point -> retained.add(point.millis(), point.value()));
         saved.unconfirmed().forEach(point -> unconfirmed.add(point.millis(), point.value()));
@@ -89,6 +117,18 @@ final class SlotTrack {
 
     ExpectedSlot expected() {
         return expected;
+    }
+
+    void expect(ExpectedSlot slot) {
+        expected = slot;
+    }
+
+    Optional<SlotMemory> memory() {
+        return memory;
+    }
+
+    AcceptedFilter filter() {
+        return filter;
     }
 
     TimeSeries retained() {
@@ -146,8 +186,40 @@ final class SlotTrack {
     /** How often the pipeline should show progress. Uses the last known worker settings while the offset cannot be read. */
     Cadence cadence(Optional<ConnectorFacts> connector, Optional<StoredOffset> offset) {
         worker = offset.map(StoredOffset::worker).orElse(worker);
-        return Cadence.of(
-                connector.map(found -> found.pipelineOf(expected)).orElseGet(expected::assumedPipeline), worker);
+        return connector
+                .map(found -> Cadence.of(found.pipelineOf(expected), worker))
+                .orElse(assumedCadence);
+    }
+
+    /** Adds the lag to a sample. */
+    Observation withLag(Observation sample, TimeSeries heads) {
+        Instant now = sample.now();
+        Function<Lsn, TimeLag> age = position -> TimeLag.of(heads, position, now.toEpochMilli());
+        Optional<TimeLag> ofSent =
+                sample.walsender().flatMap(SlotFacts.Walsender::sent).map(age);
+        long tolerated = decision.thresholds().catchingUpLag().toSeconds();
+        Optional<Instant> idleUntil = idle.after(
+                sample,
+                ofSent.filter(lag -> !lag.atLeast() && lag.seconds() <= tolerated)
+                        .isPresent());
+        TimeLag confirmed = sample.slot()
+                .flatMap(SlotFacts::confirmed)
+                .filter(any -> !idleUntil.equals(Optional.of(now)))
+                .map(age)
+                .orElse(new TimeLag(0, false))
+                .since(idleUntil, now);
+        ages = new Growth.Ages(
+                confirmed, ofSent.orElse(confirmed).since(idleUntil.map(time -> time.minusSeconds(tolerated)), now));
+        TimeLag lag = DeliveryLag.of(sample, confirmed, ages.sent());
+        if (sample.recovery().isPresent()) {
+            // The events of a recovery are late by design. One that stalls is reported as such.
+            lag = new TimeLag(0, false);
+        } else if (lagEstablished && sample.isSlotActive() && lag.seconds() <= tolerated) {
+            // The evidence of a recent offset can expire shortly before the next flush.
+            lag = new TimeLag(lag.seconds(), false);
+        }
+        lagEstablished = sample.isSlotActive() && !lag.atLeast();
+        return sample.with(lag, idleUntil);
     }
 
     boolean isBeingDecoded(Instant now, Optional<SlotFacts> slot) {
@@ -181,10 +253,12 @@ final class SlotTrack {
         long unconfirmedBytes =
                 slot.map(found -> found.unconfirmedBytes(facts.flushed())).orElse(0L);
         retained.add(millis, retainedBytes);
-        unconfirmed.add(millis, unconfirmedBytes);
-        Duration releaseInterval = state == SlotState.OK ? sample.cadence().confirmationInterval() : Duration.ZERO;
-        server.expectRelease(expected.slot(), releaseInterval);
-        var growth = Growth.bytesPerSecond(retained, intervalMillis, releaseInterval);
+        if (!expected.isDiscovered()) {
+            unconfirmed.add(millis, unconfirmedBytes);
+        }
+        OptionalDouble rate = slot.filter(found -> !found.isLost()).isPresent()
+                ? OptionalDouble.of(growth.after(sample, state, since, ages, server.heads()))
+                : OptionalDouble.empty();
         return new Measures(
                 slot,
                 retainedBytes,
@@ -193,24 +267,12 @@ final class SlotTrack {
                 sample.lag(),
                 Mismatch.unattendedGap(sample).map(Gap::bytes).orElse(0L),
                 sample.mismatch().ahead().map(Mismatch.Ahead::bytes).orElse(0L),
-                growth,
-                slot.map(found -> Forecast.of(found, facts, growth, server.growth()))
-                        .orElse(Forecast.NONE),
+                rate,
+                Forecast.NONE,
                 spilledRecently(millis));
     }
 
-    /** The counter's increase, allowing for resets. */
     private long spilledRecently(long now) {
-        long sum = 0;
-        Optional<Point> before = Optional.empty();
-        for (Point point : spilled.points()) {
-            if (point.millis() < now - RECENTLY.toMillis()) {
-                continue;
-            }
-            long last = before.map(Point::value).orElse(point.value());
-            sum += point.value() >= last ? point.value() - last : point.value();
-            before = Optional.of(point);
-        }
-        return sum;
+        return spilled.increaseSince(now - RECENTLY.toMillis());
     }
 }

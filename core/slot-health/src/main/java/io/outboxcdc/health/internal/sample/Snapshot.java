@@ -103,8 +103,9 @@ public record Snapshot(
         return slots.stream()
                 .map(SlotStatus::expected)
                 .filter(slot -> slot.slot().equals(holder.name()))
-                .flatMap(slot -> lastKnown(slot).stream())
-                .anyMatch(known -> known.systemIdentifier().equals(server.systemIdentifier())
-                        && known.slots().containsKey(holder.name()));
+                .anyMatch(slot -> lastKnown(slot)
+                        .filter(known -> known.systemIdentifier().equals(server.systemIdentifier()))
+                        .flatMap(known -> known.slot(slot))
+                        .isPresent());
     }
 }

@@ -16,7 +16,7 @@ final class ConnectorCauses {
 
     static String whyInactive(Observation sample) {
         if (sample.connector().isEmpty()) {
-            return "the slot is inactive";
+            return "the slot is inactive: no client is connected";
         }
         if (sample.otherSlot().isPresent()) {
             return "the slot is inactive: " + readsAnother(sample);
@@ -90,16 +90,13 @@ final class ConnectorCauses {
             return "Kafka Connect does not return the stored offset ("
                     + connector.get().offset().reason().get() + "), so check Kafka first";
         }
-        if (connector.filter(ConnectorFacts::lacksHeartbeats).isPresent()) {
-            return connector
-                    .get()
-                    .pipeline()
-                    .chain()
-                    .heartbeatFilter()
-                    .map(alias -> "transform " + alias
-                            + " drops the heartbeats, and without them an idle outbox confirms nothing")
-                    .orElse(
-                            "the connector has no heartbeat.action.query or heartbeat.interval.ms, and without both an idle outbox confirms nothing");
+        if (!sample.expected().isReadByConnector()) {
+            return "it does not process what the server sends";
+        }
+        // With the outbox's counters, a slot counts as stalled only if events wait.
+        if (connector.filter(ConnectorFacts::lacksHeartbeats).isPresent()
+                && sample.publication().flatMap(PublicationFacts::writes).isEmpty()) {
+            return whyNoHeartbeats(sample);
         }
         if (sample.connectFailure().isPresent()) {
             return "Kafka Connect cannot be queried: " + sample.connectFailure().get();
@@ -108,6 +105,15 @@ final class ConnectorCauses {
                 ? "its heartbeats reach Kafka, but its position does not advance: either heartbeat.action.query fails,"
                         + " or an event topic rejects writes"
                 : "the changes it received have not reached " + (sample.usesDebeziumServer() ? "the broker" : "Kafka");
+    }
+
+    static String whyNoHeartbeats(Observation sample) {
+        return sample.connectorFacts()
+                .flatMap(facts -> facts.pipeline().chain().heartbeatFilter())
+                .map(alias -> "transform " + alias
+                        + " drops the heartbeats, and without them an idle outbox confirms nothing")
+                .orElse(
+                        "the connector has no heartbeat.action.query or heartbeat.interval.ms, and without both an idle outbox confirms nothing");
     }
 
     static String readsAnother(Observation sample) {

@@ -1,89 +1,155 @@
 package io.outboxcdc.health.internal.state;
 
+import io.outboxcdc.admin.internal.state.Lsn;
+
 import java.time.Duration;
-import java.util.OptionalDouble;
-import java.util.stream.LongStream;
+import java.time.Instant;
+import java.util.Optional;
 
 /**
- * Estimates how fast retained WAL grows. Retained WAL drops at each confirmation, so the rate is taken between the lowest
- * values of a time window's older and newer half. The result is the highest rate of three windows. A window yields zero if
- * growth has stopped in its last quarter, as after a bulk load.
+ * Predicts how fast one slot's retained WAL will grow. A slot that keeps up retains the WAL of a constant time, so its bytes rise
+ * with the write rate and then level off: that is no growth. A slot whose position ages grows at the server's write rate, minus
+ * what its client still reads. Not thread-safe.
  */
 public final class Growth {
 
-    /** The samples in the longest window, including both ends. */
-    static final int MAX_SAMPLES = 721;
+    /** How late a client must be. A restart or a rebalance takes less. */
+    private static final double LATE_SECONDS = 45;
 
-    /** The window lengths in sample intervals. At the default interval, they are one minute, five minutes and one hour. */
-    private static final long[] WINDOWS = {12, 60, MAX_SAMPLES - 1};
+    /** The same in sample intervals for a slot without a working client, if that is shorter. */
+    private static final int LATE_SAMPLES = 9;
 
-    /**
-     * A window is skipped unless samples span this fraction of each half, so that a gap in sampling does not distort the rate.
-     * The value tolerates a late sample at both ends of the shortest half.
-     */
-    private static final double COVERED = 0.6;
+    /** The server logs a restart point every 15 to 20 s, and a healthy slot can miss two. */
+    private static final double RESTART_POINT_SECONDS = 60;
 
-    /** The fraction of the growth rate that must persist in the last quarter. */
-    private static final double SUSTAINED = 0.25;
+    /** The oldest WAL that a healthy holder with an unknown cadence retains. */
+    private static final double USUAL_AGE_SECONDS = 180;
 
-    /** How many releases of WAL a window must span. After a rise in load, retained WAL takes several to settle. */
-    private static final int MIN_RELEASES = 8;
+    /** Causes that usually end by themselves count once they have used this share of the space, which leaves twice that time. */
+    private static final double MATERIAL = 1.0 / 3;
 
-    private static final double MILLIS = 1000;
+    private final Thresholds thresholds;
+    private final Duration interval;
+    private final TimeSeries sent = new TimeSeries(0);
+    private final TimeSeries confirmed = new TimeSeries(0);
+    private Optional<Instant> stoppedSince = Optional.empty();
+    private Optional<Lsn> restart = Optional.empty();
+    private Instant released = Instant.EPOCH;
 
-    private Growth() {}
-
-    /**
-     * The growth rate of WAL that is sampled every {@code intervalMillis}, and released every {@code releaseInterval}. Windows
-     * that span too few releases are skipped, because they would mistake the rise between two releases for a trend. Never
-     * negative; empty while there are too few samples.
-     */
-    public static OptionalDouble bytesPerSecond(TimeSeries retained, long intervalMillis, Duration releaseInterval) {
-        return LongStream.of(WINDOWS)
-                .filter(samples -> Duration.ofMillis(samples * intervalMillis)
-                                .compareTo(releaseInterval.multipliedBy(MIN_RELEASES))
-                        >= 0)
-                .mapToObj(samples -> within(retained, samples * intervalMillis))
-                .flatMapToDouble(OptionalDouble::stream)
-                .max();
+    /** The ages of the confirmed and the sent position, without the time in which the slot was idle. */
+    public record Ages(TimeLag confirmed, TimeLag sent) {
+        public static final Ages NONE = new Ages(new TimeLag(0, false), new TimeLag(0, false));
     }
 
-    private static OptionalDouble within(TimeSeries retained, long window) {
-        if (retained.latest().isEmpty()) {
-            return OptionalDouble.empty();
-        }
-        long now = retained.latest().get().millis();
-        long half = window / 2;
-        Span newer = Span.of(retained, now - half, now);
-        Span older = Span.of(retained, now - window, now - half);
-        if (newer.span < half * COVERED || older.span < half * COVERED) {
-            return OptionalDouble.empty();
-        }
-        double grown = (double) (newer.lowest - older.lowest);
-        double growth = Math.max(0, grown * MILLIS / (newer.first - older.first));
-        Span last = Span.of(retained, now - half / 2, now);
-        double recentGrowth = (double) (retained.latest().get().value() - last.lowest);
-        return OptionalDouble.of(recentGrowth * MILLIS < growth * last.span * SUSTAINED ? 0 : growth);
+    public Growth(Thresholds thresholds, Duration interval) {
+        this.thresholds = thresholds;
+        this.interval = interval;
     }
 
-    private record Span(long first, long span, long lowest) {
+    /** Adds a sample of a usable slot that has been in {@code state} since {@code since}, and returns bytes per second. */
+    public double after(Observation sample, SlotState state, Instant since, Ages ages, TimeSeries heads) {
+        SlotFacts slot = sample.slot().orElseThrow();
+        ServerFacts server = sample.server().value().orElseThrow();
+        Instant now = sample.now();
+        boolean material = isMaterial(slot.retainedBytes(server.head()), server);
+        boolean pinned = isPinned(sample, slot)
+                || state == SlotState.HELD_BY_TRANSACTION
+                || sample.isQuiet()
+                || sample.recovery().isPresent();
+        boolean selfResolving = sample.waitsForDecoding()
+                || (sample.recovery().isPresent() && state == SlotState.CATCHING_UP)
+                || PlainStates.whyPassive(sample).isPresent();
+        boolean stopped = !selfResolving
+                && (!slot.active() || state == SlotState.STALLED_DOWNSTREAM || state == SlotState.HUNG_CLIENT);
+        stoppedSince = stopped
+                ? stoppedSince.or(() -> Optional.of(state == SlotState.INACTIVE ? since : now))
+                : Optional.empty();
+        boolean behind = slot.active() && sample.lag().seconds() > seconds(thresholds.catchingUpLag());
+        track(now, slot, behind);
 
-        static Span of(TimeSeries retained, long from, long to) {
-            long first = Long.MAX_VALUE;
-            long last = Long.MIN_VALUE;
-            long lowest = Long.MAX_VALUE;
-            for (var points = retained.newestFirst(); points.hasNext(); ) {
-                TimeSeries.Point point = points.next();
-                if (point.millis() < from) {
-                    break;
-                }
-                if (point.millis() <= to) {
-                    first = Math.min(first, point.millis());
-                    last = Math.max(last, point.millis());
-                    lowest = Math.min(lowest, point.value());
-                }
-            }
-            return new Span(first, last == Long.MIN_VALUE ? 0 : last - first, lowest);
+        boolean late = behind
+                && (material || !selfResolving)
+                && isLate(sample, ages, material ? seconds(thresholds.catchingUpLag()) : LATE_SECONDS);
+        boolean stoppedLong = stoppedSince
+                .filter(time -> seconds(Duration.between(time, now).abs()) >= patience(interval))
+                .isPresent();
+        if (stoppedLong || (stopped && late) || (material && pinned && (!late || selfResolving))) {
+            return WalRate.expected(
+                    heads, seconds(Duration.between(sample.memory().progressed(), now)));
         }
+        if (!late) {
+            return 0;
+        }
+        // The sent position shows a slow client's speed without the steps of its offset flushes.
+        double reading = ages.sent().seconds() > seconds(thresholds.catchingUpLag())
+                ? WalRate.average(sent, 0)
+                : WalRate.average(confirmed, 2 * seconds(sample.cadence().confirmationInterval()));
+        return Math.max(0, WalRate.expected(heads, 0) - (material && isPinned(sample, slot) ? 0 : reading));
+    }
+
+    /** The growth for a holder without a history of its own: the archiver, or a slot that is not watched. */
+    public static double ofUnwatched(
+            ServerFacts.Holder holder, ServerFacts server, TimeSeries heads, TimeSeries held, Duration interval) {
+        long now = heads.latest().map(TimeSeries.Point::millis).orElse(0L);
+        double age = TimeLag.of(heads, new Lsn(server.head().position() - holder.retainedBytes()), now)
+                .seconds();
+        if (!holder.active()) {
+            return age >= patience(interval) ? WalRate.expected(heads, age) : 0;
+        }
+        return age > USUAL_AGE_SECONDS && isMaterial(holder.retainedBytes(), server)
+                ? WalRate.average(held, USUAL_AGE_SECONDS)
+                : 0;
+    }
+
+    /** Keeps the positions since the slot fell behind, because its earlier speed would make the forecast late. */
+    private void track(Instant now, SlotFacts slot, boolean behind) {
+        if (behind) {
+            slot.walsender()
+                    .flatMap(SlotFacts.Walsender::sent)
+                    .ifPresent(lsn -> sent.add(now.toEpochMilli(), lsn.position()));
+            slot.confirmed().ifPresent(lsn -> confirmed.add(now.toEpochMilli(), lsn.position()));
+        } else {
+            sent.clear();
+            confirmed.clear();
+        }
+    }
+
+    /** Whether {@code restart_lsn} has missed its turn to advance. */
+    private boolean isPinned(Observation sample, SlotFacts slot) {
+        if (!restart.equals(Lsn.restart(slot.slot())) || released.isAfter(sample.now())) {
+            restart = Lsn.restart(slot.slot());
+            released = sample.now();
+        }
+        return seconds(Duration.between(released, sample.now()))
+                > 2 * seconds(sample.cadence().confirmationDelay()) + RESTART_POINT_SECONDS;
+    }
+
+    private boolean isLate(Observation sample, Ages ages, double bySeconds) {
+        double delay = seconds(sample.cadence().confirmationDelay());
+        double connected = sample.memory()
+                .reader()
+                .map(reader -> seconds(Duration.between(reader.since(), sample.now())))
+                .orElse(0.0);
+        // A client that has just reconnected has had no time to catch up, or to flush its offsets.
+        double grace = seconds(thresholds.catchingUpLag());
+        return (connected > grace && ages.sent().seconds() >= bySeconds)
+                || (connected > grace
+                        && sample.heartbeatOverdue().map(Growth::seconds).orElse(0.0) >= bySeconds)
+                || (connected > grace + delay && ages.confirmed().seconds() >= delay + bySeconds);
+    }
+
+    private static boolean isMaterial(long retained, ServerFacts server) {
+        long space = Math.min(
+                server.settings().maxSlotWalKeepBytes().orElse(Long.MAX_VALUE),
+                WalAllowance.room(server).orElse(Long.MAX_VALUE));
+        return retained >= space * MATERIAL;
+    }
+
+    private static double patience(Duration interval) {
+        return Math.min(LATE_SECONDS, LATE_SAMPLES * seconds(interval));
+    }
+
+    private static double seconds(Duration duration) {
+        return duration.toMillis() / 1000.0;
     }
 }

@@ -10,6 +10,7 @@ import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.OffsetCheck;
 import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.RecoveryProgress;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 
@@ -27,6 +28,7 @@ import java.util.Optional;
  * @param serverChange the evidence that this is not the expected server
  * @param lag how late events reach Kafka
  * @param memory includes this sample, except for its mismatches
+ * @param idleUntil the last time at which the slot had no reason to advance; see {@link IdleDetector}
  */
 public record Observation(
         Instant now,
@@ -39,12 +41,17 @@ public record Observation(
         boolean beingDecoded,
         TimeLag lag,
         SlotMemory memory,
-        Cadence cadence) {
+        Cadence cadence,
+        Optional<Instant> idleUntil) {
 
     /** Heartbeats sent before a stall can arrive this much later. */
     private static final Duration IN_FLIGHT = Duration.ofSeconds(10);
 
     public Observation withLag(TimeLag other) {
+        return with(other, idleUntil);
+    }
+
+    public Observation with(TimeLag other, Optional<Instant> idle) {
         return new Observation(
                 now,
                 expected,
@@ -56,11 +63,12 @@ public record Observation(
                 beingDecoded,
                 other,
                 memory,
-                cadence);
+                cadence,
+                idle);
     }
 
     public Optional<SlotFacts> slot() {
-        return server.value().map(facts -> facts.slots().get(expected.slot()));
+        return server.value().flatMap(facts -> facts.slot(expected));
     }
 
     public boolean isSlotActive() {
@@ -72,7 +80,9 @@ public record Observation(
     }
 
     public Optional<OutboxFacts> outbox() {
-        return server.value().map(facts -> facts.outboxes().get(expected.slot()));
+        return server.value()
+                .filter(any -> expected.servesOutbox())
+                .map(facts -> facts.outboxes().get(expected.slot()));
     }
 
     /** Empty on a standby, whose copy may be outdated. */
@@ -151,7 +161,7 @@ public record Observation(
     Optional<Duration> heartbeatOverdue() {
         return kafka.flatMap(Reading::value)
                 .flatMap(KafkaFacts::newestHeartbeat)
-                .filter(beat -> !cadence.heartbeat().isZero())
+                .filter(beat -> !cadence.heartbeat().isZero() && recovery().isEmpty())
                 .map(beat -> Duration.between(beat.plus(cadence.heartbeat()), now))
                 .map(late -> late.isNegative() ? Duration.ZERO : late);
     }
@@ -183,22 +193,17 @@ public record Observation(
                         .isPresent();
     }
 
-    /**
-     * Whether a lack of heartbeats explains why the slot does not advance: the task runs, Kafka responds, and the server has sent all
-     * WAL. That does not prove delivery.
-     */
-    public boolean isIdleWithoutHeartbeats() {
-        return otherSlot().isEmpty()
-                && !beingDecoded
-                && isOffsetKnown()
-                && kafkaFailure().isEmpty()
-                && connectorFacts()
-                        .filter(facts -> facts.saysRunning() && facts.lacksHeartbeats())
-                        .isPresent()
-                && walsender()
-                        .filter(sender -> sender.unsentBytes() < Thresholds.USUAL.unsentBytes())
-                        .isPresent()
-                && memory.writeWaits() == 0;
+    /** Whether the slot has not advanced for a while, only because its client has nothing to confirm. */
+    public boolean isQuiet() {
+        // Only an outbox shows whether changes await the next offset flush.
+        Duration usual = expected.servesOutbox() ? IN_FLIGHT : IN_FLIGHT.plus(cadence.confirmationInterval());
+        return idleUntil.equals(Optional.of(now))
+                && now.isAfter(memory.stalledSince().plus(usual));
+    }
+
+    /** The unfinished recovery whose events the task publishes before it streams. */
+    public Optional<RecoveryProgress> recovery() {
+        return storedOffset().flatMap(StoredOffset::recovery);
     }
 
     /** Whether the polling relay publishes the outbox, which then needs no slot. */
@@ -265,11 +270,15 @@ public record Observation(
     }
 
     public Mismatch mismatch() {
-        return Mismatch.of(this, memory.mismatch().orElse(Mismatch.NONE));
+        // Other clients may advance an inactive slot with SQL, or recreate it.
+        return expected.isReadByConnector()
+                ? Mismatch.of(this, memory.mismatch().orElse(Mismatch.NONE))
+                : Mismatch.NONE;
     }
 
     /** The time without progress while WAL awaits confirmation. */
     public Duration standstill() {
-        return Duration.between(memory.stalledSince(), now);
+        return Duration.between(
+                idleUntil.filter(memory.stalledSince()::isBefore).orElse(memory.stalledSince()), now);
     }
 }

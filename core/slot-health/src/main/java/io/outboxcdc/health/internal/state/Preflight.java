@@ -31,6 +31,8 @@ public final class Preflight {
     public static List<String> of(ServerFacts server, Map<String, Facts> clusterFacts) {
         List<Finding> general = Checks.run(server.settings());
         List<Finding> findings = new ArrayList<>(general);
+        findings.removeIf(
+                finding -> server.publications().isEmpty() && finding.code().equals("WAL_LEVEL_NOT_LOGICAL"));
         WalAllowance.room(server).ifPresent(room -> adviseForDisk(server, room, findings));
         server.publications().forEach((slot, found) -> {
             Facts facts = clusterFacts.getOrDefault(slot, Facts.none(slot));

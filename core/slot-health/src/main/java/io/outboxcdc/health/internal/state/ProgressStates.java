@@ -1,10 +1,12 @@
 package io.outboxcdc.health.internal.state;
 
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.state.ServerFacts.OpenWriter;
 import io.outboxcdc.health.internal.state.ServerFacts.StandbySlot;
 import io.outboxcdc.health.internal.state.SlotFacts.Walsender;
 
+import java.time.Duration;
 import java.util.Optional;
 
 /** Detects the states in which a usable slot advances slowly, stalls or retains WAL. */
@@ -15,6 +17,9 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
 
     private static final double MILLIS = 1000;
     private static final String AWAIT_DECODING = "Wait, and do not restart the connector: decoding would start over.";
+
+    /** A recovery's progress is read from the stored offset, which is not requested at every sample. */
+    private static final Duration RECOVERY_STALLED_AFTER = Duration.ofMinutes(3);
 
     Optional<StateFinding> isBlockedByStandby() {
         if (!slot.slot().failover()) {
@@ -37,7 +42,9 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
 
     Optional<StateFinding> isHung() {
         double timeout = server.settings().walSenderTimeoutMillis() / MILLIS;
-        double bound = (timeout > 0 ? timeout : DEFAULT_SENDER_TIMEOUT_SECONDS) / 2;
+        // An idle subscription replies only when the server asks, after half of the timeout.
+        double bound = (timeout > 0 ? timeout : DEFAULT_SENDER_TIMEOUT_SECONDS)
+                * (sample.expected().isReadByConnector() ? 0.5 : 0.75);
         Optional<Walsender> sender = slot.walsender();
         // Within a large transaction, the walsender itself reads replies only after half of the timeout.
         if (sender.isEmpty()
@@ -68,16 +75,9 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
             return Optional.empty();
         }
         String why = ConnectorCauses.whyNothingIsConfirmed(sample);
-        if (sample.isIdleWithoutHeartbeats()) {
-            return Optional.of(new StateFinding(
-                    SlotState.STALLED_DOWNSTREAM,
-                    "the slot retains " + Words.bytes(unconfirmed) + " of unconfirmed WAL: " + why,
-                    "Enable heartbeats to release it. outboxctl verify shows whether all events are delivered.",
-                    why));
-        }
         return Optional.of(new StateFinding(
                 SlotState.STALLED_DOWNSTREAM,
-                "the connector is connected but has confirmed nothing for "
+                PlainStates.client(sample) + " is connected but has confirmed nothing for "
                         + Words.duration(sample.standstill()) + ", with " + Words.bytes(unconfirmed) + " to confirm: "
                         + why,
                 sample.waitsForDecoding() && !sample.isKafkaDown()
@@ -95,7 +95,8 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
         }
         return StateFinding.of(
                 SlotState.BACKPRESSURE,
-                "the connector cannot keep up with writes: " + Words.bytes(unsent) + " of WAL are not yet sent",
+                PlainStates.client(sample) + " cannot keep up with writes: " + Words.bytes(unsent)
+                        + " of WAL are not yet sent",
                 "If this persists, check the worker's CPU and Kafka's produce latency.");
     }
 
@@ -109,8 +110,8 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
         }
         return StateFinding.of(
                 SlotState.HELD_BY_TRANSACTION,
-                "the connector is up to date; " + Words.bytes(slot.heldBeforeConfirmBytes()) + " of WAL are held by "
-                        + oldest.get().describe(),
+                PlainStates.client(sample) + " is up to date; " + Words.bytes(slot.heldBeforeConfirmBytes())
+                        + " of WAL are held by " + oldest.get().describe(),
                 oldest.get().remedy() + " The connector is not the cause.");
     }
 
@@ -120,12 +121,40 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
         }
         return StateFinding.of(
                 SlotState.CATCHING_UP,
-                "the connector is " + (sample.lag().atLeast() ? "at least " : "")
+                PlainStates.client(sample) + " is " + (sample.lag().atLeast() ? "at least " : "")
                         + Words.duration(sample.lag().seconds()) + " behind and "
                         + (sample.isStalledFor(thresholds.catchingUpLag())
                                 ? "has confirmed nothing for " + Words.duration(sample.standstill())
                                 : "is making progress")
                         + (sample.waitsForDecoding() ? ": " + ConnectorCauses.DECODING : ""),
                 sample.waitsForDecoding() ? AWAIT_DECODING : "");
+    }
+
+    /** The slot does not advance while the task publishes a recovery's events. */
+    Optional<StateFinding> isRecovering() {
+        return sample.recovery()
+                .filter(any -> sample.connectorFacts()
+                        .filter(ConnectorFacts::saysRunning)
+                        .isPresent())
+                .filter(any -> !sample.isKafkaDown() && !sample.isStalledFor(RECOVERY_STALLED_AFTER))
+                .map(progress ->
+                        new StateFinding(SlotState.CATCHING_UP, progress.describe(), "Wait; new events follow these."));
+    }
+
+    StateFinding healthy() {
+        String client = PlainStates.client(sample);
+        if (!sample.isQuiet() || !slot.slot().logical()) {
+            return new StateFinding(SlotState.OK, client + " is up to date", "");
+        }
+        return sample.connectorFacts().isPresent()
+                ? new StateFinding(
+                        SlotState.OK,
+                        "no event is known to wait, but the slot retains WAL: "
+                                + ConnectorCauses.whyNoHeartbeats(sample),
+                        "Enable heartbeats to release it.")
+                : new StateFinding(
+                        SlotState.OK,
+                        client + " has received all changes, but has confirmed none lately",
+                        "If it is Debezium on quiet tables, set heartbeat.interval.ms and heartbeat.action.query to release the WAL.");
     }
 }

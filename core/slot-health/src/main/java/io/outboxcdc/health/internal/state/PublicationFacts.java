@@ -16,8 +16,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A slot's pipeline, what the catalogs say about its objects, and the finding codes that the operator accepts. */
-public record PublicationFacts(Pipeline pipeline, Catalog catalog, Set<String> accepted) {
+/**
+ * A slot's pipeline, what the catalogs say about its objects, and the finding codes that the operator accepts.
+ * {@code writes} is read only if the pipeline may lack heartbeats.
+ */
+public record PublicationFacts(
+        Pipeline pipeline, Catalog catalog, Set<String> accepted, Optional<OutboxWrites> writes) {
+
+    static final String ROW_FILTER = "PUBLICATION_ROW_FILTER";
 
     private static final int SHOWN = 5;
 
@@ -59,7 +65,9 @@ public record PublicationFacts(Pipeline pipeline, Catalog catalog, Set<String> a
     }
 
     String remedy() {
-        return "Stop the connector, so that new events do not overtake the skipped ones. "
+        boolean filtered = critical().anyMatch(finding -> finding.code().equals(ROW_FILTER));
+        return (filtered ? AcceptedFilter.advice(this) : "")
+                + "Stop the connector, so that new events do not overtake the skipped ones. "
                 + critical().limit(SHOWN).map(Finding::fix).distinct().collect(Collectors.joining(" "))
                 + " If the shipped scripts created the publication, reapply 30_publication.sql."
                 + " If outboxctl verify reports missing events, delete the connector's offsets and replay them with"
@@ -69,6 +77,7 @@ public record PublicationFacts(Pipeline pipeline, Catalog catalog, Set<String> a
 
     private Stream<Finding> critical() {
         return Checks.run(pipeline, Facts.none("").with(catalog)).stream()
-                .filter(finding -> finding.severity() == Finding.Level.CRITICAL);
+                .filter(finding -> finding.severity() == Finding.Level.CRITICAL)
+                .filter(finding -> !(finding.code().equals(ROW_FILTER) && accepted.contains(ROW_FILTER)));
     }
 }

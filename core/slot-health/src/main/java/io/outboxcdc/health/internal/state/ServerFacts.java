@@ -3,6 +3,7 @@ package io.outboxcdc.health.internal.state;
 import io.outboxcdc.admin.catalog.ServerSettings;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.state.AuditFacts;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
@@ -23,6 +24,7 @@ import java.util.Set;
  * @param head the end of the written WAL
  * @param checkpoint just after a start, the end of the recovered WAL
  * @param slots this database's logical slots by name, which is also the key of the other maps
+ * @param allSlots also the physical slots, and those of other databases
  * @param holders largest first
  * @param writers oldest first
  * @param relay empty without a polling relay
@@ -40,6 +42,7 @@ public record ServerFacts(
         ServerSettings settings,
         Wal wal,
         Map<String, SlotFacts> slots,
+        Map<String, SlotFacts> allSlots,
         List<Holder> holders,
         List<OpenWriter> writers,
         List<StandbySlot> standbySlots,
@@ -108,6 +111,11 @@ public record ServerFacts(
     /** A standby's address without credentials, and the slots that would survive its promotion. */
     public record Standby(String address, Reading<Set<String>> ready) {}
 
+    /** An outbox needs a logical slot of its own database. Any other slot can be anywhere on the server. */
+    public Optional<SlotFacts> slot(ExpectedSlot expected) {
+        return Optional.ofNullable((expected.servesOutbox() ? slots : allSlots).get(expected.slot()));
+    }
+
     public ServerFacts with(List<Standby> all) {
         return with(all, publications);
     }
@@ -130,6 +138,7 @@ public record ServerFacts(
                 settings,
                 wal,
                 slots,
+                allSlots,
                 holders,
                 writers,
                 standbySlots,

@@ -26,6 +26,7 @@ public record SlotFacts(
         long catalogXminAge,
         Optional<String> invalidationReason,
         boolean conflicting,
+        boolean temporary,
 
         Optional<Walsender> walsender,
         Optional<Decoding> decoding) {
@@ -68,8 +69,9 @@ public record SlotFacts(
         return slot.activePid().isPresent();
     }
 
+    /** A physical slot has one position: what its client has flushed. */
     public Optional<Lsn> confirmed() {
-        return Lsn.confirmed(slot);
+        return slot.logical() ? Lsn.confirmed(slot) : Lsn.restart(slot);
     }
 
     public boolean isLost() {

@@ -12,6 +12,9 @@ public record StateDecision(Thresholds thresholds) {
 
     public StateFinding of(Observation sample) {
         StateFinding finding = decide(sample);
+        if (!sample.expected().servesOutbox() && finding.state() != SlotState.OK) {
+            return PlainStates.adapt(finding, sample);
+        }
         return sample.usesDebeziumServer() ? DebeziumServerAdvice.adapt(finding, sample) : finding;
     }
 
@@ -27,42 +30,39 @@ public record StateDecision(Thresholds thresholds) {
             return LossStates.missing(sample, server);
         }
         SlotFacts slot = sample.slot().get();
-        ProgressStates progress = new ProgressStates(sample, server, slot, thresholds);
         return LossStates.isLost(sample, server, slot)
                 .or(() -> LossStates.isOffsetAhead(sample))
                 .or(() -> LossStates.hasOffsetGap(sample))
-                .or(() -> isPublicationBroken(sample, server, slot))
-                .or(() -> isUnreserved(sample, server, slot))
+                .orElseGet(() -> withPublication(sample, ofUsableSlot(sample, server, slot)));
+    }
+
+    private StateFinding ofUsableSlot(Observation sample, ServerFacts server, SlotFacts slot) {
+        ProgressStates progress = new ProgressStates(sample, server, slot, thresholds);
+        return isUnreserved(sample, server, slot)
+                .or(() -> PlainStates.whyPassive(sample).map(why -> new StateFinding(SlotState.OK, why, "")))
                 .or(progress::isBlockedByStandby)
+                .or(progress::isRecovering)
                 .or(() -> isInactive(sample))
                 .or(progress::isHung)
                 .or(progress::isStalled)
                 .or(progress::isUnderBackpressure)
                 .or(progress::isHeldByTransaction)
                 .or(progress::isCatchingUp)
-                .orElseGet(() -> new StateFinding(SlotState.OK, "the connector is up to date", ""));
+                .orElseGet(progress::healthy);
     }
 
-    /** The finding also describes an UNRESERVED or INACTIVE slot, because this state would hide those. */
-    private static Optional<StateFinding> isPublicationBroken(Observation sample, ServerFacts server, SlotFacts slot) {
-        Optional<StateFinding> broken = whyNothingIsPublished(sample);
-        if (broken.isEmpty()) {
-            return broken;
+    /** A broken publication takes precedence, but its finding still describes the slot's own state. */
+    private static StateFinding withPublication(Observation sample, StateFinding own) {
+        Optional<StateFinding> broken =
+                sample.expected().servesOutbox() ? whyNothingIsPublished(sample) : Optional.empty();
+        if (broken.isEmpty() || own.state() == SlotState.OK) {
+            return broken.orElse(own);
         }
-        String cause = broken.get().cause() + "; and ";
-        String next = broken.get().next();
-        return isUnreserved(sample, server, slot)
-                .map(hidden -> new StateFinding(
-                        SlotState.PUBLICATION_BROKEN,
-                        cause + hidden.cause(),
-                        RAISE_THE_LIMIT + ". " + next + " Then get the connector running."))
-                .or(() -> isInactive(sample)
-                        .map(hidden -> new StateFinding(
-                                SlotState.PUBLICATION_BROKEN,
-                                cause + hidden.cause(),
-                                next + " After that: " + hidden.next(),
-                                hidden.reason())))
-                .or(() -> broken);
+        String next = own.state() == SlotState.UNRESERVED
+                ? RAISE_THE_LIMIT + ". " + broken.get().next() + " Then get the connector running."
+                : broken.get().next() + (own.next().isEmpty() ? "" : " After that: " + own.next());
+        return new StateFinding(
+                SlotState.PUBLICATION_BROKEN, broken.get().cause() + "; and " + own.cause(), next, own.reason());
     }
 
     private static Optional<StateFinding> whyNothingIsPublished(Observation sample) {
@@ -106,6 +106,10 @@ public record StateDecision(Thresholds thresholds) {
             return Optional.empty();
         }
         String why = ConnectorCauses.whyInactive(sample);
+        boolean deleted = sample.connector()
+                .flatMap(Reading::value)
+                .filter(Optional::isEmpty)
+                .isPresent();
         if (sample.otherSlot().isPresent()) {
             return Optional.of(new StateFinding(SlotState.INACTIVE, why, ConnectorCauses.slotNameAdvice(sample), why));
         }
@@ -115,7 +119,11 @@ public record StateDecision(Thresholds thresholds) {
                 (sample.pointsToKafka() && !sample.isConnector("STOPPED", "PAUSED")
                                 ? "Check the Kafka brokers first, then get the connector running"
                                 : "Get the connector running")
-                        + "; until then the server keeps all WAL for it.",
+                        + "; until then the server keeps all WAL for it."
+                        + (deleted
+                                ? " Run outboxctl deploy, or remove the slot with outboxctl slot drop "
+                                        + sample.expected().slot() + "."
+                                : ""),
                 why));
     }
 }

@@ -1,5 +1,7 @@
 package io.outboxcdc.health.internal.state;
 
+import io.outboxcdc.admin.internal.state.Words;
+
 import java.util.Optional;
 
 /**
@@ -17,5 +19,14 @@ public record StateFinding(SlotState state, String cause, String next, String re
     /** The result of a check whose state applies. */
     static Optional<StateFinding> of(SlotState state, String cause, String next) {
         return Optional.of(new StateFinding(state, cause, next));
+    }
+
+    /** The cause, without the words that repeat the state's name. */
+    public String briefCause() {
+        return state == SlotState.INACTIVE ? cause.replaceFirst("^the slot is inactive[:,] ", "") : cause;
+    }
+
+    public String describe() {
+        return Words.sentence(state + ", " + briefCause());
     }
 }

@@ -3,7 +3,9 @@ package io.outboxcdc.health.internal.state;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.health.internal.state.TimeSeries.Point;
 
+import java.time.Instant;
 import java.util.Iterator;
+import java.util.Optional;
 
 /**
  * The age of a WAL position. Unlike the server's lag columns, it also covers an inactive slot.
@@ -35,5 +37,14 @@ public record TimeLag(double seconds, boolean atLeast) {
             later = earlier;
         }
         return new TimeLag(Math.max(0, nowMillis - later.millis()) / MILLIS, true);
+    }
+
+    /** The lag if nothing was waiting at {@code idleUntil}. */
+    public TimeLag since(Optional<Instant> idleUntil, Instant now) {
+        return idleUntil
+                .map(time -> (now.toEpochMilli() - time.toEpochMilli()) / MILLIS)
+                .filter(most -> most <= seconds)
+                .map(most -> new TimeLag(most, false))
+                .orElse(this);
     }
 }

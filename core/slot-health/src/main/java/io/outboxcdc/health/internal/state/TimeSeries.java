@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps every sample for an hour, or as long as {@link Growth} needs, and then one point per five minutes. That point has the
+ * Keeps every sample for an hour, or as long as {@link WalRate} needs, and then one point per five minutes. That point has the
  * interval's highest value and its last timestamp, which preserves both peaks and rising WAL positions. If the clock is set back,
  * future points are dropped. Not thread-safe.
  */
@@ -36,7 +36,7 @@ public final class TimeSeries {
             coarse.removeLast();
         }
         fine.addLast(new Point(millis, value));
-        while (fine.size() > Growth.MAX_SAMPLES && fine.getFirst().millis < millis - FINE_MILLIS) {
+        while (fine.size() > WalRate.MAX_SAMPLES && fine.getFirst().millis < millis - FINE_MILLIS) {
             addCoarse(fine.removeFirst());
         }
         while (!coarse.isEmpty() && coarse.getFirst().millis < millis - keptMillis) {
@@ -84,5 +84,20 @@ public final class TimeSeries {
                 return first.hasNext() ? first.next() : then.next();
             }
         };
+    }
+
+    /** A counter's increase since a time, allowing for resets. */
+    public long increaseSince(long millis) {
+        long sum = 0;
+        long later = latest().map(Point::value).orElse(0L);
+        for (Iterator<Point> points = newestFirst(); points.hasNext(); ) {
+            Point point = points.next();
+            if (point.millis < millis) {
+                break;
+            }
+            sum += later >= point.value ? later - point.value : later;
+            later = point.value;
+        }
+        return sum;
     }
 }

@@ -43,17 +43,12 @@ public record AlertCondition(String name, Health health, String summary, Map<Str
             AlertRule.STALLED_DOWNSTREAM_LONG,
             AlertRule.READER_MISSING,
             AlertRule.AUDIT_STALLED,
+            AlertRule.CONSUMER_STALLED,
             AlertRule.DEAD_LETTERS_MANY);
 
     /** These page, but say nothing about delivery. */
     private static final Set<AlertRule> UNREADABLE =
             EnumSet.of(AlertRule.DATABASE_UNREADABLE, AlertRule.KAFKA_UNREADABLE);
-
-    private static final Set<AlertRule> NO_PROGRESS = EnumSet.of(
-            AlertRule.STALLED_DOWNSTREAM,
-            AlertRule.STALLED_DOWNSTREAM_LONG,
-            AlertRule.LAG_HIGH,
-            AlertRule.LAG_VERY_HIGH);
 
     /** The conditions of a sample, worst first. {@code firing} tests a rule and its labels against the monitor's alerts. */
     public static List<AlertCondition> of(
@@ -91,11 +86,10 @@ public record AlertCondition(String name, Health health, String summary, Map<Str
         if (rule == AlertRule.RELAY_VERY_LATE) {
             // A relay's alert counts only if the relay publishes this pipeline. Otherwise it belongs to another
             // service.
-            return samples.allMatch(Observation::isRelayed);
+            return samples.filter(sample -> sample.expected().servesOutbox()).allMatch(Observation::isRelayed);
         }
         return samples.filter(sample -> sample.expected().slot().equals(labels.get("slot")))
-                .allMatch(sample -> sample.isRelayed()
-                        ? rule.metrics().contains(Metric.OUTBOX_PARTITIONS_AHEAD_RATIO)
-                        : !(NO_PROGRESS.contains(rule) && sample.isIdleWithoutHeartbeats()));
+                .allMatch(
+                        sample -> !sample.isRelayed() || rule.metrics().contains(Metric.OUTBOX_PARTITIONS_AHEAD_RATIO));
     }
 }

@@ -30,6 +30,10 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
         Map<String, List<Stage>> pipelines = new LinkedHashMap<>();
         for (SlotStatus slot : snapshot.slots()) {
             String key = slot.expected().key();
+            if (!slot.expected().servesOutbox()) {
+                pipelines.put(key, source(slot));
+                continue;
+            }
             Backlog backlog = Objects.requireNonNull(backlogs.get(key));
             List<GroupLag> lags = slot.expected()
                     .connector()
@@ -43,7 +47,10 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
             pipelines.put(key, stages);
         }
         for (Snapshot.DatabaseStatus database : snapshot.databases()) {
-            if (snapshot.slotsOf(database.name()).isEmpty()) {
+            List<SlotStatus> slots = snapshot.slotsOf(database.name());
+            boolean relayOnly = slots.stream().noneMatch(slot -> slot.expected().servesOutbox())
+                    && database.lastKnown().flatMap(ServerFacts::relay).isPresent();
+            if (slots.isEmpty() || relayOnly) {
                 Backlog backlog = Objects.requireNonNull(backlogs.get(database.name()));
                 Optional<Stage> relay =
                         database.reading().value().flatMap(ServerFacts::relay).map(Stage::relay);
@@ -71,6 +78,9 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
     private static List<Stage> source(SlotStatus slot) {
         Observation sample = slot.observation();
         Stage database = Stage.database(sample.server());
+        if (!slot.expected().isReadByConnector()) {
+            return List.of(database, Stage.slot(slot));
+        }
         return sample.server()
                 .value()
                 .flatMap(ServerFacts::relay)

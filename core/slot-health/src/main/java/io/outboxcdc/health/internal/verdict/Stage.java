@@ -30,6 +30,7 @@ import static io.outboxcdc.health.internal.verdict.Health.UNKNOWN;
 /** One stage on an event's way. A fault is attributed to the stage that causes it. */
 public record Stage(String name, Health health, String detail) {
     private static final int RELAY_LATE_SECONDS = 60;
+    private static final int CONSUMER_STALLED_SECONDS = 300;
     private static final Map<TaskCode, String> TOPIC_FAILURES = Map.of(
             TaskCode.TOPIC_MISSING, "a topic was deleted",
             TaskCode.TOPIC_STALLED, "a topic acknowledges no writes",
@@ -98,7 +99,11 @@ public record Stage(String name, Health health, String detail) {
                             .map(failure -> "task FAILED: " + failure.cause())
                             .orElse(connector.state().equals("RUNNING") ? "no running task" : connector.state()));
         }
-        if (slot == SlotState.STALLED_DOWNSTREAM && sample.isIdleWithoutHeartbeats()) {
+        if (!stalled && sample.recovery().isPresent()) {
+            return new Stage(
+                    "Connector", HEALTHY, "RUNNING; " + sample.recovery().get().describe());
+        }
+        if (!stalled && connector.lacksHeartbeats() && sample.isQuiet()) {
             return new Stage("Connector", NOT_MONITORED, "RUNNING, without heartbeats");
         }
         if (stalled) {
@@ -166,7 +171,19 @@ public record Stage(String name, Health health, String detail) {
             // The absence of parked messages does not prove that a consumer exists.
             return new Stage(inbox.name, NOT_MONITORED, inbox.detail + "; no group observed");
         }
-        return lags.isEmpty() ? inbox : new Stage(inbox.name, inbox.health, inbox.detail + "; lag " + lag);
+        Optional<GroupLag> stalled = lags.stream()
+                .filter(each -> each.stalledSeconds() > CONSUMER_STALLED_SECONDS)
+                .findFirst();
+        if (stalled.isPresent()) {
+            return new Stage(
+                    inbox.name, DEGRADED, inbox.detail + "; " + stalled.get().describe());
+        }
+        return lags.isEmpty()
+                ? inbox
+                : new Stage(
+                        inbox.name,
+                        inbox.health,
+                        inbox.detail + "; lag " + (lags.stream().allMatch(GroupLag::exact) ? "" : "up to ") + lag);
     }
 
     /** Adds the held aggregates, unless there are none or the stage already says why nothing could be counted. */

@@ -4,8 +4,10 @@ import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.internal.read.ConnectReader;
+import io.outboxcdc.admin.internal.read.InactiveSlots;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.InactiveSlot;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.health.internal.metric.KafkaHistory;
 import io.outboxcdc.health.internal.metric.Measurements;
@@ -34,6 +36,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Samples one pipeline as the monitor does, until there is a verdict. Not thread-safe. */
 public final class StatusObserver implements AutoCloseable {
@@ -73,6 +76,7 @@ public final class StatusObserver implements AutoCloseable {
 
     private final Instant started = Instant.now();
     private final KafkaHistory kafka = new KafkaHistory();
+    private final DatabaseAddress address;
     private final Sources sources;
     private final Sampler sampler;
     private final UnresolvedCounts counts;
@@ -89,7 +93,7 @@ public final class StatusObserver implements AutoCloseable {
                 .map(cluster -> new ConnectReader(cluster, request.timeout().orElse(OUTAGE)).read())
                 .orElse(Reading.known(Map.of()));
         List<ExpectedSlot> slots = request.expectedSlots(deployed.value().orElse(Map.of()));
-        DatabaseAddress address = request.database();
+        address = request.database();
         DatabaseTarget database = new DatabaseTarget(
                 StatusRequest.DATABASE,
                 address.jdbcUrlWithoutPassword(),
@@ -165,11 +169,15 @@ public final class StatusObserver implements AutoCloseable {
     }
 
     private List<Finding> warnings(Snapshot snapshot) {
-        return snapshot.slots().stream()
+        Stream<Finding> own = snapshot.slots().stream()
                 .flatMap(slot -> sampler.findings(slot.observation()).stream())
                 .filter(finding -> finding.severity() != Finding.Level.INFO && WARNINGS.contains(finding.code()))
-                .distinct()
-                .toList();
+                .distinct();
+        List<String> slots =
+                snapshot.slots().stream().map(slot -> slot.expected().slot()).toList();
+        boolean readable = snapshot.databases().get(0).reading().value().isPresent();
+        List<Finding> unused = readable ? InactiveSlots.findings(address, slots, InactiveSlot::retainsWal) : List.of();
+        return Stream.concat(own, unused.stream()).toList();
     }
 
     private Backlog backlog() {

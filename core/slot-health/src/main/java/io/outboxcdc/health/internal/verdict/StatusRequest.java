@@ -5,6 +5,7 @@ import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.catalog.ShardReader;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
+import io.outboxcdc.admin.internal.read.InactiveSlots;
 import io.outboxcdc.admin.internal.read.SlotNames;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -35,7 +37,8 @@ public record StatusRequest(
         String connector,
         Optional<String> slot,
         Optional<String> table,
-        Optional<Duration> timeout) {
+        Optional<Duration> timeout,
+        Set<String> accepted) {
 
     static final String DATABASE = "main";
     private static final String DEFAULT = "outbox";
@@ -79,7 +82,7 @@ public record StatusRequest(
                     cluster.map(found -> new ExpectedSlot.ConnectorRef(found.name(), reader)),
                     false,
                     reader.equals(connector) ? pipeline : pipeline.map(found -> found.ofShard(Shard.of(each))),
-                    Set.of()));
+                    accepted));
         }
         return expected;
     }
@@ -113,6 +116,9 @@ public record StatusRequest(
 
     private IllegalArgumentException unidentified() {
         return new IllegalArgumentException("Cannot read the slot name of connector " + connector
-                + " from Kafka Connect. Check --connect-url and --connector, or pass --slot and --table.");
+                + " from Kafka Connect. Check --connect-url and --connector, or pass --slot and --table."
+                + InactiveSlots.findings(database, List.of(), any -> true).stream()
+                        .map(finding -> "\n" + finding)
+                        .collect(Collectors.joining()));
     }
 }

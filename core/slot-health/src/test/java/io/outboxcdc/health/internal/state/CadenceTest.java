@@ -114,18 +114,6 @@ class CadenceTest {
                 .isFalse();
     }
 
-    @Test
-    void walThatEachFlushReleasesIsNoGrowth() {
-        TimeSeries retained = new TimeSeries(Duration.ofDays(1).toMillis());
-        for (long second = 0; second < 7200; second += 5) {
-            retained.add(second * 1000, (60 + second % 60) * SampleBuilder.MB);
-
-            assertThat(Growth.bytesPerSecond(retained, 5000, DEFAULT_WORKER.confirmationInterval())
-                            .orElse(0))
-                    .isZero();
-        }
-    }
-
     private static SampleBuilder waiting(Cadence cadence, int seconds) {
         return healthy().cadence(cadence).unconfirmed(4096).standstill(Duration.ofSeconds(seconds));
     }

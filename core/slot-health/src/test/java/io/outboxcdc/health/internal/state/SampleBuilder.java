@@ -11,6 +11,7 @@ import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.RecoveryProgress;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.WorkerSettings;
@@ -116,6 +117,9 @@ public final class SampleBuilder {
     private Optional<String> rowFilter = Optional.empty();
     private Optional<String> unlogged = Optional.empty();
     private Optional<Lsn> writtenWhenReaderLeft = Optional.empty();
+    private Set<String> accepted = Set.of();
+    private Optional<OutboxWrites> writes = Optional.empty();
+    private Optional<RecoveryProgress> recovery = Optional.empty();
     private String publication = "outbox";
     private Map<String, OutboxFacts> outboxes = Map.of();
 
@@ -477,7 +481,7 @@ public final class SampleBuilder {
     }
 
     /** The commit time of the last transaction that the stored offset covers. */
-    SampleBuilder offsetTime(Instant time) {
+    public SampleBuilder offsetTime(Instant time) {
         offsetTime = Optional.of(time);
         return this;
     }
@@ -525,6 +529,21 @@ public final class SampleBuilder {
         return this;
     }
 
+    SampleBuilder accepting(String... codes) {
+        accepted = Set.of(codes);
+        return this;
+    }
+
+    public SampleBuilder inserted(long committed, long rolledBack) {
+        writes = Optional.of(new OutboxWrites(committed + rolledBack, committed));
+        return this;
+    }
+
+    public SampleBuilder recovered(long published, long events) {
+        recovery = Optional.of(new RecoveryProgress(published, events));
+        return this;
+    }
+
     SlotFacts slot() {
         return new SlotFacts(
                 "outbox",
@@ -544,6 +563,7 @@ public final class SampleBuilder {
                 safeWalSize,
                 10,
                 invalidation,
+                false,
                 false,
                 active
                         ? Optional.of(new Walsender(
@@ -570,6 +590,7 @@ public final class SampleBuilder {
                 new Lsn(head - checkpointBehind),
                 settings(),
                 new Wal(walBytes, 0, false, diskFree, OptionalLong.empty()),
+                slotThere ? Map.of("outbox", slot()) : Map.of(),
                 slotThere ? Map.of("outbox", slot()) : Map.of(),
                 holders(),
                 writers,
@@ -615,7 +636,8 @@ public final class SampleBuilder {
                         Optional.empty(),
                         Optional.empty(),
                         WorkerSettings.UNKNOWN,
-                        Set.of()));
+                        Set.of(),
+                        recovery));
         Map<String, String> settings = new HashMap<>(config);
         settings.putIfAbsent("slot.name", "outbox");
         return Reading.known(Optional.of(new ConnectorFacts(
@@ -671,7 +693,8 @@ public final class SampleBuilder {
                 beingDecoded,
                 lag,
                 memory,
-                cadence);
+                cadence,
+                Optional.empty());
     }
 
     private ServerSettings settings() {
@@ -708,6 +731,6 @@ public final class SampleBuilder {
                 Optional.empty(),
                 Optional.empty(),
                 List.of());
-        return new PublicationFacts(configured ? Pipeline.of(all) : assumed, catalog, Set.of());
+        return new PublicationFacts(configured ? Pipeline.of(all) : assumed, catalog, accepted, writes);
     }
 }

@@ -370,4 +370,13 @@ class StateDecisionTest {
                         .state())
                 .isEqualTo(SlotState.HUNG_CLIENT);
     }
+
+    @Test
+    void anInactiveSlotIsCalledThatOnce() {
+        assertThat(new StateDecision(Thresholds.USUAL)
+                        .of(healthy().inactive().connector("STOPPED", "STOPPED").build())
+                        .describe())
+                .contains("INACTIVE", "STOPPED")
+                .doesNotContain("inactive");
+    }
 }

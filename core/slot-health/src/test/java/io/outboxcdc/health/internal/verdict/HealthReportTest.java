@@ -12,6 +12,7 @@ import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.SampleBuilder;
 import io.outboxcdc.health.internal.state.StateDecision;
 import io.outboxcdc.health.internal.state.Thresholds;
+import io.outboxcdc.health.internal.state.TimeLag;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -47,11 +48,12 @@ class HealthReportTest {
     }
 
     @Test
-    void withoutHeartbeatsUnconfirmedWalIsOnlyAWarning() {
+    void withoutHeartbeatsUnconfirmedWalIsHealthyUnlessEventsWait() {
         Map<String, String> noHeartbeats = Map.of("slot.name", "outbox");
-        HealthReport idle = report(stalled().config(noHeartbeats));
+        HealthReport idle = report(
+                stalled().config(noHeartbeats).build().with(new TimeLag(0, false), Optional.of(SampleBuilder.NOW)));
 
-        assertThat(idle.verdict()).isEqualTo(Health.DEGRADED);
+        assertThat(idle.verdict()).isEqualTo(Health.HEALTHY);
         assertThat(idle.alerts()).isEmpty();
         assertThat(report(stalled()).verdict()).isEqualTo(Health.FAILING);
         assertThat(report(stalled().config(noHeartbeats).offsetUnreadable()).verdict())
@@ -73,7 +75,10 @@ class HealthReportTest {
     }
 
     private static HealthReport report(SampleBuilder builder, String... disabled) {
-        Observation sample = builder.build();
+        return report(builder.build(), disabled);
+    }
+
+    private static HealthReport report(Observation sample, String... disabled) {
         Snapshot snapshot = new Snapshot(
                 sample.now(),
                 Duration.ZERO,

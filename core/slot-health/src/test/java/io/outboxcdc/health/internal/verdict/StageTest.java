@@ -57,7 +57,7 @@ class StageTest {
     void consumersAreHealthyOnlyIfOneIsObserved() {
         assertThat(Stage.consumers(Reading.known(0L), List.of()).health()).isEqualTo(Health.NOT_MONITORED);
         assertThat(Stage.consumers(Reading.known(1L), List.of()).health()).isEqualTo(Health.DEGRADED);
-        assertThat(Stage.consumers(Reading.known(0L), List.of(new GroupLag("mail", "orders", 0)))
+        assertThat(Stage.consumers(Reading.known(0L), List.of(new GroupLag("mail", "orders", 0, true, 0)))
                         .health())
                 .isEqualTo(Health.HEALTHY);
     }

@@ -1,0 +1,47 @@
+package io.outboxcdc.admin.internal.read;
+
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.jdbc.SqlErrors;
+import io.outboxcdc.admin.internal.state.InactiveSlot;
+import io.outboxcdc.admin.internal.state.Reading;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/** Finds the slots that retain WAL for nobody, so that commands can name them whatever became of their connectors. */
+public final class InactiveSlots {
+
+    private static final String QUERY = """
+        SELECT slot_name, pg_current_wal_lsn() - restart_lsn FROM pg_replication_slots
+        WHERE NOT active AND NOT temporary AND restart_lsn IS NOT NULL AND wal_status <> 'lost' AND NOT pg_is_in_recovery()
+        ORDER BY 2 DESC, 1""";
+
+    private InactiveSlots() {}
+
+    /** The server's inactive slots except those named, largest first. */
+    public static Reading<List<InactiveSlot>> read(DatabaseAddress database, Collection<String> except) {
+        try (Connection connection = database.connect(Map.of("loginTimeout", "3", "socketTimeout", "3"))) {
+            return Reading.known(
+                    Sql.list(connection, QUERY, row -> new InactiveSlot(row.getString(1), row.getLong(2))).stream()
+                            .filter(slot -> !except.contains(slot.name()))
+                            .toList());
+        } catch (SQLException e) {
+            return Reading.unknown(SqlErrors.firstLine(e));
+        }
+    }
+
+    /** Warnings about the slots that pass the filter; none if the database is unavailable, which the caller reports itself. */
+    public static List<Finding> findings(
+            DatabaseAddress database, Collection<String> except, Predicate<InactiveSlot> filter) {
+        return read(database, except).value().orElse(List.of()).stream()
+                .filter(filter)
+                .map(InactiveSlot::finding)
+                .toList();
+    }
+}

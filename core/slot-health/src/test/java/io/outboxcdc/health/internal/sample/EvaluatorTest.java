@@ -1,0 +1,117 @@
+package io.outboxcdc.health.internal.sample;
+
+import io.outboxcdc.health.internal.read.DatabaseTarget;
+import io.outboxcdc.health.internal.state.Observation;
+import io.outboxcdc.health.internal.state.SampleBuilder;
+import io.outboxcdc.health.internal.state.SlotState;
+import io.outboxcdc.health.internal.state.Thresholds;
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+
+import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Slots that do not advance for a good reason, sampled every five seconds while other tables are written. */
+class EvaluatorTest {
+
+    private Evaluator evaluator = evaluator();
+    private int second;
+    private int confirmedAt;
+
+    @Test
+    void aQuietOutboxIsHealthyUntilAnEventWaits() {
+        assertThat(run(3600, () -> quiet(0, 0))).allMatch(EvaluatorTest::isOk);
+        assertThat(run(600, () -> quiet(0, 1))).as("an insert was rolled back").allMatch(EvaluatorTest::isOk);
+        assertThat(run(55, () -> quiet(1, 1))).as("until the offset flush").allMatch(EvaluatorTest::isOk);
+        confirmedAt = second - 55;
+        assertThat(run(3600, () -> quiet(1, 1))).allMatch(EvaluatorTest::isOk);
+
+        run(60, () -> quiet(2, 1));
+        Sampler.Saved saved = evaluator.save();
+        evaluator = evaluator();
+        evaluator.restore(saved);
+
+        assertThat(run(60, () -> quiet(2, 1))).last().satisfies(slot -> {
+            assertThat(slot.finding().state()).isEqualTo(SlotState.STALLED_DOWNSTREAM);
+            assertThat(slot.measures().lag().seconds()).isEqualTo(120);
+        });
+    }
+
+    @Test
+    void theQuietTimeDoesNotBecomeLagWhenConnectIsUnavailableOrTheTaskRestarts() {
+        run(3600, () -> quiet(0, 0));
+
+        assertThat(run(600, () -> quiet(0, 0).connectDown("refused"))).allMatch(EvaluatorTest::isOk);
+        assertThat(run(20, () -> quiet(0, 0).inactive()))
+                .allMatch(slot -> slot.measures().lag().seconds() <= 20);
+    }
+
+    @Test
+    void aRecoveryIsNoStallWhileItPublishes() {
+        assertThat(run(3600, () -> healthy().recovered(second / 60, 100))).allSatisfy(slot -> {
+            assertThat(slot.finding().state()).isEqualTo(SlotState.CATCHING_UP);
+            assertThat(slot.finding().cause()).contains("of 100 events");
+            assertThat(slot.measures().lag().seconds()).isZero();
+        });
+        assertThat(run(300, () -> healthy().recovered(60, 100)))
+                .last()
+                .matches(slot -> slot.finding().state() == SlotState.STALLED_DOWNSTREAM);
+    }
+
+    @Test
+    void aKnownLagStaysKnownUntilTheFlush() {
+        confirmedAt = -1;
+
+        assertThat(run(60, () -> healthy().offsetTime(SampleBuilder.NOW.minusSeconds(30))))
+                .noneMatch(slot -> slot.measures().lag().atLeast());
+    }
+
+    private static SampleBuilder quiet(long events, long rolledBack) {
+        return healthy().config(Map.of("heartbeat.interval.ms", "5000")).inserted(events, rolledBack);
+    }
+
+    private static boolean isOk(SlotStatus slot) {
+        return slot.finding().state() == SlotState.OK && slot.measures().lag().seconds() == 0;
+    }
+
+    private List<SlotStatus> run(int seconds, Supplier<SampleBuilder> builder) {
+        List<SlotStatus> all = new ArrayList<>();
+        for (int end = second + seconds; second < end; second += 5) {
+            Observation read = builder.get()
+                    .wroteMore(second * 100L)
+                    .unconfirmed((second - confirmedAt) * 100L)
+                    .build();
+            all.addAll(evaluator.evaluate(
+                    SampleBuilder.NOW.plusSeconds(second),
+                    "shop",
+                    read.server(),
+                    read.headAfterOffset(),
+                    List.of(new Evaluator.Input(
+                            read.expected(), read.connector(), read.connectorFacts(), read.kafka()))));
+        }
+        return all;
+    }
+
+    private static Evaluator evaluator() {
+        return new Evaluator(
+                List.of(new DatabaseTarget(
+                        "shop",
+                        "",
+                        "",
+                        "",
+                        List.of(),
+                        Optional.empty(),
+                        OptionalLong.empty(),
+                        Optional.empty(),
+                        List.of())),
+                Thresholds.USUAL,
+                Duration.ofSeconds(5));
+    }
+}

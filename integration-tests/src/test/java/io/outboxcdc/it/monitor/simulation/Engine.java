@@ -1,0 +1,209 @@
+package io.outboxcdc.it.monitor.simulation;
+
+import io.outboxcdc.admin.catalog.Catalog;
+import io.outboxcdc.admin.catalog.ReplicationSlot;
+import io.outboxcdc.admin.catalog.ServerSettings;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.alert.Severity;
+import io.outboxcdc.health.internal.metric.KafkaHistory;
+import io.outboxcdc.health.internal.metric.Measurements;
+import io.outboxcdc.health.internal.sample.Evaluator;
+import io.outboxcdc.health.internal.sample.Sampler;
+import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.state.OutboxWrites;
+import io.outboxcdc.health.internal.state.PublicationFacts;
+import io.outboxcdc.health.internal.state.ServerFacts;
+import io.outboxcdc.health.internal.state.SlotFacts;
+import io.outboxcdc.health.internal.state.Thresholds;
+import io.outboxcdc.it.fixture.TestMonitors;
+import io.outboxcdc.monitor.alert.Alert;
+import io.outboxcdc.monitor.alert.AlertEngine;
+import org.postgresql.replication.LogSequenceNumber;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** The monitor's own evaluator, metrics and alert rules with their defaults, fed with samples in place of a server. */
+final class Engine {
+
+    private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+    private static final Pipeline PIPELINE = Pipeline.withoutConnector("outbox", "outbox");
+
+    private final Client client;
+    private final long limit;
+    private final ServerSettings settings;
+    private final List<Evaluator.Input> inputs;
+    private Evaluator evaluator = evaluator();
+    private AlertEngine alerts = alerts();
+
+    private List<AlertRule> firing = List.of();
+    private List<Object> situation = List.of();
+    private int changedAt;
+
+    record Result(SlotStatus slot, List<AlertRule> firing) {
+
+        boolean pages() {
+            return firing.stream().anyMatch(rule -> rule.severity() == Severity.PAGE);
+        }
+
+        double secondsLeft() {
+            return slot.measures().forecast().slotLostSeconds().orElse(Double.POSITIVE_INFINITY);
+        }
+    }
+
+    Engine(Client client, long limit) {
+        this.client = client;
+        this.limit = limit;
+        this.settings = new ServerSettings(
+                "logical", OptionalLong.of(limit), Sample.GB, 60_000, 0, 16 * Sample.MB, 10, 1, 10, 1);
+        this.inputs =
+                List.of(new Evaluator.Input(client.expected(), Optional.empty(), Optional.empty(), Optional.empty()));
+    }
+
+    /** Keeps only what the state file holds. */
+    void restart() {
+        Sampler.Saved samples = evaluator.save();
+        List<AlertEngine.Track> tracks = alerts.save();
+        evaluator = evaluator();
+        evaluator.restore(samples);
+        alerts = alerts();
+        alerts.restore(tracks, Duration.ofMinutes(1));
+    }
+
+    Result take(Sample sample) {
+        Instant now = START.plusSeconds(sample.second());
+        Reading<ServerFacts> reading = Reading.known(server(sample));
+        List<SlotStatus> slots = evaluator.evaluate(now, "db", reading, Optional.empty(), inputs);
+        SlotStatus slot = slots.get(0);
+        if (!areRulesDue(sample.second(), slot)) {
+            return new Result(slot, firing);
+        }
+        Snapshot snapshot = new Snapshot(
+                now, Duration.ZERO, List.of(evaluator.status("db", reading, server -> List.of())), slots, List.of());
+        List<Alert> raised = alerts.evaluate(
+                now,
+                Measurements.of(snapshot, new Measurements.Extras(new KafkaHistory())),
+                (rule, labels, over) -> "");
+        firing = raised.stream()
+                .filter(alert -> alert.resolved().isEmpty())
+                .map(Alert::rule)
+                .toList();
+        return new Result(slot, firing);
+    }
+
+    /**
+     * The rules cost far more than the evaluator. They see the three samples from each change of what they page for, and otherwise
+     * one a minute, or one an hour while no alert is pending.
+     */
+    private boolean areRulesDue(int second, SlotStatus slot) {
+        double left = new Result(slot, firing).secondsLeft();
+        List<Object> now = List.of(
+                slot.finding().state(),
+                left < 3600,
+                Double.isInfinite(left),
+                slot.measures().lag().seconds() > 900,
+                slot.measures().retainedBytes() > 50_000_000_000L);
+        if (!now.equals(situation)) {
+            situation = now;
+            changedAt = second;
+        }
+        return second - changedAt <= 10 || (second % 60 == 0 && !alerts.save().isEmpty()) || second % 3600 == 0;
+    }
+
+    private ServerFacts server(Sample sample) {
+        Lsn head = new Lsn(sample.head());
+        Map<String, SlotFacts> slots = Map.of("outbox", slot(sample));
+        return new ServerFacts(
+                18,
+                "1",
+                START,
+                1,
+                Optional.empty(),
+                false,
+                head,
+                head,
+                head,
+                settings,
+                new ServerFacts.Wal(sample.retained(), 0, false, OptionalLong.empty(), OptionalLong.empty()),
+                slots,
+                slots,
+                List.of(),
+                sample.writerSeconds() == 0
+                        ? List.of()
+                        : List.of(new ServerFacts.OpenWriter(false, "7", sample.writerSeconds(), Optional.empty())),
+                List.of(),
+                List.of(),
+                client == Client.QUIET ? Map.of("outbox", publication(sample)) : Map.of(),
+                Map.of(),
+                Map.of(),
+                Map.of(),
+                Optional.empty());
+    }
+
+    private SlotFacts slot(Sample sample) {
+        Optional<Integer> pid = Optional.of(sample.pid()).filter(found -> found > 0);
+        long unsent = sample.head() - sample.sent();
+        return new SlotFacts(
+                "outbox",
+                new ReplicationSlot(
+                        "pgoutput",
+                        "db",
+                        pid,
+                        "",
+                        false,
+                        false,
+                        false,
+                        Optional.of(LogSequenceNumber.valueOf(sample.restart())),
+                        Optional.of(LogSequenceNumber.valueOf(sample.confirmed()))),
+                "reserved",
+                OptionalLong.of(limit - sample.retained()),
+                0,
+                Optional.empty(),
+                false,
+                false,
+                pid.map(found -> new SlotFacts.Walsender(
+                        found,
+                        "",
+                        OptionalDouble.of(1),
+                        Optional.of(new Lsn(sample.sent())),
+                        unsent,
+                        Optional.of(unsent > 0 ? "WalSenderWriteData" : "WalSenderWaitForWal"))),
+                Optional.empty());
+    }
+
+    private PublicationFacts publication(Sample sample) {
+        Catalog catalog = new Catalog(
+                "db",
+                "UTF8",
+                settings,
+                List.of(),
+                List.of(),
+                Optional.of(new Catalog.Publication(1, List.of("insert"), true, Optional.empty(), false)),
+                Optional.empty(),
+                Optional.empty(),
+                List.of());
+        return new PublicationFacts(
+                PIPELINE, catalog, Set.of(), Optional.of(new OutboxWrites(sample.events(), sample.events())));
+    }
+
+    private static Evaluator evaluator() {
+        return new Evaluator(
+                List.of(TestMonitors.target("db", "", "", List.of(), List.of())),
+                Thresholds.USUAL,
+                Duration.ofSeconds(5));
+    }
+
+    private static AlertEngine alerts() {
+        return new AlertEngine(new AlertEngine.Settings(Duration.ofMinutes(1), Map.of(), Set.of()));
+    }
+}

@@ -1,0 +1,99 @@
+package io.outboxcdc.monitor;
+
+import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.health.internal.metric.KafkaHistory;
+import io.outboxcdc.health.internal.metric.Measurements;
+import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.internal.sample.Sampler;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.sample.Sources;
+import io.outboxcdc.health.internal.state.SlotState;
+import io.outboxcdc.health.internal.verdict.AlertCondition;
+import io.outboxcdc.health.internal.verdict.Health;
+import io.outboxcdc.health.internal.verdict.HealthReport;
+import io.outboxcdc.health.internal.verdict.Stage;
+import io.outboxcdc.monitor.config.Configuration;
+import io.outboxcdc.monitor.serve.SlotSummary;
+
+import java.io.PrintStream;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+/** {@code --once}: samples for a few seconds and prints the slots. It takes no action, sends no alert and stores nothing. */
+final class SingleCheck {
+
+    private static final Duration INTERVAL = Duration.ofMillis(300);
+
+    /** Enough for a write rate, and to tell an inactive slot's growth. */
+    private static final int SAMPLES = 12;
+
+    /** Long enough to recognize a stall of a connector that stores its offsets once a minute. */
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(100);
+
+    private SingleCheck() {}
+
+    /** Returns the exit code, as {@code outboxctl status} defines it. */
+    static int run(Configuration configuration, boolean json, PrintStream out, PrintStream err) {
+        KafkaHistory kafka = new KafkaHistory();
+        Snapshot snapshot = observe(configuration, kafka, err);
+        List<AlertCondition> conditions = AlertCondition.of(
+                snapshot,
+                Measurements.of(snapshot, new Measurements.Extras(kafka)),
+                configuration.alerts().disabled(),
+                (rule, labels) -> rule.metrics().contains(Metric.LOST_ETA_SECONDS)
+                        || rule.metrics().contains(Metric.DISK_FULL_ETA_SECONDS));
+        Health verdict = Health.worst(Stream.of(
+                        snapshot.databases().stream()
+                                .map(database ->
+                                        Stage.database(database.reading()).health()),
+                        snapshot.slots().stream().map(HealthReport::ofShard),
+                        conditions.stream().map(AlertCondition::health))
+                .flatMap(part -> part));
+        List<String> errors = snapshot.databases().stream()
+                .flatMap(database ->
+                        database
+                                .reading()
+                                .reason()
+                                .map(why -> "Cannot read database " + database.name() + ": " + why)
+                                .stream())
+                .toList();
+        errors.forEach(err::println);
+        SlotTable table = new SlotTable(verdict, SlotSummary.watched(snapshot), conditions, errors);
+        out.println(json ? table.json() : table.text());
+        if (!errors.isEmpty()) {
+            return 1;
+        }
+        return switch (verdict) {
+            case HEALTHY, NOT_MONITORED -> 0;
+            case DEGRADED, FAILING -> 3;
+            case UNKNOWN -> 4;
+        };
+    }
+
+    private static Snapshot observe(Configuration configuration, KafkaHistory kafka, PrintStream err) {
+        try (Sources sources = new Sources(configuration.databases(), configuration.clusters())) {
+            Sampler sampler = new Sampler(
+                    Clock.systemUTC(), sources, configuration.databases(), configuration.thresholds(), INTERVAL);
+            Instant deadline = Instant.now().plus(LONGEST_WAIT);
+            for (int samples = 1; ; samples++) {
+                Snapshot snapshot = sampler.sample();
+                kafka.take(snapshot);
+                boolean decided = snapshot.slots().stream()
+                        .noneMatch(slot -> slot.finding().state() == SlotState.OK
+                                && slot.measures().lag().atLeast());
+                if ((decided && samples >= SAMPLES) || snapshot.time().isAfter(deadline)) {
+                    return snapshot;
+                }
+                if (samples == SAMPLES) {
+                    err.println("Waiting up to " + Words.duration(LONGEST_WAIT) + " for a slot to advance ...");
+                }
+                LockSupport.parkNanos(
+                        INTERVAL.multipliedBy(samples < SAMPLES ? 1 : 3).toNanos());
+            }
+        }
+    }
+}

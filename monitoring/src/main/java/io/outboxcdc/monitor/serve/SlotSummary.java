@@ -1,0 +1,129 @@
+package io.outboxcdc.monitor.serve;
+
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import io.outboxcdc.admin.internal.health.CommandHints;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.state.Forecast;
+import io.outboxcdc.health.internal.state.ServerFacts;
+import io.outboxcdc.health.internal.state.SlotFacts;
+import io.outboxcdc.health.internal.verdict.Health;
+import io.outboxcdc.health.internal.verdict.HealthReport;
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.LongStream;
+
+/**
+ * One slot's WAL, as the page's overview and {@code --once} show it.
+ *
+ * @param pipeline the key of its view on the page; null if it is not watched
+ * @param limitBytes {@code max_slot_wal_keep_size}, or null
+ * @param headroomBytes the WAL that can be written until the slot is lost or the disk is full; null if neither limit is known
+ * @param etaSeconds null unless retained WAL grows towards a limit
+ */
+@JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
+public record SlotSummary(
+        String database,
+        String slot,
+        @Nullable String pipeline,
+        String type,
+        String state,
+        Health health,
+        long retainedBytes,
+        @Nullable Long limitBytes,
+        @Nullable Long headroomBytes,
+        @Nullable Double etaSeconds,
+        String cause,
+        String next) {
+
+    /** The watched slots, worst first. */
+    public static List<SlotSummary> watched(Snapshot snapshot) {
+        return snapshot.slots().stream()
+                .map(slot -> of(slot, snapshot.lastKnown(slot.expected())))
+                .sorted(Comparator.comparing(SlotSummary::health)
+                        .thenComparing(row -> row.etaSeconds != null)
+                        .reversed()
+                        .thenComparing(SlotSummary::slot))
+                .toList();
+    }
+
+    /** The watched slots, then the other slots of their servers. */
+    static List<SlotSummary> all(Snapshot snapshot) {
+        List<SlotSummary> rows = new ArrayList<>(watched(snapshot));
+        Set<String> listed = new HashSet<>();
+        for (Snapshot.DatabaseStatus database : snapshot.databases()) {
+            for (ServerFacts.Holder holder : snapshot.otherHolders(database)) {
+                ServerFacts server = database.lastKnown().orElseThrow();
+                SlotFacts slot = server.allSlots().get(holder.name());
+                if (slot != null && listed.add(server.systemIdentifier() + "/" + slot.name())) {
+                    rows.add(new SlotSummary(
+                            database.name(),
+                            slot.name(),
+                            null,
+                            type(slot),
+                            slot.isLost() ? "lost" : slot.active() ? "active" : "inactive",
+                            Health.NOT_MONITORED,
+                            holder.retainedBytes(),
+                            limit(server),
+                            headroom(slot, server),
+                            null,
+                            "not watched",
+                            "Add * to the monitor's slots to watch it."));
+                }
+            }
+        }
+        return rows;
+    }
+
+    private static SlotSummary of(SlotStatus status, Optional<ServerFacts> server) {
+        ExpectedSlot expected = status.expected();
+        Optional<SlotFacts> facts = status.measures().facts();
+        return new SlotSummary(
+                expected.database(),
+                expected.slot(),
+                expected.pipelineKey(),
+                facts.map(SlotSummary::type).orElse(""),
+                status.finding().state().name(),
+                HealthReport.ofShard(status),
+                status.measures().retainedBytes(),
+                server.map(SlotSummary::limit).orElse(null),
+                facts.flatMap(slot -> server.map(known -> headroom(slot, known)))
+                        .orElse(null),
+                status.measures()
+                        .forecast()
+                        .first()
+                        .map(Forecast.Event::seconds)
+                        .orElse(null),
+                status.finding().briefCause(),
+                CommandHints.of(expected).complete(status.finding().next()));
+    }
+
+    private static String type(SlotFacts slot) {
+        return slot.slot().logical() ? "logical" : "physical";
+    }
+
+    private static @Nullable Long limit(ServerFacts server) {
+        return server.settings().maxSlotWalKeepBytes().stream()
+                .boxed()
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static @Nullable Long headroom(SlotFacts slot, ServerFacts server) {
+        if (slot.isLost()) {
+            return 0L;
+        }
+        return LongStream.concat(slot.safeWalSize().stream(), server.wal().diskFree().stream())
+                .mapToObj(bytes -> Math.max(0, bytes))
+                .min(Long::compare)
+                .orElse(null);
+    }
+}
