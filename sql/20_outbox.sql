@@ -238,7 +238,8 @@ ALTER TABLE public.outbox_slot ADD COLUMN IF NOT EXISTS owes_events boolean NOT 
     ADD COLUMN IF NOT EXISTS membership_oid oid,
     ADD COLUMN IF NOT EXISTS delivered_lsn pg_lsn,
     ADD COLUMN IF NOT EXISTS delivered_at timestamptz,
-    ADD COLUMN IF NOT EXISTS receipt jsonb;
+    ADD COLUMN IF NOT EXISTS receipt jsonb,
+    ADD COLUMN IF NOT EXISTS listed_at timestamptz;
 
 -- Audit log of outboxctl slot. Each row is written before its operation runs.
 CREATE TABLE IF NOT EXISTS public.outbox_slot_log (
@@ -330,6 +331,8 @@ COMMENT ON COLUMN public.outbox_slot.membership_oid IS
     'OID in pg_publication_rel at the last maintenance run. A change means that table outbox_oid left the publication.';
 COMMENT ON COLUMN public.outbox_slot.delivered_lsn IS
     'How far the connector had delivered when it last started or stopped. Void unless delivered_at is after registered_at.';
+COMMENT ON COLUMN public.outbox_slot.listed_at IS
+    'Equals registered_at until the connector has published the events that a recovery listed. Retention waits until then.';
 COMMENT ON COLUMN public.outbox_slot.receipt IS
     'The connector and Kafka cluster that delivered_lsn applies to, and the offsets that Kafka acknowledged. '
     'The connector checks that Kafka still has them.';

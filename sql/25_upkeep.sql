@@ -387,6 +387,7 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $behind$
                     THEN 'is no logical slot of this database'
                 WHEN s.wal_status = 'lost' THEN 'is lost'
                 WHEN r.owes_events THEN 'has a replay pending'
+                WHEN r.listed_at = r.registered_at THEN 'has not published its recovery list'
                 WHEN public.outbox_lacks_events(r.slot_name) THEN 'has events that the audit found missing from Kafka'
                 WHEN wanted > coalesce(s.confirmed_flush_lsn, '0/0') THEN
                     format('has confirmed %s, not yet %s', coalesce(s.confirmed_flush_lsn, '0/0'), wanted)

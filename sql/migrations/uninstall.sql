@@ -25,7 +25,7 @@ DECLARE
         'outbox_waiting', 'outbox_held', 'outbox_hold_schema', 'outbox_hold_reader', 'outbox_hold_decision',
         'outbox_shard', (parse_ident('public.outbox_relay'))[2],
         'outbox_audit_state', 'outbox_audit_mark', 'outbox_audit_event',
-        'outbox_dead_letter', 'outbox_origin', 'outbox_server_offset'];
+        'outbox_dead_letter', 'outbox_origin', 'outbox_recovery', 'outbox_recovery_page', 'outbox_server_offset'];
     routines constant text[] := ARRAY[
         'public.outbox_adopt', 'public.outbox_refuse', 'public.outbox_event_is_legal', 'public.outbox_lock',
         'public.outbox_read_settings', 'public.outbox_installed_settings', 'public.outbox_record_script',
@@ -36,6 +36,7 @@ DECLARE
         'public.outbox_audits', 'public.outbox_replay_count', 'public.outbox_show_partition',
         'public.outbox_make_partitions', 'public.outbox_close_partition', 'public.outbox_detach_partition',
         'public.outbox_reduce_partition', 'public.outbox_drop_partitions', 'public.outbox_note_kept', 'public.outbox_maintain',
+        'public.outbox_recovery_open', 'public.outbox_recovery_rows', 'public.outbox_recovery_end',
         'public.outbox_guard_publication', 'public.outbox_emit', 'public.outbox_shard_of', 'public.outbox_wake_relays'];
     events constant regclass := to_regclass('public.outbox');
     has_registry constant boolean := EXISTS (SELECT FROM pg_attribute
@@ -147,7 +148,8 @@ BEGIN
         WHERE conname IN ('outbox_event_legal', 'outbox_sealed')
           AND refobjid IN (to_regproc('public.outbox_event_is_legal'), to_regproc('public.outbox_refuse'))
         UNION ALL
-        SELECT CASE relkind WHEN 'v' THEN 10 ELSE 11 END, format('DROP %s %s', CASE relkind WHEN 'v' THEN 'VIEW' ELSE 'TABLE' END, oid::regclass)
+        SELECT CASE WHEN relkind = 'v' OR relname = 'outbox_recovery_page' THEN 10 ELSE 11 END,
+            format('DROP %s %s', CASE relkind WHEN 'v' THEN 'VIEW' ELSE 'TABLE' END, oid::regclass)
         FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relname = ANY (relations) AND relowner = 'outbox_owner'::regrole
           AND NOT (relname IN ('outbox_partition', 'outbox_upkeep') AND EXISTS (SELECT FROM pg_partitioned_table WHERE partrelid = events))
         UNION ALL

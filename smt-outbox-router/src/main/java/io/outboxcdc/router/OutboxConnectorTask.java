@@ -27,6 +27,7 @@ import io.outboxcdc.router.internal.connector.offset.CommitThrottle;
 import io.outboxcdc.router.internal.connector.offset.CommittedOffset;
 import io.outboxcdc.router.internal.connector.offset.EngineOffsets;
 import io.outboxcdc.router.internal.connector.offset.SlotConfirmer;
+import io.outboxcdc.router.internal.connector.recovery.ListPublisher;
 import io.outboxcdc.router.internal.connector.tuning.IdentityRecord;
 import io.outboxcdc.router.internal.connector.tuning.StreamTuning;
 import io.outboxcdc.router.internal.smt.decode.Envelope;
@@ -57,6 +58,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     private volatile Optional<StreamTuning> tuning = Optional.empty();
     private volatile Optional<ShutdownWatch> shutdown = Optional.empty();
     private volatile Optional<SlotConfirmer> confirmer = Optional.empty();
+    private volatile Optional<ListPublisher> list = Optional.empty();
     private volatile Map<String, String> sourcePartition = Map.of();
     private volatile boolean exactlyOnce;
     private volatile boolean startChecked;
@@ -97,7 +99,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         shutdown = Optional.of(ShutdownWatch.start(config, started));
         confirmer = Optional.of(new SlotConfirmer(
                 config.getString(PostgresConnectorConfig.SLOT_NAME),
-                () -> continuity.confirmable(committedOffset()),
+                this::confirmableOffset,
                 offset -> started.commitOffset(sourcePartition, offset)));
         return started;
     }
@@ -145,6 +147,8 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
                 settings, postgres, snapshotter, () -> committed.loaded(offsetAtStart()), offsetLabels);
         StreamSettings stream = StreamSettings.of(settings, postgres);
         link.start(stream, settings.asMap(), start, exactlyOnce);
+        list.ifPresent(ListPublisher::close);
+        list = ListPublisher.start(stream, postgres, sourcePartition, start);
         if (continuity.lacksReceipt() && engine.isEmpty()) {
             disabled.add(Safeguard.KAFKA_RECEIPT, "the task cannot record Kafka's acknowledgements in the database");
         } else {
@@ -175,6 +179,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         } finally {
             tuning.ifPresent(StreamTuning::stop);
             shutdown.ifPresent(ShutdownWatch::stop);
+            list.ifPresent(ListPublisher::close);
             link.stop();
             continuity.stop();
         }
@@ -198,7 +203,12 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         if (!undelivered.isEmpty()) {
             commits.recordsPolled();
         }
-        return IdentityRecord.copiesOf(undelivered, offset -> disabled.labelled(continuity.labelled(offset)));
+        return IdentityRecord.copiesOf(undelivered, this::labelled);
+    }
+
+    private Map<String, ?> labelled(Map<String, ?> offset) {
+        Map<String, ?> labelled = disabled.labelled(continuity.labelled(offset));
+        return list.isPresent() ? list.get().positioned(offset, labelled) : labelled;
     }
 
     /** With exactly-once, Connect calls this after the commit. A dropped record has no metadata, and its offset was not stored. */
@@ -231,6 +241,12 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         continuity.recordPosition();
     }
 
+    private Map<String, ?> confirmableOffset() {
+        Map<String, ?> offset = committedOffset();
+        list.ifPresent(publisher -> publisher.committed(offset));
+        return continuity.confirmable(offset);
+    }
+
     private Map<String, ?> committedOffset() {
         if (exactlyOnce) {
             return committed.latest();
@@ -251,6 +267,9 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     private List<SourceRecord> readStream() throws InterruptedException {
         shutdown.ifPresent(ShutdownWatch::polled);
         try {
+            if (list.filter(ListPublisher::hasMore).isPresent()) {
+                return list.get().poll();
+            }
             return continuity.undelivered(tuning.isPresent() ? tuning.get().poll() : super.doPoll());
         } catch (RuntimeException e) {
             throw errors.classify(StreamErrors.retriableIfNotReady(e));

@@ -49,6 +49,14 @@ record RecoveryReport(CommandOutput output) {
         plan.rehearsal().ifPresent(rehearsal -> {
             report.replay(
                     rehearsal, Optional.of(planned.topics()), plan.options().maxWritePause());
+            planned.whyNotListed()
+                    .ifPresent(
+                            reason -> output.say(TerminalText.line("  Rows are reinserted, because " + reason + ".")));
+            output.put("method", plan.lists() ? "list" : "reinsert");
+            rehearsal
+                    .reinsertion()
+                    .ifPresent(effects ->
+                            output.put("estimated_wal_bytes", effects.wal().bytes()));
             rehearsal.older().ifPresent(rows -> output.say("  " + rows.message()));
             plan.losses().forEach(loss -> output.say("  Possible loss (needs --accept-loss): " + loss + "."));
             output.put("planned", rehearsal.events());

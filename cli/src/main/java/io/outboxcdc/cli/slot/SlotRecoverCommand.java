@@ -20,6 +20,7 @@ import io.outboxcdc.operations.slot.RecoveryPlanner;
 import io.outboxcdc.operations.slot.RecoveryService;
 import io.outboxcdc.operations.slot.RecoverySession;
 import io.outboxcdc.operations.slot.RecoveryTarget;
+import io.outboxcdc.operations.slot.ResumedTask;
 import io.outboxcdc.operations.slot.SlotChange;
 import io.outboxcdc.operations.slot.SlotConnector;
 import io.outboxcdc.operations.slot.SlotRecovery;
@@ -171,26 +172,30 @@ final class SlotRecoverCommand extends PipelineCommand {
         }
         SlotChange.refuse(planner.target().slot(), plan.refusals());
         confirmation.require();
-        SlotRecovery recovery = new SlotRecovery(planner, output::say);
-        Optional<SlotReplay.Result> replay = recovery.apply(plan);
+
+        Optional<SlotReplay.Result> replay = new SlotRecovery(planner, output::say).apply(planned);
         plan.losses()
                 .forEach(loss ->
                         output.say("warning: the verification does not cover this accepted loss: " + loss + "."));
         report.openFindings(planner.audit());
-        output.say("Verifying.");
-        if (!recovery.awaitTask()) {
+        ResumedTask task = new ResumedTask(planner);
+        if (!task.awaitStart()) {
             output.say(
-                    recovery.undoneResume()
+                    task.undoneResume()
                             .orElse(
                                     "The task is not reading the slot yet, so delivery cannot be verified. Run outboxctl doctor."));
             return report.undecided(replay);
         }
+        if (task.awaitList() && plan.lists()) {
+            replay.ifPresent(result -> output.say(result.summary()));
+        }
+        output.say("Verifying.");
         VerifyReport findings = new VerifyReport();
         VerifyResult result = planner.verify(findings);
         if (!plan.action().replays()) {
             report.checkpoint(planner.checkpoints());
         }
-        recovery.undoneResume().ifPresent(output::say);
+        task.undoneResume().ifPresent(output::say);
         return report.verified(planner.target(), replay, result, findings);
     }
 

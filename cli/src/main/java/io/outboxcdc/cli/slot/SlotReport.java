@@ -10,9 +10,9 @@ import io.outboxcdc.health.internal.state.DebeziumServerAdvice;
 import io.outboxcdc.operations.replay.OtherSlots;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.slot.Loss;
+import io.outboxcdc.operations.slot.Rehearsal;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotOperation;
-import io.outboxcdc.operations.slot.SlotReplay;
 
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -80,7 +80,7 @@ record SlotReport(PrintWriter out, String name, boolean debeziumServer) {
     }
 
     /** Prints the planned replay. If no topics were read, it includes delivered events. */
-    void replay(SlotReplay.Rehearsal rehearsal, Optional<List<String>> topics, Duration maxWritePause) {
+    void replay(Rehearsal rehearsal, Optional<List<String>> topics, Duration maxWritePause) {
         List<ReplayQueue.Refusal> refused = rehearsal.refused();
         out.println("  Replays " + Words.count(rehearsal.events(), "event")
                 + topics.map(SlotReport::which)
@@ -105,16 +105,12 @@ record SlotReport(PrintWriter out, String name, boolean debeziumServer) {
         if (!rehearsal.otherSlots().isEmpty()) {
             out.println("  " + OtherSlots.warning(rehearsal.otherSlots(), false));
         }
-        List<String> referenced = rehearsal.sideEffects().referencedTables();
-        out.println("  Writers wait at most " + maxWritePause.toSeconds() + " s"
-                + (referenced.isEmpty()
-                        ? ", at the end of the replay."
-                        : TerminalText.line(". Because of a foreign key, the outbox and "
-                                + String.join(", ", referenced) + " are locked for the whole replay.")));
         rehearsal
-                .sideEffects()
-                .hooks()
-                .forEach(hook -> out.println("  The replay runs " + TerminalText.line(hook) + "."));
+                .reinsertion()
+                .ifPresentOrElse(
+                        effects -> reinsertion(effects, maxWritePause),
+                        () -> out.println(
+                                "  The connector reads them from the outbox. No row changes, and writers do not wait."));
         if (!rehearsal.byCommit()) {
             out.println(
                     "  track_commit_timestamp is off, so they are ordered by creation time, or without one by generated id or transaction id."
@@ -128,6 +124,22 @@ record SlotReport(PrintWriter out, String name, boolean debeziumServer) {
                     .limit(MAX_REFUSALS)
                     .forEach(event -> out.println("    " + TerminalText.line(event.id() + ": " + event.reason())));
         }
+    }
+
+    private void reinsertion(Rehearsal.Reinsertion effects, Duration maxWritePause) {
+        out.println("  "
+                + effects.wal()
+                        .refusal()
+                        .orElse("Writes about " + Words.bytes(effects.wal().bytes()) + " of WAL."));
+        List<String> referenced = effects.sideEffects().referencedTables();
+        out.println("  Writers wait at most " + maxWritePause.toSeconds() + " s"
+                + (referenced.isEmpty()
+                        ? ", at the end of the replay."
+                        : TerminalText.line(". Because of a foreign key, the outbox and "
+                                + String.join(", ", referenced) + " are locked for the whole replay.")));
+        effects.sideEffects()
+                .hooks()
+                .forEach(hook -> out.println("  The replay runs " + TerminalText.line(hook) + "."));
     }
 
     private static String which(List<String> topics) {

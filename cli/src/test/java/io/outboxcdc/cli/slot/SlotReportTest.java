@@ -4,11 +4,12 @@ import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.SideEffects;
 import io.outboxcdc.operations.replay.Skipped;
+import io.outboxcdc.operations.replay.WalEstimate;
 import io.outboxcdc.operations.slot.Loss;
+import io.outboxcdc.operations.slot.Rehearsal;
 import io.outboxcdc.operations.slot.RemovedRecords;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotOperation;
-import io.outboxcdc.operations.slot.SlotReplay;
 import org.junit.jupiter.api.Test;
 
 import java.io.PrintWriter;
@@ -57,16 +58,18 @@ class SlotReportTest {
     @Test
     void oneEventIsCountedInTheSingular() {
         StringWriter text = new StringWriter();
-        SlotReplay.Rehearsal one = new SlotReplay.Rehearsal(
+        Rehearsal one = new Rehearsal(
                 1,
                 0,
-                List.of(new ReplayQueue.Refusal("7", "a check")),
                 true,
                 new RemovedRecords.Counts(1, 1),
-                new SideEffects(List.of(), List.of()),
                 List.of(new Skipped(Skipped.Reason.HELD, 1, List.of("8"))),
-                List.of(),
-                Optional.empty());
+                Optional.empty(),
+                Optional.of(new Rehearsal.Reinsertion(
+                        List.of(new ReplayQueue.Refusal("7", "a check")),
+                        new SideEffects(List.of(), List.of()),
+                        List.of(),
+                        new WalEstimate(9000, -1, 0))));
 
         new SlotReport(new PrintWriter(text), "outbox")
                 .replay(one, Optional.of(List.of("orders")), Duration.ofSeconds(10));

@@ -1,5 +1,9 @@
 package io.outboxcdc.it.faults;
 
+
+import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.it.fixture.Outboxctl;
+
 import io.outboxcdc.it.sql.LimitAdvice;
 import io.outboxcdc.it.sql.PostgresVersion;
 import io.outboxcdc.it.sql.SmallWalVolume;
@@ -51,12 +55,8 @@ class FullDiskIT {
         volume.close();
     }
 
-    /**
-     * The monitor does all that it may meanwhile. Beside another stack, the recovery takes so long that the events written
-     * during it make the replay's WAL exceed the limit.
-     */
-    @Tag("alone")
-    @ParameterizedTest
+    /** The monitor does all that it may meanwhile. */
+@ParameterizedTest
     @EnumSource(Profile.class)
     void withTheLimitThatTheMonitorAdvisesTheDatabaseStaysUpAndTheEventsAreReplayed(Profile profile) throws Exception {
         try (TestServer server = start();
@@ -64,7 +64,7 @@ class FullDiskIT {
                 SlotMonitor monitor = watch(stack);
                 Trial trial = stack.trial("disk full of WAL, with a limit")) {
             server.run(LimitAdvice.of(monitor).toArray(String[]::new));
-            String since = SlotRecovery.now(stack);
+            
             stack.awaitConfirmed();
 
             trial.fault(() -> {
@@ -76,7 +76,7 @@ class FullDiskIT {
                             .equals("lost");
                 });
                 stack.broker().start();
-                SlotRecovery.perform(stack, since);
+                Outboxctl.startWith(TestStacks.environment(stack.stack()), "slot", "recover", "--yes").expect(0, LONG_ENOUGH);
             });
 
             assertThat(trial.finish()).matches(Outcome::keepsThePromise);

@@ -23,6 +23,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("full")
 class SlotRecoverIT extends OperatedPipeline {
     private static final String NAME = "outbox";
+    private static final String CREATE_SLOT = "SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')";
 
     @BeforeAll
     static void deploy() {
@@ -88,7 +89,7 @@ class SlotRecoverIT extends OperatedPipeline {
         dropSlot(NAME, NAME);
         UUID skipped = outbox.insert(OutboxRow.of("skipped"));
         // Registering a new slot without a replay makes the task accept the gap.
-        outbox.execute("SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
+        outbox.execute(CREATE_SLOT);
         outbox.execute("UPDATE outbox_slot SET registered_lsn = pg_current_wal_lsn(), registered_at = now()");
         pipeline.stack().connect().deleteOffsets(NAME);
         pipeline.stack().connect().resume(NAME);
@@ -100,12 +101,25 @@ class SlotRecoverIT extends OperatedPipeline {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Stopping", "Deleting", "Recreating", "Reinserting", "Advancing", "Replayed", "Verifying"})
-    void aRerunCompletesAKilledRecovery(String step) throws Exception {
+    @ValueSource(strings = {"Stopping", "Listing", "Recreating", "Completing", "Replacing", "Resuming", "Verifying"})
+    void aRerunCompletesAKilledListing(String step) throws Exception {
+        assertRerunCompletes(step, false);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Reinserting", "Advancing", "Replayed", "Deleting"})
+    void aRerunCompletesAKilledReinsertion(String step) throws Exception {
+        assertRerunCompletes(step, true);
+    }
+
+    private static void assertRerunCompletes(String step, boolean usableSlot) throws Exception {
         OutboxRow row = OutboxRow.of(step);
         UUID before = delivered(row);
         dropSlot(NAME, NAME);
         UUID missing = outbox.insert(row);
+        if (usableSlot) {
+            outbox.execute(CREATE_SLOT);
+        }
         Outboxctl killed = Outboxctl.spawn(environment(), "slot", "recover", "--yes");
         killed.awaitLine("^" + step, SOON);
         killed.signal("KILL");
@@ -123,10 +137,11 @@ class SlotRecoverIT extends OperatedPipeline {
         UUID before = delivered(OutboxRow.of("resumed"));
         dropSlot(NAME, NAME);
         UUID missing = outbox.insert(OutboxRow.of("resumed"));
+        outbox.execute(CREATE_SLOT);
         Outboxctl recovery;
         try (Connection writer = pipeline.stack().postgres().connect();
                 Statement statement = writer.createStatement()) {
-            // Holds the recovery between the creation of the slot and the replay.
+            // Holds the recovery before it reinserts the row.
             statement.execute("BEGIN; LOCK outbox IN ROW EXCLUSIVE MODE");
             recovery = Outboxctl.startWith(environment(), "slot", "recover", "--yes");
             await().atMost(SOON)

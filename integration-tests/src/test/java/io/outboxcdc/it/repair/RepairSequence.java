@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 final class RepairSequence {
     private static final int STEPS = 14;
     private static final List<String> RECOVERY_STEPS =
-            List.of("Stopping", "Recreating", "Reinserting", "Advancing", "Deleting", "Resuming");
+            List.of("Stopping", "Listing", "Recreating", "Completing", "Replacing", "Resuming");
 
     private final RepairPipeline pipeline;
     private final long seed;

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.operations.slot.OlderRows;
+import io.outboxcdc.operations.slot.Rehearsal;
 import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.operations.slot.SlotReplay;
 import io.outboxcdc.operations.table.OutboxTables;
@@ -42,7 +43,7 @@ class RecoveryOfAbsentRowsIT extends EachPostgresVersion {
                 INSERT + "VALUES ('order', 'a', '0', '" + headers + "')",
                 INSERT + "SELECT 'order', 'a', '1', '{\"public\": \"y\"}' FROM generate_series(1, 2000)");
 
-        SlotReplay.Rehearsal plan = rehearse(
+        Rehearsal plan = rehearse(
                 shop,
                 Map.of(
                         "transforms",
@@ -103,7 +104,7 @@ class RecoveryOfAbsentRowsIT extends EachPostgresVersion {
             database.apply();
         }
 
-        SlotReplay.Rehearsal plan = rehearse(database, Map.of());
+        Rehearsal plan = rehearse(database, Map.of());
 
         assertThat(plan.events()).isOne();
         assertThat(plan.older()).isEmpty();
@@ -147,7 +148,7 @@ class RecoveryOfAbsentRowsIT extends EachPostgresVersion {
     }
 
     /** Kafka has the events with the payload 1. */
-    private static SlotReplay.Rehearsal rehearse(TestDatabase shop, Map<String, String> overrides) throws SQLException {
+    private static Rehearsal rehearse(TestDatabase shop, Map<String, String> overrides) throws SQLException {
         Map<String, String> settings = ConnectorVariant.shipped("outbox-connector.json");
         settings.putAll(overrides);
         try (Connection connection = shop.connect()) {

@@ -2,6 +2,7 @@ package io.outboxcdc.it.sql;
 
 import io.outboxcdc.operations.delivery.TopicCleanup;
 import io.outboxcdc.operations.delivery.TopicCleanup.Compaction;
+import io.outboxcdc.operations.slot.Rehearsal;
 import io.outboxcdc.operations.slot.RemovedRecords;
 import io.outboxcdc.operations.slot.SlotReplay;
 import io.outboxcdc.operations.table.OutboxTables;
@@ -65,7 +66,7 @@ class RedeliveryOfRemovedRecordsIT extends EachPostgresVersion {
                     contiguous,
                     RemovedRecords.Mode.MANUAL));
 
-            SlotReplay.Rehearsal plan = redelivery.rehearse(Instant.EPOCH);
+            Rehearsal plan = redelivery.rehearse(Instant.EPOCH);
 
             assertThat(plan.removed()).isEqualTo(new RemovedRecords.Counts(delivered, uncertain));
             assertThat(plan.events()).isEqualTo(replayed);

@@ -120,7 +120,7 @@ public final class Audit {
         } else {
             Optional<Mark> due = due(connection, history);
             Optional<String> obstacle =
-                    due.isEmpty() ? Optional.empty() : due.get().obstacle(connection, name);
+                    due.isEmpty() ? Optional.empty() : due.get().obstacle(connection, name, scope.ids());
             Optional<Window> window = Optional.empty();
             if (due.isPresent() && obstacle.isEmpty()) {
                 window = Optional.of(Window.of(history, due.get(), scope.bytes(connection) <= smallTableBytes));

@@ -1,8 +1,11 @@
 package io.outboxcdc.operations.audit;
 
 import io.outboxcdc.admin.catalog.ShardReader;
+import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.AuditFacts;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.listing.UnfinishedList;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -74,16 +77,27 @@ record Mark(long xid, Instant time, String server, Optional<String> closedAt) {
     }
 
     /** What the audit must wait for before it compares the rows up to this mark; empty if they are all confirmed. */
-    Optional<String> obstacle(Connection connection, String pipeline) throws SQLException {
+    Optional<String> obstacle(Connection connection, String pipeline, List<TableId> outboxes) throws SQLException {
         if (closedAt.isEmpty()) {
             return Optional.of(AuditFacts.WAITING + "an open write transaction"
                     + String.join("", Sql.texts(connection, OLDEST_WRITER)));
         }
         for (String slot : new ShardReader(connection).slots(List.of(pipeline))) {
-            if (!Sql.isTrue(connection, CONFIRMED, closedAt.get(), slot)) {
+            if (!Sql.isTrue(connection, CONFIRMED, closedAt.get(), slot)
+                    || isBeingRecovered(connection, slot, outboxes)) {
                 return Optional.of(AuditFacts.WAITING + "slot " + slot);
             }
         }
         return Optional.empty();
+    }
+
+    /** A new slot starts after the events that its recovery has yet to deliver. Those of an abandoned recovery are missing. */
+    private static boolean isBeingRecovered(Connection connection, String slot, List<TableId> outboxes)
+            throws SQLException {
+        // The lock is read first, because a recovery completes its list before it releases the lock.
+        boolean running = AdvisoryLock.slotRecovery(slot).isHeld(connection);
+        return UnfinishedList.find(connection, outboxes, slot)
+                .filter(list -> list.complete() ? !list.passed() : running)
+                .isPresent();
     }
 }

@@ -1,5 +1,7 @@
 package io.outboxcdc.operations.redrive;
 
+import io.outboxcdc.operations.replay.WalEstimate;
+
 import io.outboxcdc.admin.catalog.ShardReader;
 import io.outboxcdc.admin.deadletter.DeadLetter;
 import io.outboxcdc.admin.internal.jdbc.Sql;
@@ -24,6 +26,8 @@ public final class Redrive {
 
     /** A query for the ids of the redriven events. */
     public static final String IDS = "SELECT event_id FROM plan WHERE outcome = 'REDRIVE'";
+
+    private static final String PLANNED_ROWS = "(SELECT from_relid, place FROM plan WHERE outcome = 'REDRIVE') AS planned";
 
     private static final int SIZE = 2_000;
 
@@ -73,6 +77,7 @@ public final class Redrive {
         if (!start.isEmpty()) {
             notes.accept(start.note());
         }
+        WalEstimate.requireRoom(source.connection(), PLANNED_ROWS, SIZE, slots);
         return planner.summary();
     }
 

@@ -58,6 +58,7 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
         queue.skipIf(Skipped.Reason.DEAD_LETTER, "(target, id) IN (TABLE unresolved)");
         queue.markDiscarded();
         List<Skipped> skipped = Skipped.remove(connection, queue);
+        WalEstimate.requireRoom(connection, queue.table(), plan.batchSize(), slots);
         Sql.execute(connection, PLAN.formatted(RowOrder.COLUMNS, queue.table()));
         Sql.execute(connection, "CREATE INDEX ON planned (number)");
         long events = queue.size();

@@ -15,23 +15,47 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
 /**
- * The rows to replay, in a temporary table of the current transaction. A row's own columns are stored as one record
+ * The rows to replay, in a temporary table. A row's own columns are stored as one record
  * literal, so tables of any shape share one order and no column name can clash. Not thread-safe.
  */
 public final class ReplayQueue {
     /** An event that the outbox no longer accepts, and the constraint that rejects it. */
     public record Refusal(String id, String reason) {}
 
-    private static final String TABLE = "replay_queue";
+    /** The queue of the current transaction. */
+    static final String TABLE = "replay_queue";
 
     private static final String CREATE = """
-            CREATE TEMPORARY TABLE replay_queue (target int, id text, ambiguous_id boolean, aggregate_type text, aggregate_id text,
-                created_at timestamptz, committed timestamptz, written timestamptz, serial bigint, nth bigint, place tid,
-                from_relid oid, commit_time timestamptz, replays int, data text, refusal text,
-                turn bigint, first_place tid, first_xact xid, row_xact xid, row_key uuid, restored boolean) ON COMMIT DROP""";
+            CREATE TEMPORARY TABLE %s (
+                target int,              -- the index of the outbox
+                id text,                 -- as in the id header
+                ambiguous_id boolean,    -- another outbox can have the same id
+                aggregate_type text,
+                aggregate_id text,
+                replays int,             -- see ReplayCount
+                -- The stored row.
+                from_relid oid,          -- its table or partition
+                place tid,
+                row_xact xid,
+                row_time timestamptz,    -- its creation time
+                commit_time timestamptz, -- NULL if the server does not know it
+                row_key uuid,            -- its key in RowOrigins
+                -- The original position of the event: see RowOrder.
+                turn bigint, committed timestamptz, written timestamptz, serial bigint, nth bigint, first_place tid, first_xact xid,
+                restored boolean,        -- that position comes from RowOrigins
+                -- The row to insert.
+                created_at timestamptz,
+                data text,
+                refusal text             -- why it is skipped
+            )""";
+
+    private static final String SELECT = """
+            INSERT INTO %s (target, id, ambiguous_id, aggregate_type, aggregate_id, created_at, replays, refusal, row_key, from_relid, %s)
+            %s""";
 
     /** Loads the queued rows' values. It compares the id too, in case a physical position was reused since the row was selected. */
     private static final String LOAD = """
@@ -40,73 +64,50 @@ public final class ReplayQueue {
             WHERE event.relid = replay_queue.from_relid AND event.place = replay_queue.place AND event.id IS NOT DISTINCT FROM replay_queue.id""";
 
     /**
-     * Raises each row's {@code created_at} to that of the earlier events of its aggregate. Replayed rows share one commit, so a
-     * later replay orders them by this column. Future times are not propagated, because retention would keep every row that has
-     * one.
-     */
-    private static final String KEEP_TIMES_IN_ORDER = """
-            UPDATE replay_queue SET created_at = earlier.latest
-            FROM (SELECT ctid AS at, max(created_at) FILTER (WHERE created_at <= statement_timestamp())
-                    OVER (PARTITION BY aggregate_type, aggregate_id ORDER BY %s) AS latest FROM replay_queue) AS earlier
-            WHERE replay_queue.ctid = earlier.at AND replay_queue.created_at < earlier.latest""".formatted(RowOrder.COLUMNS);
-
-    /**
-     * Makes the primary keys distinct. A partitioned outbox accepts an id twice, but not with the same time. Later rows shift
-     * along and keep their order.
-     */
-    private static final String KEEP_KEYS_APART = """
-            UPDATE replay_queue SET created_at = replay_queue.created_at + moved.steps * interval '1 microsecond'
-            FROM (SELECT at, count(*) FILTER (WHERE repeats) OVER (PARTITION BY created_at ORDER BY %1$s) AS steps
-                FROM (SELECT ctid AS at, created_at, %1$s,
-                    row_number() OVER (PARTITION BY target, id, created_at ORDER BY %1$s) > 1 AS repeats FROM replay_queue) AS event) AS moved
-            WHERE replay_queue.ctid = moved.at AND moved.steps > 0""".formatted(RowOrder.COLUMNS);
-
-    /** Deletes the original rows. If they stayed, the next repair would take their copies for a writer's retries. */
-    private static final String DELETE =
-            "DELETE FROM %s AS event USING replay_queue WHERE event.tableoid = replay_queue.from_relid AND event.ctid = replay_queue.place";
-
-    /**
-     * Deletes the queued rows in order, with one statement each. Even a rolled-back deletion overwrites a row's command number
-     * ({@code cmin}), which orders rows with equal times. Rows of partitions are left to {@link #DELETE}, because each statement
-     * would visit every partition.
-     */
-    private static final String DELETE_IN_ORDER = """
-            <<replay>> DECLARE
-                queued tid;
-            BEGIN
-                FOR queued IN SELECT place FROM replay_queue WHERE from_relid = %s::regclass ORDER BY %s LOOP
-                    DELETE FROM ONLY %s AS event WHERE event.ctid = replay.queued;
-                END LOOP;
-            END""";
-
-    private static final String ANY_LEFT =
-            "SELECT count(*) > 0 FROM %s AS event JOIN replay_queue ON event.tableoid = replay_queue.from_relid AND event.ctid = replay_queue.place";
-
-    /**
      * Marks the rows of discarded events. It excludes a row written after the discard, which is a new attempt, and rows that
      * share an id, which a dead letter cannot tell apart.
      */
     private static final String MARK_DISCARDED = """
-            UPDATE replay_queue SET refusal = 'DISCARDED' FROM %1$s AS letter
-            WHERE letter.state = 'discarded' AND letter.event_id = replay_queue.id
+            UPDATE %3$s AS queued SET refusal = 'DISCARDED' FROM %1$s AS letter
+            WHERE letter.state = 'discarded' AND letter.event_id = queued.id
                 AND target = ? AND age(letter.xmin) BETWEEN 0 AND age(row_xact)
-                AND replay_queue.id NOT IN (SELECT id FROM (%2$s) AS every_row GROUP BY id HAVING count(*) > 1)""";
+                AND queued.id NOT IN (SELECT id FROM (%2$s) AS every_row GROUP BY id HAVING count(*) > 1)""";
 
     private final Connection connection;
+    private final String name;
     private final List<MappedTable> outboxes;
     private final List<EventTable> sources;
     private final QueuePositions positions;
     private final List<RowWriter> writers = new ArrayList<>();
+    private boolean savesPositions = true;
 
     /** Creates an empty queue, once per transaction. */
     public ReplayQueue(Connection connection, List<MappedTable> outboxes) throws SQLException {
-        this.connection = connection;
-        this.outboxes = outboxes;
-        this.sources = EventTable.all(connection, outboxes);
-        this.positions = new QueuePositions(connection, outboxes, TABLE);
+        this(connection, outboxes, TABLE);
         // Fail rather than skip the rows that a policy hides.
         Sql.execute(connection, "SET LOCAL row_security = off");
-        Sql.execute(connection, CREATE);
+        Sql.execute(connection, CREATE.formatted(name) + " ON COMMIT DROP");
+    }
+
+    private ReplayQueue(Connection connection, List<MappedTable> outboxes, String name) throws SQLException {
+        this.connection = connection;
+        this.name = name;
+        this.outboxes = outboxes;
+        this.sources = EventTable.all(connection, outboxes);
+        this.positions = new QueuePositions(connection, outboxes, name);
+    }
+
+    /** Creates or replaces a queue that outlasts the transaction. Its rows can be selected and ordered, but not loaded or moved. */
+    public static ReplayQueue ofSession(Connection connection, List<MappedTable> outboxes, String name)
+            throws SQLException {
+        Sql.execute(connection, "DROP TABLE IF EXISTS pg_temp." + name + "; " + CREATE.formatted(name));
+        return new ReplayQueue(connection, outboxes, name).withoutSaving();
+    }
+
+    /** Selects faster from now on, for a caller that never calls {@link #savePositions}. */
+    public ReplayQueue withoutSaving() {
+        savesPositions = false;
+        return this;
     }
 
     /** Adds the rows that match each table's condition, without their payloads. */
@@ -118,27 +119,28 @@ public final class ReplayQueue {
     void select(Function<RowOrder, String> condition, Function<MappedTable, String> refusal) throws SQLException {
 
         boolean idsMayClash = MappedTable.idsMayClash(outboxes);
+        List<String> queries = new ArrayList<>();
         for (EventTable source : sources) {
             MappedTable outbox = source.outbox();
             RowOrder order = positions.order(outbox, source.reduced());
-            Sql.execute(
-                    connection,
-                    ("INSERT INTO replay_queue (target, id, ambiguous_id, aggregate_type, aggregate_id, created_at, %s, from_relid, replays, refusal)"
-                                    + " SELECT %s, %s, %s, %s, %s, %s, %s, tableoid, %s, %s FROM %s AS event WHERE %s")
+            queries.add(
+                    "SELECT %s, %s, %s, %s, %s, (%s)::timestamptz, %s, %s, %s, tableoid, %s FROM %s AS event WHERE %s"
                             .formatted(
-                                    RowOrder.VALUES,
                                     outboxes.indexOf(outbox),
                                     outbox.idText(),
                                     idsMayClash && !outbox.hasUuids(),
                                     outbox.text(ColumnRole.AGGREGATE_TYPE),
                                     outbox.text(ColumnRole.KEY),
                                     source.newCreatedAt(),
-                                    order.values(),
                                     ReplayCount.of(outbox),
                                     refusal.apply(outbox),
+                                    savesPositions ? order.key() : order.keyIfRepaired(),
+                                    order.values(),
                                     source.name(),
                                     condition.apply(order)));
         }
+        // One statement reads all tables in one snapshot.
+        Sql.execute(connection, SELECT.formatted(name, RowOrder.VALUES, String.join(" UNION ALL ", queries)));
         positions.restore();
     }
 
@@ -149,7 +151,7 @@ public final class ReplayQueue {
 
     /** Marks the rows that meet a condition, for {@link Skipped#remove}. */
     public void skipIf(Skipped.Reason reason, String condition) throws SQLException {
-        Sql.execute(connection, "UPDATE replay_queue SET refusal = ? WHERE " + condition, reason.name());
+        Sql.execute(connection, "UPDATE " + name + " SET refusal = ? WHERE " + condition, reason.name());
     }
 
     /** Sets {@code refusal} for the events whose dead letters an operator has discarded. */
@@ -162,7 +164,8 @@ public final class ReplayQueue {
                         MARK_DISCARDED.formatted(
                                 journal.table().sql(),
                                 idsAmong("SELECT event_id FROM "
-                                        + journal.table().sql() + " WHERE state = 'discarded'")),
+                                        + journal.table().sql() + " WHERE state = 'discarded'"),
+                                name),
                         outboxes.indexOf(outbox));
             }
         }
@@ -222,27 +225,17 @@ public final class ReplayQueue {
 
     /** Deletes the loaded rows and reinserts them in their order. */
     public void move() throws SQLException {
-        for (EventTable source : sources) {
-            delete(source.name());
-        }
-        Sql.execute(connection, KEEP_TIMES_IN_ORDER);
-        Sql.execute(connection, KEEP_KEYS_APART);
-        RowWriter.write(connection, TABLE, writers);
+        move(count -> {});
     }
 
-    private void delete(String table) throws SQLException {
-        Sql.execute(
-                connection,
-                "DO " + Sql.literal(DELETE_IN_ORDER.formatted(Sql.literal(table), RowOrder.COLUMNS, table)));
-        Sql.execute(connection, DELETE.formatted(table));
-        if (Sql.isTrue(connection, ANY_LEFT.formatted(table))) {
-            throw new SQLException("a trigger or rule on " + table + " skipped the deletion of a row to replay");
-        }
+    /** Like {@link #move()}. {@code progress} takes the number of rows reinserted so far. */
+    public void move(LongConsumer progress) throws SQLException {
+        new RowMover(connection, sources, writers).move(progress);
     }
 
     /** Empties the queue for another round in the same transaction. */
     public void clear() throws SQLException {
-        Sql.execute(connection, "TRUNCATE replay_queue");
+        Sql.execute(connection, "TRUNCATE " + name);
     }
 
     public long size() throws SQLException {
@@ -251,20 +244,20 @@ public final class ReplayQueue {
 
     /** The table's name, which also names its row type, for queries that join the queue. */
     public String table() {
-        return TABLE;
+        return name;
     }
 
     /** Adds the rows of a query, which may be preceded by a column list. */
     public void insert(String query) throws SQLException {
-        Sql.execute(connection, "INSERT INTO replay_queue " + query);
+        Sql.execute(connection, "INSERT INTO " + name + " " + query);
     }
 
     public long count(String condition) throws SQLException {
-        return Sql.number(connection, "SELECT count(*) FROM replay_queue WHERE " + condition);
+        return Sql.number(connection, "SELECT count(*) FROM " + name + " WHERE " + condition);
     }
 
     public void removeIf(String condition) throws SQLException {
-        Sql.execute(connection, "DELETE FROM replay_queue WHERE " + condition);
+        Sql.execute(connection, "DELETE FROM " + name + " WHERE " + condition);
     }
 
     /**
@@ -272,7 +265,7 @@ public final class ReplayQueue {
      * one.
      */
     public void analyze() throws SQLException {
-        Sql.execute(connection, "ANALYZE replay_queue");
+        Sql.execute(connection, "ANALYZE " + name);
     }
 
     public static List<String> settableColumns(MappedTable outbox) {

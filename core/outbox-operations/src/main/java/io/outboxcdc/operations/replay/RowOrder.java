@@ -25,20 +25,29 @@ public record RowOrder(
     /**
      * The sort columns of {@link ReplayQueue}. The command number only breaks ties: a rolled-back DELETE overwrites it, and a function
      * called by an INSERT writes first with a higher one. The physical position comes last, because a later row can fill an earlier gap.
-     * Only a redrive sets {@code turn}.
      */
-    public static final String COLUMNS = "turn, committed, written, serial, nth, first_place, place";
+    public static final String ORIGINAL = "committed, written, serial, nth, first_place, place";
+
+    /** The order of reinsertion. Only a redrive sets {@code turn}. */
+    public static final String COLUMNS = "turn, " + ORIGINAL;
 
     /**
      * SQL for the table's creation time, taken from its system columns, which never change. An older row comes from a dump, which
      * restores tables in any order.
      */
-    private static final String TABLE_CREATED =
-            "(SELECT pg_xact_commit_timestamp(a.xmin) FROM pg_attribute AS a WHERE a.attrelid = event.tableoid AND a.attnum = -1)";
+    private static final String TABLE_CREATED = """
+            CASE WHEN event.tableoid = ANY (ARRAY(SELECT a.attrelid %1$s))
+                THEN (ARRAY(SELECT pg_xact_commit_timestamp(a.xmin) %1$s))[array_position(ARRAY(SELECT a.attrelid %1$s), event.tableoid)]
+                ELSE (SELECT pg_xact_commit_timestamp(a.xmin) FROM pg_attribute AS a WHERE a.attrelid = event.tableoid AND a.attnum = -1) END""";
+
+    /** The outbox and its partitions, whose times are read once per statement instead of once per row. */
+    private static final String OWN_TABLES = """
+            FROM pg_attribute AS a WHERE a.attnum = -1
+            AND a.attrelid = ANY (ARRAY(SELECT inhrelid FROM pg_inherits WHERE inhparent = %1$s::regclass) || %1$s::regclass::oid) ORDER BY a.attrelid""";
 
     /** The queue's columns for {@link #values}. */
     static final String VALUES =
-            "committed, written, serial, nth, first_place, place, first_xact, row_xact, row_key, commit_time";
+            "committed, written, serial, nth, first_place, place, first_xact, row_xact, row_time, commit_time";
 
     static final String NO_REGISTRATIONS = "'{}'::timestamptz[]";
 
@@ -66,13 +75,24 @@ public record RowOrder(
                 "cmin::text::bigint, ctid, ctid",
                 first,
                 xact(),
-                key(table, xact()),
+                written(),
                 commitTime());
     }
 
     /** SQL for the row's creation time and commit time. Unlike {@link #values}, these are cheap to compute. */
     String times() {
         return written() + ", " + timeOf(xact());
+    }
+
+    String key() {
+        return key(table, xact());
+    }
+
+    /** Like {@link #key()}, but NULL for a row that was written after the last repair. The digest costs more than all other values. */
+    String keyIfRepaired() {
+        return origins.map(each -> "CASE WHEN (%1$s > %2$s AND %1$s <= %3$s) IS NOT TRUE THEN %4$s END"
+                        .formatted(written(), each.lastMove(), commitTime(), key()))
+                .orElse("NULL::uuid");
     }
 
     /** Identifies a row in {@link RowOrigins}. An id alone may be shared, or reused after a deletion. */
@@ -92,8 +112,7 @@ public record RowOrder(
                 .isPresent();
         String latest = written() + (unknownZone ? " + interval '12 hours'" : "");
         return "(greatest(%s, %s) < %s) IS NOT TRUE".formatted(latest, commitTime(), Sql.timestamp(time))
-                + origins.map(each -> " OR " + each.movedSince(key(table, xact()), time))
-                        .orElse("");
+                + origins.map(each -> " OR " + each.movedSince(key(), time)).orElse("");
     }
 
     /** The time of the row's own commit; NULL if the server does not know it, or the row comes from a dump. */
@@ -120,7 +139,7 @@ public record RowOrder(
     }
 
     String predatesTable(String time) {
-        return commitTimes ? time + " < " + TABLE_CREATED : "false";
+        return commitTimes ? time + " < " + tableCreated() : "false";
     }
 
     /** Whether only command numbers may order the rows of one transaction. */
@@ -153,7 +172,12 @@ public record RowOrder(
         return reduced || !commitTimes
                 ? "false"
                 : "EXISTS (SELECT FROM unnest(%s) AS slot (since) WHERE slot.since BETWEEN %s AND %s)"
-                        .formatted(registrations, TABLE_CREATED, timeOf(xact()));
+                        .formatted(registrations, tableCreated(), timeOf(xact()));
+    }
+
+    private String tableCreated() {
+        return TABLE_CREATED.formatted(
+                OWN_TABLES.formatted(Sql.literal(table.id().sql())));
     }
 
     private String xact() {

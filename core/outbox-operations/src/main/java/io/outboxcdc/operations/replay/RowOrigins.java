@@ -97,6 +97,10 @@ public record RowOrigins(TableId table) {
                 table.sql(), COLUMNS, "SELECT " + key + ", event." + COLUMNS.replace(", ", ", event.") + from);
     }
 
+    String lastMove() {
+        return "(SELECT coalesce(max(moved_at), '-infinity') FROM " + table.sql() + ")";
+    }
+
     String movedSince(String key, Instant time) {
         return "EXISTS (SELECT FROM (SELECT row_key AS moved_row_key FROM %s WHERE moved_at >= %s) AS moved WHERE moved_row_key = %s)"
                 .formatted(table.sql(), Sql.timestamp(time), key);

@@ -9,6 +9,7 @@ import io.outboxcdc.operations.table.Transactions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -26,9 +27,18 @@ public final class RowSurvey {
      */
     public static final String TABLE = "pg_temp.surveyed";
 
+    /** A query for the ids that {@link #addNewRows} has found. */
+    public static final String NEW_IDS = "SELECT id FROM pg_temp.new_ids";
+
     private static final String CREATE = """
             DROP TABLE IF EXISTS pg_temp.surveyed;
-            CREATE TEMPORARY TABLE surveyed (written timestamptz, committed timestamptz, xact xid, target int, replays int, own boolean,
+            CREATE TEMPORARY TABLE surveyed (
+                written timestamptz,   -- the creation time of the row
+                committed timestamptz, -- NULL if the server does not know it
+                xact xid,
+                target int,            -- the index of the outbox
+                replays int,           -- see ReplayCount
+                own boolean,
                 id text, aggregate_type text, aggregate_id text)""";
 
     /**
@@ -39,6 +49,11 @@ public final class RowSurvey {
             DROP TABLE IF EXISTS pg_temp.added_ids;
             CREATE TEMPORARY TABLE added_ids (id) AS %s;
             ANALYZE pg_temp.added_ids""";
+
+    private static final String CREATE_NEW = """
+            DROP TABLE IF EXISTS pg_temp.new_ids;
+            CREATE TEMPORARY TABLE new_ids AS SELECT id FROM surveyed WHERE %s;
+            ANALYZE pg_temp.new_ids""";
 
     private static final String ADDED = "SELECT id FROM pg_temp.added_ids";
 
@@ -77,9 +92,15 @@ public final class RowSurvey {
 
     /** Adds the rows committed since the first scan. They are found by transaction id, because writers can set any creation time. */
     public void addNewRows() throws SQLException {
-        String fromNewRows = " FROM " + TABLE + " WHERE " + Transactions.since("xact", oldestOpen);
-        replace("DELETE" + fromNewRows, source -> Transactions.since("event.xmin", oldestOpen));
-        addSharedIds(outbox -> outbox.idAmong("SELECT id" + fromNewRows));
+        replace(
+                "DELETE FROM " + TABLE + " WHERE " + Transactions.since("xact", oldestOpen),
+                source -> Transactions.since("event.xmin", oldestOpen));
+        Sql.execute(connection, CREATE_NEW.formatted(Transactions.since("xact", oldestOpen)));
+        addSharedIds(outbox -> outbox.idAmong(NEW_IDS));
+    }
+
+    public long size() throws SQLException {
+        return Sql.number(connection, "SELECT count(*) FROM " + TABLE);
     }
 
     /** Adds all rows with the ids of a query, even verified ones. */
@@ -141,6 +162,7 @@ public final class RowSurvey {
     }
 
     private void insert(List<EventTable> sources, Function<EventTable, String> condition) throws SQLException {
+        List<String> queries = new ArrayList<>();
         for (EventTable source : sources) {
             MappedTable outbox = source.outbox();
             RowOrder order = new RowOrder(
@@ -149,21 +171,20 @@ public final class RowSurvey {
                     source.reduced(),
                     RowOrigins.of(connection, outbox),
                     RowOrder.NO_REGISTRATIONS);
-            Sql.execute(
-                    connection,
-                    "INSERT INTO %s SELECT %s, event.xmin, %s, %s, %s, %s, %s, %s FROM %s AS event WHERE %s"
-                            .formatted(
-                                    TABLE,
-                                    order.times(),
-                                    outboxes.indexOf(outbox),
-                                    ReplayCount.of(outbox),
-                                    own.apply(order),
-                                    outbox.idText(),
-                                    outbox.text(ColumnRole.AGGREGATE_TYPE),
-                                    outbox.text(ColumnRole.KEY),
-                                    source.name(),
-                                    condition.apply(source)));
+            queries.add("SELECT %s, event.xmin, %s, %s, %s, %s, %s, %s FROM %s AS event WHERE %s"
+                    .formatted(
+                            order.times(),
+                            outboxes.indexOf(outbox),
+                            ReplayCount.of(outbox),
+                            own.apply(order),
+                            outbox.idText(),
+                            outbox.text(ColumnRole.AGGREGATE_TYPE),
+                            outbox.text(ColumnRole.KEY),
+                            source.name(),
+                            condition.apply(source)));
         }
+        // One snapshot for all tables, so that no event is seen without the earlier ones of its aggregate.
+        Sql.execute(connection, "INSERT INTO " + TABLE + " " + String.join(" UNION ALL ", queries));
         Sql.execute(connection, "ANALYZE " + TABLE);
     }
 

@@ -44,7 +44,7 @@ record RowWriter(MappedTable outbox, int target, String queue, Optional<RowOrigi
                 event record;
                 moved_row_key uuid;
             BEGIN
-                FOR event IN SELECT * FROM %s ORDER BY %s LOOP
+                FOR event IN SELECT * FROM %s AS queued ORDER BY %s LOOP
                     CASE event.target %s END CASE;
                     IF NOT FOUND THEN
                         RAISE EXCEPTION 'a trigger or rule skipped the insertion of event %%', event.id;
@@ -56,11 +56,28 @@ record RowWriter(MappedTable outbox, int target, String queue, Optional<RowOrigi
             "SELECT format('%I on %s', conname, conrelid::regclass) FROM pg_constraint"
                     + " WHERE confrelid = ?::regclass AND NOT (confdeltype = 'a' AND condeferred)";
 
-    static void write(Connection connection, String queue, List<RowWriter> writers) throws SQLException {
+    /** Inserts queued rows with one statement. Their ids and times identify them. */
+    void writeAtOnce(Connection connection, String rows) throws SQLException {
+        String insert = "%s FROM (SELECT created_at, data FROM %s AS queued ORDER BY %s) AS event, %s"
+                .formatted(insert(outbox.id().sql(), "event"), rows, RowOrder.COLUMNS, fields("event"));
+        Sql.execute(
+                connection,
+                origins.map(each -> "WITH moved (id, created_at, moved_row_key) AS (%s RETURNING %s, created_at, %s) %s"
+                                .formatted(
+                                        insert,
+                                        outbox.idText(),
+                                        RowOrder.key(outbox, "pg_current_xact_id()::xid"),
+                                        each.save(
+                                                "moved_row_key",
+                                                " FROM moved JOIN " + rows + " AS event USING (id, created_at)")))
+                        .orElse(insert));
+    }
+
+    static void writeEach(Connection connection, String rows, List<RowWriter> writers) throws SQLException {
         String cases = writers.stream()
                 .map(writer -> "WHEN " + writer.target + " THEN " + writer.reinsert())
                 .collect(Collectors.joining(" "));
-        Sql.execute(connection, "DO " + Sql.literal(WRITE.formatted(queue, RowOrder.COLUMNS, cases)));
+        Sql.execute(connection, "DO " + Sql.literal(WRITE.formatted(rows, RowOrder.COLUMNS, cases)));
     }
 
     /** Checks that rows can be moved. */

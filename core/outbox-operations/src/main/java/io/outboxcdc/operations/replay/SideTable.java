@@ -25,6 +25,11 @@ public final class SideTable {
 
     public static void create(Connection connection, String script, TableId table, TableId outbox) throws SQLException {
         Sql.execute(connection, script);
+        adopt(connection, table, outbox);
+    }
+
+    /** Gives a new table the outbox's owner and readers. */
+    public static void adopt(Connection connection, TableId table, TableId outbox) throws SQLException {
         for (String statement : Sql.texts(connection, PRIVILEGES, table.sql(), outbox.sql())) {
             Sql.execute(connection, statement);
         }

@@ -37,7 +37,9 @@ public record Skipped(Reason reason, long events, List<String> examples) {
                 GROUPS.formatted(queue.table(), RowOrder.COLUMNS),
                 row -> new Skipped(Reason.valueOf(row.getString(1)), row.getLong(2), List.of((String[])
                         row.getArray(3).getArray())));
-        queue.removeIf("refusal IS NOT NULL");
+        if (!groups.isEmpty()) {
+            queue.removeIf("refusal IS NOT NULL");
+        }
         return groups;
     }
 

@@ -15,7 +15,7 @@ public record SchemaVersion(int major, int minor) implements Comparable<SchemaVe
     public static final SchemaVersion BUNDLED =
             after("record_script('15_", Sql.script("15_event_rules.sql")).orElseThrow();
 
-    static Optional<SchemaVersion> parse(String text) {
+    public static Optional<SchemaVersion> parse(String text) {
         return after("", text);
     }
 

@@ -1,110 +1,161 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.checkpoint.Checkpoints;
 import io.outboxcdc.operations.delivery.DeliveryRule;
 import io.outboxcdc.operations.delivery.Fact;
 import io.outboxcdc.operations.delivery.Outcome;
 import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.replay.RowOrder;
 import io.outboxcdc.operations.replay.RowSurvey;
 import io.outboxcdc.operations.table.MappedTable;
+import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 
 /**
- * The ids of the rows that a recovery must look at, in the temporary table {@code affected}. Kafka has all other surveyed events, and
- * none of those follows a gap. Listing too many is harmless, because {@link MissingEvents} decides about each.
+ * The rows that a recovery must look at. Kafka has all other surveyed events, and none of those follows a gap. Including too many is
+ * harmless, because {@link MissingEvents} decides about each. It owns three temporary tables of ids: {@code examined} has those that
+ * the latest comparison has selected, {@code following} those among them that are not absent, and {@code affected} those of all
+ * comparisons.
  */
 final class AffectedRows {
-
     /**
-     * Lists the events that are absent from Kafka. Recent duplicates and dead letters are listed too, with {@code absent} false,
+     * Selects the events that are absent from Kafka. Recent duplicates and dead letters are selected too, with {@code absent} false,
      * for the plan and the verification.
      */
-    private static final String CREATE = """
-            DROP TABLE IF EXISTS pg_temp.affected;
-            CREATE TEMPORARY TABLE affected AS
+    private static final String EXAMINE = """
+            DROP TABLE IF EXISTS pg_temp.examined;
+            CREATE TEMPORARY TABLE examined AS
             SELECT id, absent
             FROM (SELECT id, count(*) AS copies, max(replays) AS replays, max(xact::text) AS xact, bool_or(%s) AS recent
-                FROM %s GROUP BY id HAVING bool_or(own)) AS event
+                  FROM %s WHERE %s GROUP BY id HAVING bool_or(own)) AS event
             LEFT JOIN (SELECT id, count(*) FILTER (WHERE replays = 0 OR NOT delivered) AS records, max(replays) FILTER (WHERE delivered) AS replays,
-                    max(letter_xact) FILTER (WHERE NOT delivered) AS letter_xact
-                FROM %s GROUP BY id) AS seen USING (id),
+                           max(letter_xact) FILTER (WHERE NOT delivered) AS letter_xact
+                       FROM %s WHERE delivered IS NOT NULL GROUP BY id) AS seen USING (id),
             LATERAL (SELECT copies > 1 OR NOT %s AS absent) AS verdict
             WHERE absent OR recent AND (records > 1 OR letter_xact IS NOT NULL);
-            ANALYZE affected""";
+            ANALYZE examined""";
 
     /**
-     * Adds the later events of each aggregate that has a gap. It misses none, because a repair can only move a row's times
-     * forward.
+     * Adds the delivered events that follow a gap in their aggregate. It misses none, because a repair can only move a row's times
+     * forward. It also adds the newest delivered event, from which {@link RemovedRecords} learns how far delivery had come.
      */
-    private static final String FOLLOWERS = """
-            INSERT INTO affected SELECT id, false FROM %s AS event
-            JOIN (SELECT coalesce(aggregate_type, '') AS type, coalesce(aggregate_id, '') AS key, min(least(committed, written)) AS first
-                FROM %s GROUP BY 1, 2) AS gap ON (type, key) = (coalesce(aggregate_type, ''), coalesce(aggregate_id, ''))
-            WHERE own AND (greatest(committed, written) < first) IS NOT TRUE""";
+    private static final String FOLLOWING = """
+            DROP TABLE IF EXISTS pg_temp.following;
+            CREATE TEMPORARY TABLE following AS
+            WITH delivered AS (SELECT * FROM %1$s AS event WHERE own AND id IN (SELECT id FROM %2$s WHERE delivered IS NOT NULL)
+                AND NOT EXISTS (SELECT FROM examined WHERE id = event.id)),
+            gap AS (SELECT coalesce(aggregate_type, '') AS type, coalesce(aggregate_id, '') AS key, min(least(committed, written)) AS first
+                FROM %3$s GROUP BY 1, 2),
+            event AS (SELECT delivered.*, key IS NOT NULL AND (greatest(committed, written) < first) IS NOT TRUE AS after_gap
+                FROM delivered LEFT JOIN gap ON (type, key) = (coalesce(aggregate_type, ''), coalesce(aggregate_id, '')))
+            SELECT id FROM examined WHERE NOT absent
+            UNION ALL SELECT id FROM event WHERE after_gap
+            UNION ALL (SELECT id FROM event WHERE NOT after_gap AND replays = 0 AND %4$s ORDER BY committed DESC NULLS LAST LIMIT 1);
+            ANALYZE following""";
 
-    /** Adds the newest delivered event, from which {@link RemovedRecords} learns how far delivery had come. */
-    private static final String NEWEST_DELIVERED = """
-            INSERT INTO affected SELECT id, false FROM %s AS event
-            WHERE own AND replays = 0 AND %s AND NOT EXISTS (SELECT FROM affected WHERE id = event.id)
-            ORDER BY committed DESC NULLS LAST LIMIT 1;
-            ANALYZE affected""";
+    private static final String ABSENT_IDS = "SELECT id FROM pg_temp.examined WHERE absent";
+    private static final String FOLLOWING_IDS = "SELECT id FROM pg_temp.following";
 
     private final Connection connection;
     private final List<MappedTable> tables;
+    private final Function<RowOrder, String> own;
+    private final ProgressLog progress;
+    private @Nullable ReplayQueue rows;
     private boolean all;
 
-    AffectedRows(Connection connection, List<MappedTable> tables) {
+    /** {@code own} is the condition for the rows that the slot delivers. */
+    AffectedRows(
+            Connection connection, List<MappedTable> tables, Function<RowOrder, String> own, ProgressLog progress) {
         this.connection = connection;
         this.tables = tables;
+        this.own = own;
+        this.progress = progress;
     }
 
     /**
-     * Lists the affected rows, and returns the checkpoints that precede all absent rows. Later checkpoints are unsafe: a row that
+     * Compares all surveyed rows, and returns the checkpoints that precede the absent ones. Later checkpoints are unsafe: a row that
      * precedes a checkpoint may have a record that was not read, as after an UPDATE, or later verified events that must be
      * replayed with it.
      */
     Checkpoints find(Checkpoints used) throws SQLException {
+        Sql.execute(connection, "DROP TABLE IF EXISTS pg_temp.affected; CREATE TEMPORARY TABLE affected (id text)");
+        ReplayQueue found = ReplayQueue.ofSession(connection, tables, "affected_row");
+        Checkpoints earlier = examine("true", found, used);
+        select(found, FOLLOWING_IDS);
+        rows = found;
+        return earlier;
+    }
+
+    /** Like {@link #find}, for the rows of {@link RowSurvey#addNewRows}. All of them are affected, since any may follow a gap. */
+    Checkpoints findNew(Checkpoints used) throws SQLException {
+        add(RowSurvey.NEW_IDS);
+        return examine(
+                "id IN (" + RowSurvey.NEW_IDS + ")", ReplayQueue.ofSession(connection, tables, "new_absent_row"), used);
+    }
+
+    /** The rows as {@link #find} saw them. */
+    ReplayQueue rows() {
+        return Objects.requireNonNull(rows, "nothing has been compared");
+    }
+
+    /** Queues the rows with the ids of a query, or all rows if ids cannot identify them. */
+    void select(ReplayQueue queue, String ids) throws SQLException {
+        queue.select(order -> own.apply(order) + " AND " + among(order.table(), ids));
+        queue.analyze();
+    }
+
+    void add(String ids) throws SQLException {
+        Sql.execute(connection, "INSERT INTO affected " + ids);
+    }
+
+    String condition(MappedTable table) {
+        return among(table, "SELECT id FROM pg_temp.affected");
+    }
+
+    /** The condition that a queued row is not affected. */
+    String omit(ReplayQueue queue) {
+        return "NOT EXISTS (SELECT FROM affected WHERE id = " + queue.table() + ".id)";
+    }
+
+    private Checkpoints examine(String surveyed, ReplayQueue absent, Checkpoints used) throws SQLException {
+        // Treat all rows as affected if ids cannot identify them, because they are NULL or may overlap between tables.
+        all = MappedTable.idsMayClash(tables)
+                || Sql.isTrue(connection, "EXISTS (SELECT FROM " + RowSurvey.TABLE + " WHERE own AND id IS NULL)");
+        if (all) {
+            return Checkpoints.NONE;
+        }
         String recent = used.isEmpty() ? "true" : used.precede("xact");
         String delivered = DeliveryRule.is(
                 Outcome.DELIVERED,
                 Map.of(Fact.RECORD, "seen.replays >= event.replays", Fact.DEAD_LETTER, "letter_xact = xact"));
-        Sql.execute(connection, CREATE.formatted(recent, RowSurvey.TABLE, PublishedIdTable.TABLE, delivered));
-        // Treat all rows as affected if ids cannot identify them, because they are NULL or may overlap between tables.
-        all = MappedTable.idsMayClash(tables)
-                || Sql.isTrue(connection, "EXISTS (SELECT FROM affected WHERE id IS NULL)");
+        Sql.execute(
+                connection, EXAMINE.formatted(recent, RowSurvey.TABLE, surveyed, PublishedIdTable.TABLE, delivered));
+        progress.count(
+                "compared rows lack a record; reading their order",
+                Sql.number(connection, "SELECT count(*) FROM examined WHERE absent"),
+                Sql.number(connection, "SELECT count(*) FROM " + RowSurvey.TABLE + " WHERE " + surveyed));
+        select(absent, ABSENT_IDS);
+        Sql.execute(connection, FOLLOWING.formatted(RowSurvey.TABLE, PublishedIdTable.TABLE, absent.table(), recent));
+        add(ABSENT_IDS + " UNION ALL " + FOLLOWING_IDS);
+        Sql.execute(connection, "ANALYZE affected");
+        String written =
+                "SELECT row_xact, written - interval '" + MappedTable.clockMargin(tables) + "' FROM " + absent.table();
+        return used.isEmpty() ? used : used.beforeRows(connection, written).orElse(used);
+    }
+
+    private String among(MappedTable table, String ids) {
         if (all) {
-            return Checkpoints.NONE;
+            return "true";
         }
-        connection.setAutoCommit(false);
-        ReplayQueue absent = new ReplayQueue(connection, tables);
-        absent.select(order -> order.table().idAmong("SELECT id FROM affected WHERE absent"));
-        absent.analyze();
-        Sql.execute(connection, FOLLOWERS.formatted(RowSurvey.TABLE, absent.table()));
-        Sql.execute(connection, NEWEST_DELIVERED.formatted(RowSurvey.TABLE, recent));
-        Checkpoints earlier = used.beforeRows(
-                        connection,
-                        "SELECT row_xact, written - interval '" + MappedTable.clockMargin(tables) + "' FROM "
-                                + absent.table())
-                .orElse(used);
-        connection.setAutoCommit(true);
-        return earlier;
-    }
-
-    void add(ReplayQueue queue) throws SQLException {
-        Sql.execute(connection, "INSERT INTO affected SELECT id, false FROM " + queue.table());
-    }
-
-    String condition(MappedTable table) {
-        return all ? "true" : table.idAmong("SELECT id FROM pg_temp.affected");
-    }
-
-    /** The condition that a queued row is not listed. */
-    String omit(ReplayQueue queue) {
-        return "NOT EXISTS (SELECT FROM affected WHERE id = " + queue.table() + ".id)";
+        // The ids come from these tables, so with one type they need no check.
+        return tables.size() == 1 ? table.ownIdAmong(ids) : table.idAmong(ids);
     }
 }

@@ -96,6 +96,19 @@ final class HeldRows {
         }
     }
 
+    static boolean exist(Connection connection, String slot, List<MappedTable> tables) throws SQLException {
+        for (TableId outbox : HoldTables.of(connection, MappedTable.ids(tables)::contains, false)
+                .outboxes()) {
+            if (Sql.isTrue(
+                    connection,
+                    "EXISTS (SELECT FROM " + Sql.related(outbox, "held").sql() + " WHERE slot_name = ?)",
+                    slot)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Removes the events that the connector will release itself. */
     static void removeFrom(ReplayQueue queue, Connection connection, String slot, List<MappedTable> tables)
             throws SQLException {

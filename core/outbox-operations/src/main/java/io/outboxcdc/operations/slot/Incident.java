@@ -1,7 +1,9 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.checkpoint.AuditEvidence;
 import io.outboxcdc.operations.checkpoint.Checkpoints;
 import io.outboxcdc.operations.checkpoint.VerifiedHistory;
@@ -11,6 +13,7 @@ import io.outboxcdc.operations.delivery.Routes;
 import io.outboxcdc.operations.delivery.TopicCleanup;
 import io.outboxcdc.operations.delivery.TopicCleanup.Compaction;
 import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.replay.RowOrder;
 import io.outboxcdc.operations.replay.RowSurvey;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
@@ -27,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -42,6 +46,8 @@ public final class Incident {
     private final Optional<Instant> since;
     private final RowSurvey survey;
     private final AffectedRows affected;
+    private final PublishedIdReader published;
+    private Optional<String> listedIds = Optional.empty();
     private VerifiedHistory verified = VerifiedHistory.NONE;
     private AuditEvidence evidence = AuditEvidence.none();
     private boolean trustsCheckpoints;
@@ -50,6 +56,7 @@ public final class Incident {
     private Set<String> offline = Set.of();
 
     private boolean scanned;
+    private boolean selected;
 
     /** Uses a connection in auto-commit mode. {@code since} and {@code oldestOpen} are those of {@link MissingEvents}. */
     public Incident(
@@ -67,13 +74,21 @@ public final class Incident {
         this.kafka = kafka;
         this.since = since;
         this.searched = kafka.topics();
-        this.survey = new RowSurvey(
-                connection,
-                tables,
-                order -> since.map(time -> MissingEvents.isCandidate(order, slot, time, oldestOpen))
-                        .orElse(Shard.of(slot).filter() + " AND "
-                                + order.table().published()));
-        this.affected = new AffectedRows(connection, tables);
+        Function<RowOrder, String> own = order -> since.map(
+                        time -> MissingEvents.isCandidate(order, slot, time, oldestOpen))
+                .orElse(Shard.of(slot).filter() + " AND " + order.table().published());
+        this.survey = new RowSurvey(connection, tables, own);
+        this.affected = new AffectedRows(connection, tables, own, kafka.progress());
+        this.published = new PublishedIdReader(connection, kafka.progress());
+    }
+
+    /** Takes over the unpublished events of an earlier recovery's list, whatever a checkpoint says about them. */
+    void resume(String unpublishedIds) {
+        listedIds = Optional.of(unpublishedIds);
+    }
+
+    ProgressLog progress() {
+        return kafka.progress();
     }
 
     /**
@@ -100,6 +115,7 @@ public final class Incident {
     /** Reads Kafka, and the outbox unless that has been done. Returns the event topics that were read. */
     List<String> compare() throws SQLException, InterruptedException {
         List<String> topicsRead;
+        selected = false;
         evidence = kafka.read(kafka.topics(), log -> {
             offline = log.offline();
             return AuditEvidence.read(connection, outbox, List.of(slot), log, trustsCheckpoints);
@@ -112,27 +128,73 @@ public final class Incident {
                     // Kafka may have lost their records after a checkpoint had covered them.
                     survey.add(evidence.listedIds().get());
                 }
+                if (!checkpoints().isEmpty() && listedIds.isPresent()) {
+                    survey.add("SELECT id FROM (" + listedIds.get() + ") AS listed EXCEPT SELECT id FROM "
+                            + RowSurvey.TABLE);
+                }
                 scanned = true;
             }
             searched = topicsOfRows();
-            topicsRead = kafka.read(
-                    searched,
-                    log -> PublishedIdTable.load(
-                            connection, log, searched, stretchesWithRows(), since, kafka.progress()));
+            topicsRead = kafka.read(searched, log -> published.read(log, searched, stretchesWithRows(), since));
+            if (listedIds.isPresent()) {
+                PublishedIdTable.addListed(connection, listedIds.get());
+            }
             if (!checkpoints().isEmpty()) {
                 // The audit may have accepted the dead letter of a row that was corrected or reinserted since.
                 survey.add(PublishedIdTable.LETTER_IDS);
             }
-        } while (!findAffectedRows());
+            kafka.progress().say("comparing " + Words.count(survey.size(), "row") + " with Kafka");
+            removeCopies();
+        } while (!keepsCheckpoints(affected.find(checkpoints())));
         return topicsRead;
+    }
+
+    /** Reads what the connector has delivered since the comparison. Returns false if that must be repeated, because Kafka lost records. */
+    boolean readNewRecords() throws SQLException, InterruptedException {
+        long known = published.records();
+        if (!keepsCheckpoints(checkpoints()) || !kafka.read(searched, log -> published.readNew(log, searched))) {
+            return false;
+        }
+        if (published.records() > known) {
+            selected = false;
+            removeCopies();
+        }
+        return true;
+    }
+
+    void markSelected() {
+        selected = true;
+    }
+
+    /** Whether the affected rows were reduced to the missing events, and Kafka has not changed since. */
+    boolean isSelected() {
+        return selected;
     }
 
     /** Adds the rows that were committed since the first scan. Call it once the connector has stopped and the slot exists. */
     void addNewRows() throws SQLException, InterruptedException {
         survey.addNewRows();
-        if (!same(searched, topicsOfRows()) || !findAffectedRows()) {
-            compare();
+        compareNewRows();
+    }
+
+    /** The first half of {@link #addNewRows}, which runs in the caller's snapshot and returns the rows. */
+    ReplayQueue selectNewRows() throws SQLException {
+        kafka.progress().say("reading the rows that were committed since the plan");
+        survey.addNewRows();
+        ReplayQueue rows = ReplayQueue.ofSession(connection, outbox.selected(connection), "new_row");
+        affected.select(rows, RowSurvey.NEW_IDS);
+        return rows;
+    }
+
+    /** The second half of {@link #addNewRows}. */
+    void compareNewRows() throws SQLException, InterruptedException {
+        if (same(searched, topicsOfRows())) {
+            removeCopies();
+            if (keepsCheckpoints(affected.findNew(checkpoints()))) {
+                return;
+            }
         }
+        compare();
     }
 
     AffectedRows affected() {
@@ -212,18 +274,20 @@ public final class Incident {
                 : Optional.empty();
     }
 
-    /**
-     * Lists the affected rows. Returns false if the scan must be repeated from an earlier checkpoint. Each call validates the
-     * checkpoints again, because Kafka can lose records at any time.
-     */
-    private boolean findAffectedRows() throws SQLException, InterruptedException {
-        kafka.progress().say("comparing");
+    private void removeCopies() throws SQLException, InterruptedException {
         routes = kafka.read(
                 searched,
                 log -> new Routes(outbox, kafka.topics(), log.topics(), log::isHidden)
                         .load(connection, outbox.selected(connection), survey::types));
         PublishedIdTable.removeCopies(connection);
-        VerifiedHistory usable = validate(affected.find(checkpoints()));
+    }
+
+    /**
+     * Returns false if the scan must be repeated from an earlier checkpoint. Each call validates the checkpoints again, because Kafka
+     * can lose records at any time.
+     */
+    private boolean keepsCheckpoints(Checkpoints candidates) throws SQLException, InterruptedException {
+        VerifiedHistory usable = validate(candidates);
         scanned = !usable.isShorterThan(verified);
         verified = usable;
         return scanned;

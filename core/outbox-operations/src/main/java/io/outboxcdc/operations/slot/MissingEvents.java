@@ -2,7 +2,9 @@ package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.catalog.ShardPublication;
 import io.outboxcdc.admin.catalog.ShardReader;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.HoldTables;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.operations.replay.ReplayQueue;
@@ -42,7 +44,6 @@ record MissingEvents(
             " OR age(event.xmin) >= 0 AND pg_current_xact_id()::text::bigint - age(event.xmin) >= ";
 
     void selectCandidates(ReplayQueue queue) throws SQLException {
-        requireOwnRows();
         PublishedIdTable.createIfAbsent(connection);
         queue.select(order -> isCandidate(order, slot, since, oldestOpen)
                 + incident.map(each -> " AND " + each.affected().condition(order.table()))
@@ -59,12 +60,36 @@ record MissingEvents(
     /** Marks the queued rows as affected, so that the verification includes those that writers added during the replay. */
     void noteReplayed(ReplayQueue queue) throws SQLException {
         if (incident.isPresent()) {
-            incident.get().affected().add(queue);
+            incident.get().affected().add("SELECT id FROM " + queue.table());
         }
     }
 
+    /** The queued rows that are not replayed although Kafka lacks their events. */
+    record Omitted(List<Skipped> skipped, RemovedRecords.Counts removed) {}
+
+    /** Reduces the queue to the events to replay, whether they are then listed or reinserted. Call it once per transaction. */
+    Omitted keepMissing(ReplayQueue queue) throws SQLException {
+        requireOwnRows();
+        if (incident.isPresent()) {
+            incident.get().progress().say("selecting the missing events among " + Words.count(queue.size(), "row"));
+        }
+        return new Omitted(removeLetters(queue), removeDelivered(queue));
+    }
+
+    Rehearsal summarize(ReplayQueue queue, Omitted omitted, Optional<Rehearsal.Reinsertion> reinsertion)
+            throws SQLException {
+        return new Rehearsal(
+                queue.size(),
+                PublishedIdTable.duplicates(queue),
+                Sql.tracksCommitTimes(connection),
+                omitted.removed(),
+                omitted.skipped(),
+                OlderRows.in(queue, SlotRegistry.of(connection, slot, MappedTable.ids(tables))),
+                reinsertion);
+    }
+
     /** Removes the events that wait for an operator, or that one has given up. */
-    List<Skipped> removeLetters(ReplayQueue queue) throws SQLException {
+    private List<Skipped> removeLetters(ReplayQueue queue) throws SQLException {
         if (incident.isPresent()) {
             incident.get().accountForVerified(queue);
         }
@@ -86,7 +111,7 @@ record MissingEvents(
         PublishedIdTable.accountForFilters(connection, queue, new HeaderFilters(pipeline));
         RemovedRecords.Counts counts =
                 removed.isPresent() ? removed.get().skip(connection, queue) : RemovedRecords.Counts.NONE;
-        PublishedIdTable.removeDelivered(queue);
+        PublishedIdTable.removeDelivered(connection, queue);
         return counts;
     }
 

@@ -1,34 +1,20 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.admin.kafka.TopicScanner.Range;
-import io.outboxcdc.admin.model.Destination;
-import io.outboxcdc.operations.ProgressLog;
-import io.outboxcdc.operations.checkpoint.VerifiedHistory;
 import io.outboxcdc.operations.delivery.Routes;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrder;
 import io.outboxcdc.operations.replay.RowSurvey;
 import io.outboxcdc.operations.replay.Skipped;
 import io.outboxcdc.operations.table.ReplayCount;
-import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.HeaderText;
-import io.outboxcdc.operations.topic.IdFilter;
 import io.outboxcdc.operations.topic.RecordTable;
 import io.outboxcdc.operations.topic.RecordTable.Field;
-import io.outboxcdc.operations.topic.TopicLog;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.TopicPartition;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The ids of events that Kafka has, in a table of the database session: there may be more than the heap holds. */
@@ -36,34 +22,31 @@ final class PublishedIdTable {
 
     /**
      * The table's name, for queries. {@code delivered} is false for a dead letter or a filtered event, and NULL for an event that
-     * is only known to be in the slot.
+     * is only known to be in the slot or in an unfinished list. {@code in_kafka} is true for a record that was read, {@code replays}
+     * is its {@link ReplayCount}, and {@code letter_xact} is the transaction of a dead letter's row.
      */
     static final String TABLE = "pg_temp.arrived";
 
     /** A query for the ids of the dead letters, including those before a checkpoint. */
     static final String LETTER_IDS = "SELECT id FROM " + TABLE + " WHERE in_kafka AND NOT delivered";
 
-    /** The tolerated difference between the clocks of databases, workers and brokers. */
-    private static final Duration CLOCK_SKEW = Duration.ofHours(1);
-
     /**
-     * Selects the queued events that need no replay. Events after a gap in their aggregate stay queued, so that the newest comes
+     * Removes the queued events that need no replay. Events after a gap in their aggregate stay queued, so that the newest comes
      * last. A redrive or replay that has not arrived stays, but is not a gap. An id that several rows share is a gap, because its
      * records cannot be attributed.
      */
     private static final String DELIVERED = """
-            id IN (
-                SELECT id FROM (
-                    SELECT queued.id, seen.replays >= queued.replays AS delivered,
-                        bool_or(seen.id IS NULL OR shared.id IS NOT NULL OR ambiguous_id)
-                            OVER (PARTITION BY aggregate_type, aggregate_id ORDER BY %1$s) AS after_gap
-                    FROM %3$s AS queued LEFT JOIN (SELECT id, max(replays) FILTER (WHERE delivered) AS replays FROM pg_temp.arrived
-                        WHERE delivered IS NOT NULL AND id IN (SELECT id FROM %3$s) GROUP BY id) AS seen
-                        ON seen.id = queued.id
-                    LEFT JOIN (SELECT id FROM (%2$s) AS every_row GROUP BY id HAVING count(*) > 1) AS shared
-                        ON shared.id = queued.id) AS event
-                WHERE delivered AND NOT after_gap)
-            """;
+            WITH seen AS (
+                SELECT id, max(replays) FILTER (WHERE delivered) AS replays FROM pg_temp.arrived WHERE delivered IS NOT NULL GROUP BY id),
+            known AS (SELECT id, aggregate_id FROM %3$s JOIN seen USING (id)),
+            event AS (
+                SELECT id, seen.replays >= queued.replays AS delivered,
+                    bool_or(seen.id IS NULL OR shared.id IS NOT NULL OR ambiguous_id)
+                        OVER (PARTITION BY aggregate_type, aggregate_id ORDER BY %1$s) AS after_gap
+                FROM %3$s AS queued LEFT JOIN seen USING (id)
+                LEFT JOIN (SELECT id FROM (%2$s) AS every_row GROUP BY id HAVING count(*) > 1) AS shared USING (id)
+                WHERE coalesce(aggregate_id, '') IN (SELECT coalesce(aggregate_id, '') FROM known))
+            DELETE FROM %3$s WHERE id IN (SELECT id FROM event WHERE delivered AND NOT after_gap)""";
 
     /**
      * The condition that a dead letter belongs to this version of the row. A row that was redriven or corrected since has another
@@ -76,45 +59,15 @@ final class PublishedIdTable {
 
     private PublishedIdTable() {}
 
-    /** Fills the table, in auto-commit mode, and returns the event topics that were read. */
-    static List<String> load(
-            Connection connection,
-            TopicLog log,
-            EventTopics topics,
-            List<VerifiedHistory.Stretch> stretches,
-            Optional<Instant> since,
-            ProgressLog progress)
-            throws SQLException, InterruptedException {
+    static void drop(Connection connection) throws SQLException {
         Sql.execute(connection, "DROP TABLE IF EXISTS " + TABLE);
-        List<Range> ranges =
-                since.isPresent() ? log.since(log.ranges(), since.get().minus(CLOCK_SKEW)) : log.ranges();
-        Map<TopicPartition, Long> read = new HashMap<>();
-        Map<TopicPartition, Long> newest = stretches.get(stretches.size() - 1).from();
-        IdFilter surveyed = stretches.size() > 1 ? surveyedIds(connection) : new IdFilter(1);
-        for (VerifiedHistory.Stretch stretch : stretches) {
-            // Read the dead-letter topics in full, because the rows that retention keeps for them can be of any age.
-            List<Range> parts = ranges.stream()
-                    .map(range -> hasLetters(topics, range) ? range : stretch.of(range))
-                    .map(range -> range.from(read.getOrDefault(range.partition(), 0L)))
-                    .toList();
-            // An earlier stretch can span an hour of verified events for the sake of one backdated row.
-            Predicate<ConsumerRecord<?, ?>> wanted = record -> topics.isDeadLetter(record)
-                    || record.offset() >= newest.getOrDefault(TopicLog.partition(record), 0L)
-                    || surveyed.mayContain(HeaderText.id(record));
-            table(connection, topics::isDeadLetter)
-                    .load(
-                            log,
-                            parts,
-                            wanted.and(RecordTable::hasRowId),
-                            count -> progress.say(Words.count(count, "record") + " read"));
-            parts.forEach(part -> read.merge(part.partition(), part.end(), Math::max));
-        }
-        return ranges.stream()
-                .filter(range -> !hasLetters(topics, range))
-                .map(range -> range.partition().topic())
-                .distinct()
-                .sorted()
-                .toList();
+    }
+
+    /** Adds the ids of events that an unfinished list has not published, so that nothing excuses their absence. */
+    static void addListed(Connection connection, String ids) throws SQLException {
+        Sql.execute(
+                connection, "INSERT INTO pg_temp.arrived (id, in_kafka) SELECT id, false FROM (" + ids + ") AS listed");
+        Sql.execute(connection, "ANALYZE pg_temp.arrived");
     }
 
     /**
@@ -135,7 +88,7 @@ final class PublishedIdTable {
         table(connection, record -> false).createIfAbsent();
     }
 
-    private static RecordTable table(Connection connection, Predicate<ConsumerRecord<?, ?>> isLetter) {
+    static RecordTable table(Connection connection, Predicate<ConsumerRecord<?, ?>> isLetter) {
         return new RecordTable(
                 connection,
                 TABLE,
@@ -146,22 +99,6 @@ final class PublishedIdTable {
                         Field.of("replays", "int", ReplayCount::of),
                         Field.header("letter_xact", "outbox.source.tx"),
                         Field.of("topic", "text", ConsumerRecord::topic)));
-    }
-
-    private static IdFilter surveyedIds(Connection connection) throws SQLException {
-        IdFilter ids = new IdFilter(1 << 24);
-        // The driver streams rows only inside a transaction.
-        connection.setAutoCommit(false);
-        Sql.forEach(
-                connection,
-                "SELECT id FROM " + RowSurvey.TABLE + " WHERE id IS NOT NULL",
-                row -> ids.add(row.getString(1)));
-        connection.setAutoCommit(true);
-        return ids;
-    }
-
-    private static boolean hasLetters(EventTopics topics, Range range) {
-        return Destination.matches(topics.deadLetters(), range.partition().topic());
     }
 
     /** Counts the queued rows that meet a condition as delivered. */
@@ -201,9 +138,10 @@ final class PublishedIdTable {
     }
 
     /** Removes the events that need no replay. */
-    static void removeDelivered(ReplayQueue queue) throws SQLException {
-        queue.removeIf(DELIVERED.formatted(
-                RowOrder.COLUMNS, queue.idsAmong("SELECT id FROM " + queue.table()), queue.table()));
+    static void removeDelivered(Connection connection, ReplayQueue queue) throws SQLException {
+        Sql.execute(
+                connection,
+                DELIVERED.formatted(RowOrder.COLUMNS, queue.idsAmong("SELECT id FROM known"), queue.table()));
     }
 
     /** How many queued events Kafka already has. */

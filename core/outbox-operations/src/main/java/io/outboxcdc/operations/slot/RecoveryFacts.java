@@ -15,7 +15,7 @@ import java.util.List;
 public record RecoveryFacts(
         SlotStatus slot, OffsetStatus offset, ConnectorStatus connector, boolean replayPending, String failure) {
     /** The task's failure codes that indicate a gap. The task can detect gaps that the positions do not show. */
-    private static final List<String> GAP_CODES = List.of("OFFSET_GAP", "SLOT_MISSING", "SLOT_LOST");
+    private static final List<String> GAP_CODES = List.of("OFFSET_GAP", "SLOT_MISSING", "SLOT_LOST", "LIST_UNREADABLE");
 
     enum SlotStatus {
         /** Missing, or invalidated by the server. */

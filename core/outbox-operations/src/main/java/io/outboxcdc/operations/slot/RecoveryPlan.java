@@ -21,14 +21,14 @@ public record RecoveryPlan(
         RecoveryOptions options,
         List<String> blockers,
         List<String> losses,
-        Optional<SlotReplay.Rehearsal> rehearsal) {
+        Optional<Rehearsal> rehearsal) {
     public enum Action {
         NONE,
         RESUME,
         RESTART,
         /** Replays through the existing slot. */
         REPLAY,
-        /** Creates a slot, and replays through it. */
+        /** Creates a slot, and replays through it or from a list that precedes it. */
         RECREATE;
 
         public boolean replays() {
@@ -53,11 +53,18 @@ public record RecoveryPlan(
         return new RecoveryPlan(action, options, concat(blockers, moreBlockers), concat(losses, moreLosses), rehearsal);
     }
 
-    RecoveryPlan withRehearsal(SlotReplay.Rehearsal result) {
+    RecoveryPlan withRehearsal(Rehearsal result) {
         List<String> rejected = result.refused().isEmpty()
                 ? List.of()
                 : List.of("the outbox rejects " + Words.count(result.refused().size(), "event"));
-        return new RecoveryPlan(action, options, blockers, concat(losses, rejected), Optional.of(result));
+        // Only a new slot has the snapshot that completes a list.
+        Action next = result.reinsertion().isEmpty() ? Action.RECREATE : action;
+        return new RecoveryPlan(next, options, blockers, concat(losses, rejected), Optional.of(result));
+    }
+
+    /** Whether the connector reads the rows from a list, so that none is reinserted. */
+    public boolean lists() {
+        return rehearsal.filter(each -> each.reinsertion().isEmpty()).isPresent();
     }
 
     public String summary() {
@@ -81,6 +88,7 @@ public record RecoveryPlan(
      */
     List<String> refusalsOnceStarted() {
         List<String> refusals = new ArrayList<>(blockers);
+        rehearsal.flatMap(Rehearsal::walRefusal).ifPresent(refusals::add);
         if (!losses.isEmpty() && (options.unattended() || !options.acceptLoss())) {
             refusals.add(String.join("; ", losses) + ". To proceed, pass --accept-loss"
                     + (options.unattended() ? " instead of --watch." : "."));

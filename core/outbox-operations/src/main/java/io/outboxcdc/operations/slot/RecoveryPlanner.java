@@ -2,7 +2,6 @@ package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.internal.read.AuditReading;
 import io.outboxcdc.admin.internal.state.AuditFacts;
-import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.client.ledger.Finding.Kind;
@@ -10,6 +9,7 @@ import io.outboxcdc.client.ledger.Tally;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.checkpoint.Checkpoints;
+import io.outboxcdc.operations.listing.UnfinishedList;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.operations.slot.RecoveryFacts.SlotStatus;
 import io.outboxcdc.operations.table.MappedTable;
@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,13 +34,20 @@ public final class RecoveryPlanner {
      *
      * @param topics the event topics that were read
      * @param replay the rehearsed replay, which is valid in the planner's database session
+     * @param whyNotListed why the rows are reinserted
      */
     public record Planned(
             SlotContext context,
             RecoveryFacts facts,
             RecoveryPlan plan,
             List<String> topics,
-            Optional<SlotReplay> replay) {}
+            Optional<SlotReplay> replay,
+            Optional<String> whyNotListed) {
+
+        Planned(SlotContext context, RecoveryFacts facts, RecoveryPlan plan) {
+            this(context, facts, plan, List.of(), Optional.empty(), Optional.empty());
+        }
+    }
 
     private final Connection connection;
     private final RecoveryTarget target;
@@ -60,6 +66,10 @@ public final class RecoveryPlanner {
 
     Connection connection() {
         return connection;
+    }
+
+    ProgressLog progress() {
+        return progress;
     }
 
     public RecoveryTarget target() {
@@ -82,12 +92,14 @@ public final class RecoveryPlanner {
 
     /** {@code stoppedByRecovery} says whether a stopped connector is the work of an unattended recovery. */
     public Planned plan(boolean stoppedByRecovery) throws SQLException, InterruptedException {
-        return plan(stoppedByRecovery, false);
+        try (ProgressLog.Reminder unused = progress.remind()) {
+            return plan(stoppedByRecovery, Optional.empty());
+        }
     }
 
-    /** Plans the replay again once the connector has stopped, because it may have delivered more until then. */
-    Planned replan() throws SQLException, InterruptedException {
-        return plan(true, true);
+    /** Updates a confirmed plan once the connector has stopped, because it may have delivered more until then. */
+    Planned replan(Planned confirmed) throws SQLException, InterruptedException {
+        return plan(true, Optional.of(confirmed));
     }
 
     /**
@@ -95,7 +107,9 @@ public final class RecoveryPlanner {
      * has found.
      */
     public VerifyResult verify(FindingSink findings) throws SQLException, InterruptedException {
-        return verify(findings, incident().savesWork());
+        try (ProgressLog.Reminder unused = progress.remind()) {
+            return verify(findings, incident().savesWork());
+        }
     }
 
     private VerifyResult verify(FindingSink findings, boolean onlyRest) throws SQLException, InterruptedException {
@@ -118,6 +132,11 @@ public final class RecoveryPlanner {
                     new RecoveryKafka(scope.client(), scope.topics(), progress),
                     options.since(),
                     target.database(connection).read(Optional.empty()).server().oldestOpen());
+            Optional<UnfinishedList> unfinished = target.database(connection).unfinishedList();
+            if (unfinished.isPresent()) {
+                incident.resume(
+                        unfinished.get().unpublishedIds(target.connector().listPosition()));
+            }
             // A checkpoint also covers the records that Kafka has removed since.
             if (!options.full() && !options.removed().equals(Optional.of(RecoveryOptions.Removed.REPLAY))) {
                 incident.useCheckpoints(target.slot());
@@ -126,7 +145,9 @@ public final class RecoveryPlanner {
         return incident;
     }
 
-    private Planned plan(boolean stoppedByRecovery, boolean mustReplay) throws SQLException, InterruptedException {
+    private Planned plan(boolean stoppedByRecovery, Optional<Planned> confirmed)
+            throws SQLException, InterruptedException {
+        boolean mustReplay = confirmed.isPresent();
         SlotConnector connector = target.connector();
         SlotConnector.Status status = connector.status();
         SlotContext.Connector reader = connector.read();
@@ -149,8 +170,8 @@ public final class RecoveryPlanner {
             plan = plan.withRisks(new RecoveryPreflight(connection, target, found).problems(options), List.of());
         }
         return plan.action().replays() && plan.blockers().isEmpty()
-                ? planReplay(found, facts)
-                : new Planned(found, facts, plan, List.of(), Optional.empty());
+                ? planReplay(found, facts, confirmed)
+                : new Planned(found, facts, plan);
     }
 
     /** Whether the server fails to decode the slot. The test occupies the slot, so it is skipped while a task may be starting. */
@@ -162,43 +183,17 @@ public final class RecoveryPlanner {
                 && new LossEstimator(connection, target.slot()).isUndecodable(found);
     }
 
-    private Planned planReplay(SlotContext found, RecoveryFacts facts) throws SQLException, InterruptedException {
+    private Planned planReplay(SlotContext found, RecoveryFacts facts, Optional<Planned> confirmed)
+            throws SQLException, InterruptedException {
         OutboxTables tables = target.scope().tables();
         RecoveryRisks risks = new RecoveryRisks(connection, tables.pipeline());
         List<String> blockers = risks.blockers(target.slot(), tables.selected(connection));
         RecoveryPlan plan = RecoveryPlan.of(facts, options)
                 .withRisks(blockers, risks.possibleLosses(target.slot(), tables.selected(connection)));
         if (!(options.unattended() ? plan.refusals() : plan.blockers()).isEmpty()) {
-            return new Planned(found, facts, plan, List.of(), Optional.empty());
+            return new Planned(found, facts, plan);
         }
-        SlotReplay replay =
-                new SlotReplay(connection, target.slot(), found.server().oldestOpen(), tables, options.maxWritePause());
-        List<String> topics = replay.skip(incident());
-        if (!options.removed().equals(Optional.of(RecoveryOptions.Removed.REPLAY))) {
-            Optional<Instant> offsetTime = found.connector()
-                    .flatMap(SlotContext.Connector::offset)
-                    .filter(offset ->
-                            offset.committed().isPresent() && offset.processed().isPresent())
-                    .flatMap(StoredOffset::time);
-            // With hold, some events are delivered after later ones, so a delivered event proves nothing about earlier
-            // ones.
-            boolean contiguous = !tables.pipeline().holdsAggregates()
-                    && facts.deliveryWasContiguous(
-                            target.connector().stopsAtGaps(),
-                            target.database(connection).mayHavePassedGap());
-            replay.skip(incident().removedRecords(offsetTime, contiguous, skipMode()));
-        } else {
-            replay.skip(incident().acceptedRecords());
-        }
-        return new Planned(
-                found, facts, plan.withRehearsal(replay.rehearse(options.start())), topics, Optional.of(replay));
-    }
-
-    private RemovedRecords.Mode skipMode() {
-        if (options.unattended()) {
-            return RemovedRecords.Mode.UNATTENDED;
-        }
-        return options.removed().isPresent() ? RemovedRecords.Mode.SKIP_UNCERTAIN : RemovedRecords.Mode.MANUAL;
+        return new ReplayPlanner(connection, target, options, incident()).plan(found, facts, plan, confirmed);
     }
 
     /**
@@ -217,6 +212,8 @@ public final class RecoveryPlanner {
     }
 
     private boolean kafkaLacksEvents() throws SQLException, InterruptedException {
+        // The task may still be publishing the list of an interrupted command.
+        new ResumedTask(this).awaitList();
         VerifyResult result = verify((finding, id, place) -> {}, true);
         Tally tally = result.tally();
         if (tally.count(Kind.LOST) == 0 && tally.count(Kind.ON_THE_WAY) > result.held()) {

@@ -12,14 +12,15 @@ import java.util.Map;
 public final class RecoverySession {
     /**
      * Commits are flushed but wait for no standby, which may be the very fault. The keepalives release the locks of a host that has
-     * died. Settings that this server version lacks are skipped.
+     * died. The last two speed up work on large temporary tables. Settings that this server version lacks are skipped.
      */
     private static final String SETTINGS = """
             SELECT set_config(name, value, false) FROM pg_settings JOIN (VALUES
                 ('synchronous_commit', 'local'), ('default_transaction_isolation', 'read committed'), ('jit', 'off'),
                 ('statement_timeout', '0'), ('lock_timeout', '0'), ('transaction_timeout', '0'), ('wal_sender_timeout', '0'),
                 ('idle_in_transaction_session_timeout', '0'), ('idle_session_timeout', '0'), ('extra_float_digits', '3'),
-                ('tcp_keepalives_idle', '20'), ('tcp_keepalives_interval', '5'), ('tcp_keepalives_count', '4'), ('row_security', 'off'))
+                ('tcp_keepalives_idle', '20'), ('tcp_keepalives_interval', '5'), ('tcp_keepalives_count', '4'), ('row_security', 'off'),
+                ('work_mem', '64MB'), ('default_statistics_target', '20'))
                 AS wanted (name, value) USING (name)""";
 
     private RecoverySession() {}

@@ -58,25 +58,33 @@ public record RemovedRecords(
             new AuditEvidence.Row("evidence.id", "evidence.aggregate_type", "row_xact", "written");
 
     /**
-     * Gathers the facts. Only commit timestamps prove an order. The offset's time counts only as
+     * Finds the absent rows that are not simply missing, by their position {@code at} in the queue. A witness is a delivered event.
+     * Only commit timestamps prove an order. The offset's time counts only as
      * far as Kafka has events, because a heartbeat can carry the worker's clock, and with a margin for the clocks of two servers.
      */
     private static final String CLASSIFY = """
             CREATE TEMPORARY TABLE absent ON COMMIT DROP AS
-            WITH event AS (
-                SELECT queued.ctid AS at, queued.*, seen.id IS NOT NULL AS known, seen.delivered AND NOT ambiguous_id AND replays = 0
-                    AND count(*) OVER (PARTITION BY queued.id) = 1 AS witness
-                FROM %4$s AS queued LEFT JOIN (SELECT id, bool_or(delivered AND in_kafka) AS delivered FROM %5$s
-                    WHERE id IN (SELECT id FROM %4$s) GROUP BY id) AS seen USING (id)),
+            WITH seen AS (SELECT id, bool_or(delivered AND in_kafka) AS delivered FROM %5$s WHERE delivered IS NOT NULL GROUP BY id),
+            witness AS (
+                SELECT * FROM (SELECT queued.ctid AS at, queued.*, count(*) OVER (PARTITION BY id) AS copies
+                               FROM %4$s AS queued JOIN seen USING (id) WHERE delivered) AS found
+                WHERE NOT ambiguous_id AND replays = 0 AND copies = 1),
+            witnessed AS (
+                SELECT at, bool_or(is_witness) OVER later AS superseded, max(commit_time) FILTER (WHERE is_witness) OVER later AS delivered_until
+                FROM (SELECT queued.ctid AS at, queued.*, witness.at IS NOT NULL AS is_witness
+                      FROM %4$s AS queued LEFT JOIN witness ON witness.at = queued.ctid
+                      WHERE coalesce(queued.aggregate_id, '') IN (SELECT coalesce(aggregate_id, '') FROM witness)) AS event
+                WINDOW later AS (PARTITION BY aggregate_type, aggregate_id ORDER BY %1$s)),
             evidence AS (
-                SELECT event.*, bool_or(witness) OVER later AS superseded,
-                    commit_time <= max(commit_time) FILTER (WHERE witness) OVER later
-                        OR commit_time + interval '10 seconds' < %2$s
-                            AND commit_time < (SELECT max(commit_time) FROM event WHERE witness) AS passed
-                FROM event WINDOW later AS (PARTITION BY aggregate_type, aggregate_id ORDER BY %1$s))
-            SELECT at, %3$s AS outcome, %6$s AS stays_open
-            FROM evidence LEFT JOIN cleanup USING (aggregate_type), LATERAL (SELECT least(written, committed) <= expired_until AS expired) AS age
-            WHERE NOT known""";
+                SELECT queued.ctid AS at, queued.*, superseded, commit_time <= delivered_until
+                    OR commit_time + interval '10 seconds' < %2$s AND commit_time < (SELECT max(commit_time) FROM witness) AS passed
+                FROM %4$s AS queued LEFT JOIN witnessed ON witnessed.at = queued.ctid
+                WHERE NOT EXISTS (SELECT FROM %5$s WHERE id = queued.id))
+            SELECT * FROM (
+                SELECT at, %3$s AS outcome, %6$s AS stays_open
+                FROM evidence LEFT JOIN cleanup USING (aggregate_type), LATERAL (SELECT least(written, committed) <= expired_until AS expired) AS age
+                OFFSET 0) AS classified
+            WHERE stays_open OR outcome <> 'MISSING'""";
 
     /** Removes the skipped rows from the queue. */
     Counts skip(Connection connection, ReplayQueue queue) throws SQLException {

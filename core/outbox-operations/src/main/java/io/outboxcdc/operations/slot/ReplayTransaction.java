@@ -58,7 +58,7 @@ final class ReplayTransaction {
             throws SQLException {
         this.connection = connection;
         this.missing = missing;
-        this.queue = new ReplayQueue(connection, missing.tables());
+        this.queue = new ReplayQueue(connection, missing.tables()).withoutSaving();
         this.held = held;
         this.stream = stream;
         this.pause = pause;
@@ -103,8 +103,7 @@ final class ReplayTransaction {
         queue.select(order -> held.condition(order.table()) + NOT_QUEUED.formatted(queue.table()));
         keepsPosition = held.exceedsQueue(queue, true);
         PublishedIdTable.accountForSlot(connection, keepsPosition);
-        missing.removeLetters(queue);
-        missing.removeDelivered(queue);
+        missing.keepMissing(queue);
         duplicates = PublishedIdTable.duplicates(queue);
         long selected = queue.size();
         if (queue.load(Optional.empty()).size() + queue.size() != selected) {
@@ -147,9 +146,10 @@ final class ReplayTransaction {
     }
 
     private void move() throws SQLException {
-        queue.move();
+        long size = queue.size();
+        queue.move(done -> progress.accept("Reinserted " + done + " of " + Words.count(size, "event") + "."));
         missing.noteReplayed(queue);
-        events += queue.size();
+        events += size;
         Sql.execute(connection, RECORD_AGGREGATES.formatted(AGGREGATE, queue.table()));
         queue.clear();
     }

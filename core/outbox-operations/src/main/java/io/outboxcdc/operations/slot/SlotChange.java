@@ -42,8 +42,7 @@ public record SlotChange(
      *
      * @param topics the event topics that were read; empty if Kafka was not given
      */
-    public record PlannedReplay(
-            SlotReplay replay, Instant since, SlotReplay.Rehearsal rehearsal, Optional<List<String>> topics) {}
+    public record PlannedReplay(SlotReplay replay, Instant since, Rehearsal rehearsal, Optional<List<String>> topics) {}
 
     /** Plans the operation. It is passed as a function, because the target of an advance defaults to the stored offset. */
     public Plan plan(Optional<Connector> reader, Function<SlotContext, SlotOperation> request) throws SQLException {
@@ -79,6 +78,10 @@ public record SlotChange(
     /** Returns the slot's new state. */
     public SlotContext apply(Plan plan, Optional<PlannedReplay> replay, Consumer<String> progress)
             throws SQLException, InterruptedException {
+        refuse(
+                slot,
+                replay.flatMap(planned -> planned.rehearsal().walRefusal()).stream()
+                        .toList());
         if (plan.operation() instanceof SlotOperation.Recreate) {
             OpenTransactions.await(connection, slot, progress);
         }

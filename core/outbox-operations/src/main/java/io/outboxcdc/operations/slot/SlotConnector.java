@@ -1,6 +1,9 @@
 package io.outboxcdc.operations.slot;
 
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.read.ConnectReader;
@@ -10,17 +13,21 @@ import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.PostgresOnly;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
+import io.outboxcdc.sql.internal.task.ListPosition;
 
 import java.net.URI;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The connector that reads a slot, in its Connect cluster. */
 public record SlotConnector(String name, URI url, ConnectClient client, Supplier<ConnectReader> newReader) {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
     /**
      * The combined state of a connector and its task.
      *
@@ -79,6 +86,31 @@ public record SlotConnector(String name, URI url, ConnectClient client, Supplier
             settings.put("snapshot.mode", "no_data");
         }
         return settings;
+    }
+
+    /** The position in the recovery list that the stored offset names, if it names one. */
+    Optional<ListPosition> listPosition() {
+        String prefix = pipeline().topicPrefix().orElse("");
+        return client.offsets(name)
+                .valueStream()
+                .filter(stored -> stored.at("/partition/server").asText().equals(prefix))
+                .findFirst()
+                .flatMap(stored -> ListPosition.of(
+                        JSON.convertValue(stored.path("offset"), new TypeReference<Map<String, Object>>() {})));
+    }
+
+    /** Replaces the offsets of the stopped connector in one request, so that it is never without one. */
+    void replaceOffsets(Map<String, Object> offset) {
+        JsonNode own =
+                JSON.valueToTree(Map.of("server", pipeline().topicPrefix().orElseThrow()));
+        ArrayNode offsets = JSON.createArrayNode();
+        offsets.addObject().putPOJO("offset", offset).set("partition", own);
+        for (JsonNode stored : client.offsets(name)) {
+            if (!stored.path("partition").equals(own)) {
+                offsets.addObject().putNull("offset").set("partition", stored.path("partition"));
+            }
+        }
+        client.send("PATCH", ConnectClient.path(name) + "/offsets", Map.of("offsets", offsets));
     }
 
     /** The connector's current state and offset. */

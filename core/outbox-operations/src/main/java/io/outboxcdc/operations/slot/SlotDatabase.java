@@ -6,6 +6,7 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.listing.UnfinishedList;
 import io.outboxcdc.operations.slot.SlotContext.Server;
 import io.outboxcdc.operations.table.OutboxTables;
 
@@ -152,7 +153,35 @@ public final class SlotDatabase {
 
     /** Ends a pending replay: retention and the task trust the slot from its current position. */
     public void register(String publication) throws SQLException {
+        UnfinishedList.discard(connection, outboxes, name);
         registry.register(publication);
+    }
+
+    /** Like {@link #register}, but retention waits until the task has published the slot's list. */
+    void registerAfterList(String publication) throws SQLException {
+        connection.setAutoCommit(false);
+        try {
+            registry.register(publication);
+            registry.markListed();
+            connection.commit();
+        } finally {
+            Sql.endTransaction(connection);
+        }
+    }
+
+    Optional<UnfinishedList> unfinishedList() throws SQLException {
+        return UnfinishedList.find(connection, outboxes, name);
+    }
+
+    /** Recreates the slot over a replication connection, which alone can export its snapshot. */
+    ExportedSlot recreate(Connection replication, SlotContext context, Loss loss) throws SQLException {
+        perform(new SlotOperation.Drop(), context, loss);
+        return ExportedSlot.create(replication, name, needsFailover(context));
+    }
+
+    private boolean needsFailover(SlotContext context) {
+        return version >= FAILOVER_SINCE
+                && context.slot().map(ReplicationSlot::failover).orElse(true);
     }
 
     /** Applies the operation, and suspends retention if it skips events. */
@@ -172,11 +201,11 @@ public final class SlotDatabase {
             Sql.execute(connection, "SELECT pg_drop_replication_slot(?)", name);
         }
         if (operation instanceof SlotOperation.Recreate) {
-            boolean failover = context.slot().map(ReplicationSlot::failover).orElse(true);
+
             Sql.execute(
                     connection,
                     "SELECT pg_create_logical_replication_slot(?, 'pgoutput'"
-                            + (version >= FAILOVER_SINCE ? ", failover => " + failover : "") + ")",
+                            + (needsFailover(context) ? ", failover => true" : "") + ")",
                     name);
         }
     }

@@ -1,12 +1,15 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.operations.OperationException;
-import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
+import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.listing.ListWriter;
 import io.outboxcdc.operations.slot.RecoveryPlan.Action;
+import io.outboxcdc.sql.internal.task.ListPosition;
 
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +24,7 @@ public final class SlotRecovery {
     /** Covers the default {@code wal_sender_timeout}, after which the server disconnects a dead client. */
     private static final Duration SLOT_RELEASE = Duration.ofSeconds(70);
 
-    private static final Duration TASK_START = Duration.ofSeconds(70);
+    private static final Duration SLOT_CREATION = Duration.ofMinutes(15);
     private static final long POLL_MILLIS = 250;
     private static final String DUPLICATE_OBJECT = "42710";
 
@@ -36,11 +39,13 @@ public final class SlotRecovery {
         this.connector = planner.target().connector();
         this.database = planner.target().database(planner.connection());
         this.slot = planner.target().slot();
-        this.progress = progress;
+        this.progress = progress.andThen(planner.progress()::shown);
     }
 
     /** Applies the plan and resumes the connector. Returns the replay, if there was one. */
-    public Optional<SlotReplay.Result> apply(RecoveryPlan plan) throws SQLException, InterruptedException {
+    public Optional<SlotReplay.Result> apply(RecoveryPlanner.Planned planned)
+            throws SQLException, InterruptedException {
+        RecoveryPlan plan = planned.plan();
         SlotChange.refuse(slot, plan.refusals());
         Optional<SlotReplay.Result> result = Optional.empty();
         if (plan.action().replays()) {
@@ -55,7 +60,9 @@ public final class SlotRecovery {
                 connector.disableSnapshot();
             }
             HeldRows.commitStoredSteps(planner.connection(), planner.target());
-            result = Optional.of(replay(planner.replan()));
+            try (ProgressLog.Reminder unused = planner.progress().remind()) {
+                result = Optional.of(replay(planner.replan(planned)));
+            }
         } else if (plan.action() == Action.RESTART) {
             // Unlike a restart, stopping and resuming clears the old failure, so the next one is known to be new.
             connector.client().stop(connector.name());
@@ -66,51 +73,52 @@ public final class SlotRecovery {
         return result;
     }
 
-    /** Returns whether the task has started to read the slot, and fails with the cause if the task fails. */
-    public boolean awaitTask() throws SQLException, InterruptedException {
-        long deadline = System.nanoTime() + TASK_START.toNanos();
-        boolean resumed = false;
-        while (System.nanoTime() < deadline) {
-            SlotConnector.Status status = connector.status();
-            // A resume is asynchronous, so the first readings may still show our own stop.
-            if (status.state() != ConnectorStatus.STOPPED) {
-                resumed = true;
-            } else if (resumed) {
-                return false;
-            }
-            if (status.state() == ConnectorStatus.FAILED) {
-                throw new OperationException("Slot " + slot + " was kept, but the task of connector " + connector.name()
-                        + " fails: " + status.failure().replaceAll("\\R", " ") + "\nFix that, then rerun the command.");
-            }
-            if (status.taskRuns()
-                    && database.read(Optional.empty())
-                            .slot()
-                            .flatMap(ReplicationSlot::activePid)
-                            .isPresent()) {
-                return true;
-            }
-            Thread.sleep(POLL_MILLIS);
-        }
-        return false;
-    }
-
-    /** What to do if something else has stopped the connector again. Call it after {@link #awaitTask}. */
-    public Optional<String> undoneResume() {
-        return connector.status().state() == ConnectorStatus.STOPPED
-                ? Optional.of("The repair is complete, but connector " + connector.name()
-                        + " was stopped or paused again. " + SlotPreconditions.RECONCILIATION
-                        + " Resume the connector, on Strimzi with spec.state: running, and run outboxctl verify.")
-                : Optional.empty();
-    }
-
     private SlotReplay.Result replay(RecoveryPlanner.Planned planned) throws SQLException, InterruptedException {
         RecoveryPlan plan = planned.plan();
         keepStopped(planned);
         SlotChange.refuse(slot, plan.refusalsOnceStarted());
         Loss loss =
                 plan.losses().isEmpty() ? Loss.NONE : new Loss(0, Optional.empty(), String.join("; ", plan.losses()));
+        return plan.lists() ? list(planned, loss) : reinsert(planned, loss);
+    }
+
+    private SlotReplay.Result list(RecoveryPlanner.Planned planned, Loss loss)
+            throws SQLException, InterruptedException {
         String publication = planned.context().publication().orElseThrow();
-        if (plan.action() == Action.RECREATE) {
+        SlotListing listing = new SlotListing(
+                planner.target().scope().tables(),
+                planned.replay().orElseThrow().missing(planned.plan().options().start()));
+        ExportedSlot created;
+        ListPosition start;
+        try (Connection replication =
+                RecoverySession.openReplication(planner.target().address(), SLOT_CREATION)) {
+            progress.accept("Listing the missing events.");
+            ListWriter list = listing.begin(publication);
+            keepStopped(planned);
+            SlotContext now = awaitIdleSlot();
+            progress.accept("Recreating the slot.");
+            database.log(new SlotOperation.Recreate(Optional.empty()), now, loss);
+            created = database.recreate(replication, now, loss);
+            progress.accept("Completing the list with the events that precede the new slot.");
+            start = listing.complete(list, created);
+        } catch (SQLException e) {
+            throw SlotChange.incomplete(slot, e, () -> Optional.of(connector.read()));
+        }
+        String step = "Replacing the connector's offsets. The list has " + Words.count(start.events(), "event") + ".";
+        if (start.isFinished()) {
+            changeOffsets(planned, step, this::deleteOffsets);
+            database.register(publication);
+        } else {
+            changeOffsets(planned, step, () -> connector.replaceOffsets(created.offsetAt(start)));
+            database.registerAfterList(publication);
+        }
+        return new SlotReplay.Result(start.events(), listing.duplicates(), Optional.of(created.start()));
+    }
+
+    private SlotReplay.Result reinsert(RecoveryPlanner.Planned planned, Loss loss)
+            throws SQLException, InterruptedException {
+        String publication = planned.context().publication().orElseThrow();
+        if (planned.plan().action() == Action.RECREATE) {
             recreateSlot(planned.context(), loss);
         } else {
             database.log("replay", planned.context(), Optional.empty(), loss);
@@ -120,7 +128,7 @@ public final class SlotRecovery {
             result = planned.replay()
                     .orElseThrow()
                     .perform(
-                            plan.options().start(),
+                            planned.plan().options().start(),
                             publication,
                             planner.target().address(),
                             progress);
@@ -128,17 +136,26 @@ public final class SlotRecovery {
             throw SlotChange.incomplete(slot, e, () -> Optional.of(connector.read()));
         }
         progress.accept(result.summary());
+        changeOffsets(planned, "Deleting the connector's offsets.", this::deleteOffsets);
+        database.register(publication);
+        return result;
+    }
+
+    private void deleteOffsets() {
+        connector.client().deleteOffsets(connector.name());
+    }
+
+    private void changeOffsets(RecoveryPlanner.Planned planned, String step, Runnable change)
+            throws SQLException, InterruptedException {
         // Until now, the old offset has kept a resumed task from reading past the gap.
         keepStopped(planned);
-        progress.accept("Deleting the connector's offsets.");
+        progress.accept(step);
         try {
-            connector.client().deleteOffsets(connector.name());
+            change.run();
         } catch (ConnectRestException e) {
             requireStopped(connector.read());
             throw e;
         }
-        database.register(publication);
-        return result;
     }
 
     /**
@@ -167,10 +184,15 @@ public final class SlotRecovery {
         }
     }
 
-    private void recreateSlot(SlotContext planned, Loss loss) throws SQLException, InterruptedException {
+    private SlotContext awaitIdleSlot() throws SQLException, InterruptedException {
         OpenTransactions.await(planner.connection(), slot, progress);
         SlotContext now = database.read(Optional.of(connector.read()));
         SlotChange.refuse(slot, SlotPreconditions.unlessIdle(slot, now));
+        return now;
+    }
+
+    private void recreateSlot(SlotContext planned, Loss loss) throws SQLException, InterruptedException {
+        SlotContext now = awaitIdleSlot();
         // Patroni recreates a permanent slot by itself, and any usable slot can carry the replay.
         if (now.slot().filter(each -> !each.lost()).isPresent() && !now.slot().equals(planned.slot())) {
             database.log("replay", now, Optional.empty(), loss);

@@ -115,6 +115,12 @@ public record SlotRegistry(Connection connection, String slot, List<TableId> out
         }
     }
 
+    void markListed() throws SQLException {
+        for (String table : tables()) {
+            Sql.execute(connection, "UPDATE " + table + " SET listed_at = registered_at WHERE slot_name = ?", slot);
+        }
+    }
+
     private List<String> tables() {
         return outboxes.stream()
                 .map(outbox -> Sql.related(outbox, "slot").sql())

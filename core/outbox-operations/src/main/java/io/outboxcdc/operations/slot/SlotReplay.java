@@ -10,7 +10,7 @@ import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrder;
 import io.outboxcdc.operations.replay.RowOrigins;
 import io.outboxcdc.operations.replay.SideEffects;
-import io.outboxcdc.operations.replay.Skipped;
+import io.outboxcdc.operations.replay.WalEstimate;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.verify.CannotVerifyException;
@@ -71,31 +71,13 @@ public final class SlotReplay {
     }
 
     /**
-     * What would be replayed.
-     *
-     * @param events their number, without the refused ones
-     * @param duplicates how many of them Kafka already has
-     * @param byCommit whether the server's commit timestamps give the order
-     */
-    public record Rehearsal(
-            long events,
-            long duplicates,
-            List<ReplayQueue.Refusal> refused,
-            boolean byCommit,
-            RemovedRecords.Counts removed,
-            SideEffects sideEffects,
-            List<Skipped> skipped,
-            List<String> otherSlots,
-            Optional<OlderRows> older) {}
-
-    /**
      * What was replayed.
      *
      * @param advancedTo empty if the slot kept its position, because it holds changes that the tables lack
      */
     public record Result(long events, long duplicates, Optional<Lsn> advancedTo) {
 
-        String summary() {
+        public String summary() {
             return "Replayed " + Words.count(events, "event") + "."
                     + (advancedTo().isPresent()
                             ? ""
@@ -109,6 +91,11 @@ public final class SlotReplay {
         return found.compare();
     }
 
+    /** Like {@link #skip(Incident)}, for an incident that has been compared. */
+    void skipCompared(Incident found) {
+        incident = Optional.of(found);
+    }
+
     /** Also skips delivered events whose records Kafka no longer shows. */
     public void skip(RemovedRecords records) {
         removed = Optional.of(records);
@@ -116,27 +103,29 @@ public final class SlotReplay {
 
     /** Finds out what {@link #perform} would replay, fails if it could not, and changes nothing. */
     public Rehearsal rehearse(Instant since) throws SQLException {
+        return rehearse(since, false);
+    }
+
+    Rehearsal rehearse(Instant since, boolean keepsSlot) throws SQLException {
         SlotChange.refuse(slot, RecoveryRisks.unavailableStandbys(connection, slot));
         connection.setAutoCommit(false);
         try {
-            ReplayQueue queue = new ReplayQueue(connection, tables);
+            ReplayQueue queue = new ReplayQueue(connection, tables).withoutSaving();
             MissingEvents missing = missing(since);
             missing.selectCandidates(queue);
-            List<Skipped> skipped = missing.removeLetters(queue);
-            RemovedRecords.Counts counts = missing.removeDelivered(queue);
-            List<ReplayQueue.Refusal> refused = queue.load(Optional.empty());
+            MissingEvents.Omitted omitted = missing.keepMissing(queue);
+            WalEstimate own = WalEstimate.of(connection, queue.table());
+            WalEstimate wal = keepsSlot ? own.through(connection, slot) : own;
             SideEffects effects = SideEffects.read(connection, tables);
-            effects.rehearse(connection, queue, maxWritePause);
-            return new Rehearsal(
-                    queue.size(),
-                    PublishedIdTable.duplicates(queue),
-                    refused,
-                    Sql.tracksCommitTimes(connection),
-                    counts,
-                    effects,
-                    skipped,
-                    OtherSlots.read(connection, tables, List.of(slot)),
-                    OlderRows.in(queue, SlotRegistry.of(connection, slot, MappedTable.ids(tables))));
+            List<ReplayQueue.Refusal> refused = List.of();
+            // A trial of triggers writes as much WAL as the replay.
+            if (wal.refusal().isEmpty()) {
+                refused = queue.load(Optional.empty());
+                effects.rehearse(connection, queue, maxWritePause);
+            }
+            List<String> otherSlots = OtherSlots.read(connection, tables, List.of(slot));
+            return missing.summarize(
+                    queue, omitted, Optional.of(new Rehearsal.Reinsertion(refused, effects, otherSlots, wal)));
         } finally {
             Sql.endTransaction(connection);
         }
@@ -262,7 +251,7 @@ public final class SlotReplay {
         }
     }
 
-    private MissingEvents missing(Instant since) {
+    MissingEvents missing(Instant since) {
         return new MissingEvents(connection, slot, tables, since, oldestOpen, removed, incident, outbox.pipeline());
     }
 }

@@ -2,10 +2,13 @@ package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.replay.WalEstimate;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.sql.internal.Backoff;
+import io.outboxcdc.sql.internal.task.ListPosition;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -48,6 +51,11 @@ public final class SlotWatcher {
     /** The server on which this process stopped the connector. A failover can lose the audit log's record of that. */
     private Optional<String> stoppedOn = Optional.empty();
 
+    private Optional<ReinsertionAttempt> reinsertion = Optional.empty();
+
+    /** The events of a recovery that is reported once its list is published. */
+    private Optional<Long> listed = Optional.empty();
+
     public SlotWatcher(RecoveryOptions options, Duration interval, ProgressLog progress, Consumer<Update> listener) {
         this.options = options;
 
@@ -69,6 +77,7 @@ public final class SlotWatcher {
             if (status.state() != ConnectorStatus.STOPPED) {
                 stoppedOn = Optional.empty();
             }
+            reinsertion = reinsertion.filter(attempt -> !attempt.isDeliveredBy(found));
             if (found.server().standby()) {
                 report(State.WAITING, "The server is a standby. --jdbc-url must lead to the primary.");
             } else if (!found.server().mayRegister()) {
@@ -80,7 +89,7 @@ public final class SlotWatcher {
                     && !symptoms.replayPending()
                     && !database.hasUnattendedStop()) {
                 planned = Optional.empty();
-                report(State.STREAMING, "The task is running, and slot " + target.slot() + " is being read.");
+                reportRunning(target, database);
             } else if (!planned.equals(Optional.of(symptoms)) || System.nanoTime() - nextPlan >= 0) {
                 attempt(connection, target, database, symptoms);
             }
@@ -117,6 +126,15 @@ public final class SlotWatcher {
             report(State.WAITING, "Not recovering: " + String.join(" ", plan.refusals()));
             return;
         }
+        boolean reinserts = plan.action().replays() && !plan.lists();
+        long limit = WalEstimate.limit(planner.connection());
+        Optional<String> repeated = reinsertion.flatMap(attempt -> attempt.refusal(limit));
+        if (reinserts
+                && repeated.isPresent()
+                && found.context().slot().filter(ReplicationSlot::lost).isPresent()) {
+            report(State.WAITING, "Not recovering: " + repeated.get());
+            return;
+        }
         // Reading Kafka takes long enough for an operator to step in.
         boolean stoppedMeanwhile = found.facts().connector() != ConnectorStatus.INTERRUPTED
                 && planner.target().connector().status().state() == ConnectorStatus.STOPPED;
@@ -127,15 +145,57 @@ public final class SlotWatcher {
         if (!planner.checkpoints().isEmpty()) {
             report(State.RECOVERING, planner.checkpoints().note());
         }
-        SlotRecovery recovery = new SlotRecovery(planner, step -> report(State.RECOVERING, step));
+        found.whyNotListed()
+                .ifPresent(reason -> report(State.RECOVERING, "Rows are reinserted, because " + reason + "."));
         stoppedOn = Optional.of(server);
-        long events = recovery.apply(plan).map(SlotReplay.Result::events).orElse(0L);
-        stoppedOn = Optional.empty();
-        if (recovery.awaitTask()) {
-            report(State.RECOVERED, "Replayed " + Words.count(events, "event") + ", and the task is reading the slot.");
-        } else {
-            recovery.undoneResume().ifPresent(advice -> report(State.WAITING, advice));
+        long events;
+        Lsn start = database.read(Optional.empty()).server().end();
+        try {
+            events = new SlotRecovery(planner, step -> report(State.RECOVERING, step))
+                    .apply(found)
+                    .map(SlotReplay.Result::events)
+                    .orElse(0L);
+        } finally {
+            if (reinserts) {
+                reinsertion = Optional.of(new ReinsertionAttempt(limit, start, walEnd(planner.target())));
+            }
         }
+        stoppedOn = Optional.empty();
+        listed = plan.lists() ? Optional.of(events) : Optional.empty();
+        ResumedTask task = new ResumedTask(planner);
+        if (!task.awaitStart()) {
+            task.undoneResume().ifPresent(advice -> report(State.WAITING, advice));
+        } else if (listed.isEmpty()) {
+            reportRecovered(events);
+        }
+    }
+
+    /** Over a new connection, because a failed replay can have closed its own. */
+    private static Lsn walEnd(RecoveryTarget target) throws SQLException {
+        try (Connection connection = RecoverySession.open(target.address(), CHECK_TIMEOUT)) {
+            return Lsn.parse(Sql.text(connection, "SELECT pg_current_wal_lsn()::text"));
+        }
+    }
+
+    /** Does not wait for a list, so that other shards are recovered meanwhile. */
+    private void reportRunning(RecoveryTarget target, SlotDatabase database) throws SQLException {
+        Optional<ListPosition> position = database.unfinishedList()
+                .flatMap(list -> target.connector().listPosition())
+                .filter(each -> !each.isFinished());
+        if (position.isPresent()) {
+            report(
+                    State.RECOVERING,
+                    "Published " + position.get().published() + " of "
+                            + Words.count(position.get().events(), "event") + ".");
+            return;
+        }
+        listed.ifPresent(this::reportRecovered);
+        listed = Optional.empty();
+        report(State.STREAMING, "The task is running, and slot " + target.slot() + " is being read.");
+    }
+
+    private void reportRecovered(long events) {
+        report(State.RECOVERED, "Replayed " + Words.count(events, "event") + ", and the task is reading the slot.");
     }
 
     private void report(State state, String message) {

@@ -176,17 +176,28 @@ public record MappedTable(
 
     /** Like {@link #idIn}, for a query that returns ids as {@link #idText} spells them. */
     public String idAmong(String query) {
-        String typed = "%s IN (SELECT CASE WHEN given ~ '^(%s)$' THEN %s END FROM (%s) AS ids (given))";
+        String typed = "%s IN (SELECT CASE WHEN %s THEN %s END FROM (%s) AS ids (given))";
         if (hasUuids()) {
-            return typed.formatted(
-                    sql(ColumnRole.ID), "[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", "given::uuid", query);
+            // A regular expression with counts takes several times as long.
+            String isUuid =
+                    "given LIKE '________-____-____-____-____________' AND given ~ '^[0-9a-f]+-[0-9a-f]+-[0-9a-f]+-[0-9a-f]+-[0-9a-f]+$'";
+            return typed.formatted(sql(ColumnRole.ID), isUuid, "given::uuid", query);
         }
         if (hasIntegerIds()) {
             String inRange = "CASE WHEN given::numeric BETWEEN %s AND %s THEN given::bigint END"
                     .formatted(Long.MIN_VALUE, Long.MAX_VALUE);
-            return typed.formatted(sql(ColumnRole.ID), "0|-?[1-9][0-9]{0,18}", inRange, query);
+            return typed.formatted(
+                    sql(ColumnRole.ID), "length(given) <= 20 AND given ~ '^(0|-?[1-9][0-9]*)$'", inRange, query);
         }
         return idText() + " IN (" + query + ")";
+    }
+
+    /** Like {@link #idAmong}, for ids that were read from this table. Checking each would cost more than finding its row. */
+    public String ownIdAmong(String query) {
+        return hasUuids() || hasIntegerIds()
+                ? "%s IN (SELECT given::%s FROM (%s) AS ids (given))"
+                        .formatted(sql(ColumnRole.ID), column(ColumnRole.ID).type(), query)
+                : idAmong(query);
     }
 
     /** A query for the aggregate types of the rows that meet a condition. */

@@ -6,7 +6,6 @@ import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.WorkerSettings;
 import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.operations.replay.SideEffects;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.operations.slot.RecoveryFacts.OffsetStatus;
 import io.outboxcdc.operations.slot.RecoveryFacts.SlotStatus;
@@ -151,16 +150,8 @@ class RecoveryPlanTest {
             long uncertain, RecoveryOptions.@Nullable Removed choice, int refusals) {
         RecoveryOptions options =
                 new RecoveryOptions(Optional.empty(), true, Optional.ofNullable(choice), PAUSE, false, false);
-        SlotReplay.Rehearsal rehearsal = new SlotReplay.Rehearsal(
-                10,
-                0,
-                List.of(),
-                true,
-                new RemovedRecords.Counts(100, uncertain),
-                new SideEffects(List.of(), List.of()),
-                List.of(),
-                List.of(),
-                Optional.empty());
+        Rehearsal rehearsal = new Rehearsal(
+                10, 0, true, new RemovedRecords.Counts(100, uncertain), List.of(), Optional.empty(), Optional.empty());
 
         assertThat(RecoveryPlan.of(LOST, options).withRehearsal(rehearsal).refusals())
                 .hasSize(refusals);
@@ -185,16 +176,14 @@ class RecoveryPlanTest {
                         LOST,
                         new RecoveryOptions(
                                 Optional.empty(), false, Optional.ofNullable(choice), PAUSE, unattended, false))
-                .withRehearsal(new SlotReplay.Rehearsal(
+                .withRehearsal(new Rehearsal(
                         202,
                         duplicates,
-                        List.of(),
                         true,
                         RemovedRecords.Counts.NONE,
-                        new SideEffects(List.of(), List.of()),
                         List.of(),
-                        List.of(),
-                        older ? Optional.of(new OlderRows(1, Instant.EPOCH)) : Optional.empty()));
+                        older ? Optional.of(new OlderRows(1, Instant.EPOCH)) : Optional.empty(),
+                        Optional.empty()));
 
         assertThat(plan.refusals()).hasSize(refusals);
         assertThat(plan.refusalsOnceStarted()).isEmpty();

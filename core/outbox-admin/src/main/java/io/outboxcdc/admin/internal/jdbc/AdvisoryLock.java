@@ -37,4 +37,12 @@ public record AdvisoryLock(String name) {
     public void acquireForTransaction(Connection connection) throws SQLException {
         Sql.execute(connection, "SELECT pg_advisory_xact_lock(hashtextextended(?, 0))", name);
     }
+
+    /** Whether any session holds it. */
+    public boolean isHeld(Connection connection) throws SQLException {
+        return Sql.hasRows(
+                connection,
+                "SELECT FROM pg_locks WHERE locktype = 'advisory' AND granted AND (classid::bigint << 32 | objid::bigint) = hashtextextended(?, 0)",
+                name);
+    }
 }

@@ -14,9 +14,6 @@ import java.util.Optional;
 /** Reads an outbox's slot registry. */
 public final class SlotRegistrations {
 
-    private static final String RECOVERING =
-            "SELECT FROM pg_locks WHERE locktype = 'advisory' AND granted AND (classid::bigint << 32 | objid::bigint) = hashtextextended(?, 0)";
-
     private SlotRegistrations() {}
 
     /** Empty if the slot is not registered, or this role cannot read a registry. */
@@ -30,8 +27,7 @@ public final class SlotRegistrations {
         }
         // Check the recovery lock before reading the slot's row, because a recovery updates the row before it releases
         // the lock.
-        boolean recovering = Sql.hasRows(
-                connection, RECOVERING, AdvisoryLock.slotRecovery(slot).name());
+        boolean recovering = AdvisoryLock.slotRecovery(slot).isHeld(connection);
         return SlotRow.read(
                         connection,
                         registry.sql(),

@@ -47,7 +47,7 @@ public record ListPosition(String id, long table, long published, long events) {
     public void addTo(Map<String, Object> offset) {
         offset.putAll(Map.of(ID, id, TABLE, table, PUBLISHED, published, EVENTS, events));
         if (!isFinished()) {
-            offset.put(SYSTEM_ID, offset.get(SYSTEM_ID) + UNFINISHED);
+            offset.computeIfPresent(SYSTEM_ID, (key, system) -> system + UNFINISHED);
         }
     }
 }

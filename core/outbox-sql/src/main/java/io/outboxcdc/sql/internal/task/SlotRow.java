@@ -11,6 +11,7 @@ import java.util.Optional;
  * A slot's row in {@code outbox_slot}. Registering the slot again voids what tasks recorded earlier.
  *
  * @param registered the slot's position when it was registered
+ * @param replayPending whether events may have been skipped, which includes a slot that has moved before its recovery list was published
  * @param delivered how far some task has read the slot; 0 if none has recorded it. Only the receipt says where the events went
  * @param movedOnPurpose whether {@code outboxctl slot} has since put the slot where it is
  */
@@ -25,7 +26,9 @@ public record SlotRow(
 
     /** Reads the row as JSON, so that columns which older scripts lack are NULL. */
     private static final String READ = """
-            SELECT publication_name, registered_lsn - '0/0', registered_at, (j ->> 'owes_events')::boolean,
+            SELECT publication_name, registered_lsn - '0/0', registered_at,
+                (j ->> 'owes_events')::boolean OR (j ->> 'listed_at')::timestamptz = registered_at AND EXISTS (
+                    SELECT FROM pg_replication_slots s WHERE s.slot_name = r.slot_name AND confirmed_flush_lsn > registered_lsn),
                 (d ->> 'delivered_lsn')::pg_lsn - '0/0', %s,
                 d #>> '{receipt,connector}', concat(d #>> '{receipt,cluster}'), (d #>> '{receipt,lsn}')::pg_lsn - '0/0',
                 (d #>> '{receipt,exactly_once}')::boolean, concat(d #>> '{receipt,loss}'), d ->> 'receipt'

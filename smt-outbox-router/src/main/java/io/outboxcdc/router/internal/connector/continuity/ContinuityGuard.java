@@ -12,6 +12,7 @@ import io.outboxcdc.router.internal.connector.offset.LsnTally;
 import io.outboxcdc.router.internal.connector.offset.ResumePoint;
 import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
+import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
@@ -155,6 +156,16 @@ public final class ContinuityGuard {
                     new Decision.Fail(TaskCode.OFFSET_GAP, problem),
                     registry,
                     registry.read(session, settings.slot()));
+        }
+    }
+
+    /** Suspends retention until a recovery has compared the outbox with Kafka, and lets the task continue. */
+    public static void markReplayPending(Session session, StreamSettings settings) throws SQLException {
+        RegistryTables registry = RegistryTables.find(session, settings);
+        Optional<SlotRow> registration = registry.read(session, settings.slot());
+        if (registration.isPresent()) {
+            registry.markReplayPending(
+                    session, settings.slot(), registration.get().registered());
         }
     }
 

@@ -3,6 +3,7 @@ package io.outboxcdc.router.internal.connector.continuity;
 import io.outboxcdc.router.internal.connector.acks.AcksLabel;
 import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import io.outboxcdc.sql.internal.task.GapRule;
+import io.outboxcdc.sql.internal.task.ListPosition;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -14,7 +15,7 @@ import java.util.Optional;
 /** The keys that tie an offset to a server history. Debezium ignores them. */
 record OffsetLabels(Map<String, ?> offset) {
 
-    private static final String SYSTEM_ID = "outbox_system_id";
+    private static final String SYSTEM_ID = ListPosition.SYSTEM_ID;
     private static final String TIMELINE = "outbox_timeline";
     private static final String STREAM = "outbox_stream";
     private static final String SLOT_MAY_LEAD = GapRule.SLOT_MAY_LEAD_LABEL;
@@ -25,7 +26,8 @@ record OffsetLabels(Map<String, ?> offset) {
     private static final Duration REPORTED_FOR = Duration.ofDays(7);
 
     boolean isOfAnotherSystem(ServerSnapshot server) {
-        return offset.get(SYSTEM_ID) instanceof String id && !id.equals(server.systemId());
+        return offset.get(SYSTEM_ID) instanceof String id
+                && !ListPosition.systemId(id).equals(server.systemId());
     }
 
     /** Where the server left the offset's timeline, if it did. */

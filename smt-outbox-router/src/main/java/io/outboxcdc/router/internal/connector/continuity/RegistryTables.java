@@ -49,6 +49,9 @@ record RegistryTables(List<Names> outboxes) {
     private static final String LOSS =
             "UPDATE %s SET receipt = receipt || ?::jsonb WHERE slot_name = ? AND registered_lsn = ?::pg_lsn";
 
+    private static final String AWAITS_LIST =
+            "SELECT FROM %s r WHERE slot_name = ? AND (to_jsonb(r) ->> 'listed_at')::timestamptz = registered_at";
+
     static RegistryTables find(Session session, StreamSettings settings) throws SQLException {
         List<Optional<Names>> found = session.list(
                 FIND,
@@ -70,6 +73,17 @@ record RegistryTables(List<Names> outboxes) {
             SlotRow.read(session.jdbc(), names.slots(), names.log(), slot).ifPresent(all::add);
         }
         return all.stream().min(Comparator.comparingLong(SlotRow::registered));
+    }
+
+    /** Whether a recovery has listed events that precede the slot, and no task has finished publishing them. */
+    boolean awaitsList(Session session, String slot) throws SQLException {
+        for (Names names : outboxes) {
+            if (!session.list(AWAITS_LIST.formatted(names.slots()), row -> true, slot)
+                    .isEmpty()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean isRecordable() {

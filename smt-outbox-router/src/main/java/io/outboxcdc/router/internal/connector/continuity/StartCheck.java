@@ -5,6 +5,7 @@ import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.router.internal.connector.continuity.Decision.Fail;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
 import io.outboxcdc.sql.internal.task.GapRule;
+import io.outboxcdc.sql.internal.task.ListPosition;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -62,6 +63,12 @@ record StartCheck(
                     && (snapshotter.shouldSnapshotOnDataError() || settings.trustsSlot())) {
                 continuity = continuity.with(Map.of());
                 decision = continuity.decide();
+            }
+            if (!(decision instanceof Fail || decision instanceof Decision.Wait)
+                    && ListPosition.of(continuity.stored()).isEmpty()
+                    && registry.awaitsList(session, settings.slot())) {
+                decision =
+                        new Fail(TaskCode.OFFSET_GAP, "follows a recovery list that the stored offset does not cover");
             }
             check = new StartCheck(continuity.stored(), server, registry, kafka, decision);
             probed = probe.wasUsed();

@@ -1,0 +1,132 @@
+package io.outboxcdc.operations.slot;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.kafka.TopicScanner.Range;
+import io.outboxcdc.admin.model.Destination;
+import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.checkpoint.LogPositions;
+import io.outboxcdc.operations.checkpoint.VerifiedHistory;
+import io.outboxcdc.operations.replay.RowSurvey;
+import io.outboxcdc.operations.topic.EventTopics;
+import io.outboxcdc.operations.topic.HeaderText;
+import io.outboxcdc.operations.topic.IdFilter;
+import io.outboxcdc.operations.topic.RecordTable;
+import io.outboxcdc.operations.topic.TopicLog;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Reads a pipeline's topics into {@link PublishedIdTable}, and later only their new records. It needs auto-commit mode. Not thread-safe. */
+final class PublishedIdReader {
+    /** The tolerated difference between the clocks of databases, workers and brokers. */
+    private static final Duration CLOCK_SKEW = Duration.ofHours(1);
+
+    private final Connection connection;
+    private final ProgressLog progress;
+    private final Map<TopicPartition, LogPositions.Entry> lastRead = new HashMap<>();
+    private LogPositions ends = LogPositions.NONE;
+    private long records;
+
+    PublishedIdReader(Connection connection, ProgressLog progress) {
+        this.connection = connection;
+        this.progress = progress;
+    }
+
+    /** Replaces the table's contents, and returns the event topics that were read. */
+    List<String> read(
+            TopicLog log, EventTopics topics, List<VerifiedHistory.Stretch> stretches, Optional<Instant> since)
+            throws SQLException, InterruptedException {
+        PublishedIdTable.drop(connection);
+        lastRead.clear();
+        List<Range> ranges =
+                since.isPresent() ? log.since(log.ranges(), since.get().minus(CLOCK_SKEW)) : log.ranges();
+        Map<TopicPartition, Long> read = new HashMap<>();
+        Map<TopicPartition, Long> newest = stretches.get(stretches.size() - 1).from();
+        IdFilter surveyed = stretches.size() > 1 ? surveyedIds() : new IdFilter(1);
+        for (VerifiedHistory.Stretch stretch : stretches) {
+            // Read the dead-letter topics in full, because the rows that retention keeps for them can be of any age.
+            List<Range> parts = ranges.stream()
+                    .map(range -> hasLetters(topics, range) ? range : stretch.of(range))
+                    .map(range -> range.from(read.getOrDefault(range.partition(), 0L)))
+                    .toList();
+            // An earlier stretch can span an hour of verified events for the sake of one backdated row.
+            load(
+                    log,
+                    topics,
+                    parts,
+                    record -> topics.isDeadLetter(record)
+                            || record.offset() >= newest.getOrDefault(TopicLog.partition(record), 0L)
+                            || surveyed.mayContain(HeaderText.id(record)));
+            parts.forEach(part -> read.merge(part.partition(), part.end(), Math::max));
+        }
+        ends = LogPositions.NONE.advance(ranges, lastRead);
+        return ranges.stream()
+                .filter(range -> !hasLetters(topics, range))
+                .map(range -> range.partition().topic())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /** Adds the records since the last reading. Returns false instead if Kafka has lost any that were read. */
+    boolean readNew(TopicLog log, EventTopics topics) throws SQLException, InterruptedException {
+        List<Range> ranges = log.ranges();
+        if (!ends.holdIn(log, ranges, topics)) {
+            return false;
+        }
+        load(
+                log,
+                topics,
+                ranges.stream().map(range -> range.from(ends.next(range))).toList(),
+                record -> true);
+        ends = ends.advance(ranges, lastRead);
+        return true;
+    }
+
+    /** How many records have been read. */
+    long records() {
+        return records;
+    }
+
+    private void load(TopicLog log, EventTopics topics, List<Range> ranges, Predicate<ConsumerRecord<?, ?>> wanted)
+            throws SQLException {
+        long total = ranges.stream()
+                .mapToLong(range -> Math.max(0, range.end() - range.start()))
+                .sum();
+        PublishedIdTable.table(connection, topics::isDeadLetter)
+                .load(
+                        log,
+                        ranges,
+                        record -> {
+                            records++;
+                            lastRead.put(TopicLog.partition(record), LogPositions.Entry.after(record));
+                            return wanted.test(record) && RecordTable.hasRowId(record);
+                        },
+                        count -> progress.count("records read", count, total));
+    }
+
+    private IdFilter surveyedIds() throws SQLException {
+        IdFilter ids = new IdFilter(1 << 24);
+        // The driver streams rows only inside a transaction.
+        connection.setAutoCommit(false);
+        Sql.forEach(
+                connection,
+                "SELECT id FROM " + RowSurvey.TABLE + " WHERE id IS NOT NULL",
+                row -> ids.add(row.getString(1)));
+        connection.setAutoCommit(true);
+        return ids;
+    }
+
+    private static boolean hasLetters(EventTopics topics, Range range) {
+        return Destination.matches(topics.deadLetters(), range.partition().topic());
+    }
+}

@@ -1,0 +1,45 @@
+package io.outboxcdc.operations.slot;
+
+import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.replay.SideEffects;
+import io.outboxcdc.operations.replay.Skipped;
+import io.outboxcdc.operations.replay.WalEstimate;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a recovery would replay.
+ *
+ * @param events their number, without the refused ones
+ * @param duplicates how many of them Kafka already has
+ * @param byCommit whether the server's commit timestamps give the order
+ * @param reinsertion empty if the rows are listed instead
+ */
+public record Rehearsal(
+        long events,
+        long duplicates,
+        boolean byCommit,
+        RemovedRecords.Counts removed,
+        List<Skipped> skipped,
+        Optional<OlderRows> older,
+        Optional<Reinsertion> reinsertion) {
+
+    /** The effects of deleting and reinserting the rows. */
+    public record Reinsertion(
+            List<ReplayQueue.Refusal> refused, SideEffects sideEffects, List<String> otherSlots, WalEstimate wal) {}
+
+    public List<ReplayQueue.Refusal> refused() {
+        return reinsertion.map(Reinsertion::refused).orElse(List.of());
+    }
+
+    /** The other slots that receive the events too. */
+    public List<String> otherSlots() {
+        return reinsertion.map(Reinsertion::otherSlots).orElse(List.of());
+    }
+
+    /** Why the replay would lose its own slot; empty if it fits. */
+    public Optional<String> walRefusal() {
+        return reinsertion.flatMap(effects -> effects.wal().refusal());
+    }
+}

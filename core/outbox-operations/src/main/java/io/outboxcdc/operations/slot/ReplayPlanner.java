@@ -1,0 +1,99 @@
+package io.outboxcdc.operations.slot;
+
+import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.operations.listing.ListSupport;
+import io.outboxcdc.operations.slot.RecoveryPlanner.Planned;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.sql.internal.task.TaskCode;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the events that a recovery replays, and chooses between listing and reinserting their rows. Changes nothing. */
+record ReplayPlanner(Connection connection, RecoveryTarget target, RecoveryOptions options, Incident incident) {
+
+    /** With a {@code confirmed} plan, it reads only the records that arrived since, unless Kafka has lost earlier ones. */
+    Planned plan(SlotContext found, RecoveryFacts facts, RecoveryPlan plan, Optional<Planned> confirmed)
+            throws SQLException, InterruptedException {
+        OutboxTables tables = target.scope().tables();
+        Optional<Planned> valid = confirmed.isPresent() && incident.readNewRecords() ? confirmed : Optional.empty();
+        List<String> topics = valid.isPresent() ? valid.get().topics() : incident.compare();
+        SlotReplay replay =
+                new SlotReplay(connection, target.slot(), found.server().oldestOpen(), tables, options.maxWritePause());
+        replay.skipCompared(incident);
+        skipRemovedRecords(replay, found, facts);
+
+        Optional<String> obstacle = confirmed.flatMap(Planned::whyNotListed);
+        if (obstacle.isEmpty()) {
+            obstacle = listObstacle(facts, plan);
+        }
+        Optional<Rehearsal> rehearsal = Optional.empty();
+        if (valid.isPresent() && valid.get().whyNotListed().equals(obstacle)) {
+            rehearsal = valid.get().plan().rehearsal();
+        } else if (obstacle.isEmpty()) {
+            SlotListing.Trial trial = new SlotListing(tables, replay.missing(options.start())).rehearse();
+            obstacle = trial.obstacle();
+            rehearsal = obstacle.isEmpty() ? Optional.of(trial.rehearsal()) : Optional.empty();
+        }
+        Rehearsal result = rehearsal.isPresent()
+                ? rehearsal.get()
+                : replay.rehearse(options.start(), plan.action() == RecoveryPlan.Action.REPLAY);
+        return new Planned(found, facts, plan.withRehearsal(result), topics, Optional.of(replay), obstacle);
+    }
+
+    private Optional<String> listObstacle(RecoveryFacts facts, RecoveryPlan plan) throws SQLException {
+        boolean offsetInList = target.connector()
+                .listPosition()
+                .filter(position -> !position.isFinished())
+                .isPresent();
+        // An older plugin takes the offset of a list for another server's.
+        boolean rejected = facts.failure().contains(TaskCode.OFFSET_OF_ANOTHER_SERVER.name())
+                && facts.offset() != RecoveryFacts.OffsetStatus.OTHER_SYSTEM;
+        if (offsetInList && (rejected || facts.failure().contains(TaskCode.LIST_UNREADABLE.name()))) {
+            return Optional.of("the task could not read the previous list");
+        }
+        if (plan.action() != RecoveryPlan.Action.RECREATE) {
+            // The slot of an interrupted listing can be replaced if the outbox has all that it holds.
+            boolean interrupted = offsetInList
+                    || target.database(connection)
+                            .unfinishedList()
+                            .filter(list -> !list.passed())
+                            .isPresent();
+            if (!interrupted || !plan.losses().isEmpty()) {
+                return Optional.of("the slot is kept");
+            }
+        }
+        return new ListSupport(connection, target.scope().tables())
+                .obstacle(target.connector().client());
+    }
+
+    private void skipRemovedRecords(SlotReplay replay, SlotContext found, RecoveryFacts facts)
+            throws SQLException, InterruptedException {
+        if (!options.removed().equals(Optional.of(RecoveryOptions.Removed.REPLAY))) {
+            Optional<Instant> offsetTime = found.connector()
+                    .flatMap(SlotContext.Connector::offset)
+                    .filter(offset ->
+                            offset.committed().isPresent() && offset.processed().isPresent())
+                    .flatMap(StoredOffset::time);
+            // With hold, some events are delivered after later ones, so a delivered event proves nothing about earlier
+            // ones.
+            boolean contiguous = !target.scope().tables().pipeline().holdsAggregates()
+                    && facts.deliveryWasContiguous(
+                            target.connector().stopsAtGaps(),
+                            target.database(connection).mayHavePassedGap());
+            replay.skip(incident.removedRecords(offsetTime, contiguous, skipMode()));
+        } else {
+            replay.skip(incident.acceptedRecords());
+        }
+    }
+
+    private RemovedRecords.Mode skipMode() {
+        if (options.unattended()) {
+            return RemovedRecords.Mode.UNATTENDED;
+        }
+        return options.removed().isPresent() ? RemovedRecords.Mode.SKIP_UNCERTAIN : RemovedRecords.Mode.MANUAL;
+    }
+}

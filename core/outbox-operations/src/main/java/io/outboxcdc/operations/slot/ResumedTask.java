@@ -1,0 +1,96 @@
+package io.outboxcdc.operations.slot;
+
+import io.outboxcdc.admin.catalog.ReplicationSlot;
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
+import io.outboxcdc.sql.internal.task.ListPosition;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Follows the task that a recovery has resumed. */
+public final class ResumedTask {
+    private static final Duration TASK_START = Duration.ofSeconds(70);
+    private static final long POLL_MILLIS = 250;
+
+    private final RecoveryPlanner planner;
+    private final SlotConnector connector;
+    private final SlotDatabase database;
+    private final String slot;
+
+    public ResumedTask(RecoveryPlanner planner) throws SQLException {
+        this.planner = planner;
+        this.connector = planner.target().connector();
+        this.database = planner.target().database(planner.connection());
+        this.slot = planner.target().slot();
+    }
+
+    /** Returns whether the task has started to read the slot, and fails with the cause if the task fails. */
+    public boolean awaitStart() throws SQLException, InterruptedException {
+        long deadline = System.nanoTime() + TASK_START.toNanos();
+        boolean resumed = false;
+        while (System.nanoTime() < deadline) {
+            SlotConnector.Status status = connector.status();
+            // A resume is asynchronous, so the first readings may still show our own stop.
+            if (status.state() != ConnectorStatus.STOPPED) {
+                resumed = true;
+            } else if (resumed) {
+                return false;
+            }
+            requireNotFailed(status);
+            if (status.taskRuns()
+                    && database.read(Optional.empty())
+                            .slot()
+                            .flatMap(ReplicationSlot::activePid)
+                            .isPresent()) {
+                return true;
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+        return false;
+    }
+
+    /** What to do if something else has stopped the connector again. Call it after {@link #awaitStart}. */
+    public Optional<String> undoneResume() {
+        return connector.status().state() == ConnectorStatus.STOPPED
+                ? Optional.of("The repair is complete, but connector " + connector.name()
+                        + " was stopped or paused again. " + SlotPreconditions.RECONCILIATION
+                        + " Resume the connector, on Strimzi with spec.state: running, and run outboxctl verify.")
+                : Optional.empty();
+    }
+
+    /** Shows the task's progress through its list, for as long as it makes any. Returns whether no list remains. */
+    public boolean awaitList() throws SQLException, InterruptedException {
+        Duration patience = planner.target().scope().grace();
+        long published = -1;
+        long progressedAt = System.nanoTime();
+        while (database.unfinishedList().isPresent()) {
+            SlotConnector.Status status = connector.status();
+            requireNotFailed(status);
+            ListPosition position = connector.listPosition().orElse(null);
+            if (position == null || position.isFinished()) {
+                return true;
+            }
+            if (position.published() != published) {
+                published = position.published();
+                progressedAt = System.nanoTime();
+            }
+            // Twice the wait, whose default equals the interval at which an at-least-once worker stores offsets.
+            if (status.state() == ConnectorStatus.STOPPED
+                    || System.nanoTime() - progressedAt > 2 * patience.toNanos()) {
+                return false;
+            }
+            planner.progress().count("events published", published, position.events());
+            Thread.sleep(POLL_MILLIS);
+        }
+        return true;
+    }
+
+    private void requireNotFailed(SlotConnector.Status status) {
+        if (status.state() == ConnectorStatus.FAILED) {
+            throw new OperationException("Slot " + slot + " was kept, but the task of connector " + connector.name()
+                    + " fails: " + status.failure().replaceAll("\\R", " ") + "\nFix that, then rerun the command.");
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package io.outboxcdc.router.internal.connector.recovery;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.debezium.connector.postgresql.PostgresConnectorConfig;
+import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
+import io.outboxcdc.router.internal.connector.continuity.Session;
+import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
+import io.outboxcdc.router.internal.connector.delivery.StreamErrors;
+import io.outboxcdc.sql.internal.task.ListPosition;
+import io.outboxcdc.sql.internal.task.TaskCode;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.errors.RetriableException;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Publishes the rest of a recovery list at the start of one stream. For use by the task's thread, except for {@link #committed}. */
+public final class ListPublisher implements AutoCloseable {
+
+    static final String OUTDATED = "follows a recovery list that is gone, or no longer fits the captured tables";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ListPublisher.class);
+    private static final String UNDEFINED_COLUMN = "42703";
+
+    private final StreamSettings settings;
+    private final StoredList list;
+    private final ListPosition end;
+    private final ListReader reader;
+    private volatile boolean ended;
+
+    private ListPublisher(StreamSettings settings, StoredList list, ListPosition end, ListReader reader) {
+        this.settings = settings;
+        this.list = list;
+        this.end = end;
+        this.reader = reader;
+    }
+
+    /** Empty if the stored offset leaves nothing to publish. Call it before Debezium's reader starts. */
+    public static Optional<ListPublisher> start(
+            StreamSettings settings,
+            PostgresConnectorConfig config,
+            Map<String, String> partition,
+            ContinuityGuard.Start start) {
+        ListPosition position = ListPosition.of(start.stored()).orElse(null);
+        if (position == null) {
+            return Optional.empty();
+        }
+        try (Session session = Session.plain(settings)) {
+            Optional<StoredList> list = StoredList.find(session, position);
+            if (position.isFinished()) {
+                // The previous task may have stopped between Kafka's commit and the database's.
+                if (list.isPresent() && !list.get().outboxes(session).isEmpty()) {
+                    list.get().end(session);
+                }
+                return Optional.empty();
+            }
+            List<ListedTable> tables = list.isPresent() ? tables(list.get().outboxes(session), config) : List.of();
+            if (tables.isEmpty()) {
+                throw ContinuityGuard.gap(settings, OUTDATED);
+            }
+            LOG.info(
+                    "Publishing the recovery list of slot {}: {} of {} events are done",
+                    settings.slot(),
+                    position.published(),
+                    position.events());
+            ListReader reader = new ListReader(
+                    settings, config, list.get(), new ListedChanges(tables, config, partition, start), position);
+            return Optional.of(new ListPublisher(settings, list.get(), position.at(position.events()), reader));
+        } catch (SQLException e) {
+            throw failure(settings, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ConnectException("Interrupted while opening the recovery list.", e);
+        }
+    }
+
+    /** Whether the stream must wait, because listed events remain. */
+    public boolean hasMore() {
+        return !reader.isFinished();
+    }
+
+    public List<SourceRecord> poll() throws InterruptedException {
+        try {
+            List<SourceRecord> records = reader.poll();
+            if (reader.isFinished()) {
+                reader.close();
+            }
+            return records;
+        } catch (SQLException e) {
+            throw failure(settings, e);
+        }
+    }
+
+    /** Adds the position in the list to the {@code labelled} form of a record's offset. A streamed record follows the whole list. */
+    public Map<String, ?> positioned(Map<String, ?> offset, Map<String, ?> labelled) {
+        return new ListedOffset(labelled, offset instanceof ListedOffset listed ? listed.position() : end);
+    }
+
+    /** Ends the list in the database once Kafka has committed all of it. Call it before the offset is confirmed to the slot. */
+    public void committed(Map<String, ?> offset) {
+        // With at-least-once, the offset can be that of an earlier stream, whose part of the list this one still
+        // repeats.
+        if (!ended && !hasMore() && ListPosition.of(offset).equals(Optional.of(end))) {
+            try (Session session = Session.plain(settings)) {
+                list.end(session);
+            } catch (SQLException e) {
+                throw new ConnectException("Cannot record that the recovery list is published.", e);
+            }
+            ended = true;
+            LOG.info("Published the recovery list of slot {}", settings.slot());
+        }
+    }
+
+    @Override
+    public void close() {
+        reader.close();
+    }
+
+    /** Empty unless the connector captures them all. */
+    private static List<ListedTable> tables(JsonNode outboxes, PostgresConnectorConfig config)
+            throws SQLException, InterruptedException {
+        List<ListedTable> tables = new ArrayList<>();
+        for (JsonNode outbox : outboxes) {
+            ListedTable.of(outbox, config).ifPresent(tables::add);
+        }
+        return tables.size() == outboxes.size() ? tables : List.of();
+    }
+
+    private static RuntimeException failure(StreamSettings settings, SQLException error) {
+        if (StreamErrors.isOutage(error)) {
+            return new RetriableException("Cannot read the recovery list.", error);
+        }
+        // After a gap, the next recovery lists the rows again. After an unreadable list, it reinserts them.
+        TaskCode code = UNDEFINED_COLUMN.equals(error.getSQLState()) ? TaskCode.OFFSET_GAP : TaskCode.LIST_UNREADABLE;
+        return new ConnectException(code.message(
+                "Cannot read the recovery list of slot " + settings.slot() + ": " + StreamErrors.describe(error)
+                        + ". Fix that and restart the task, or run: outboxctl slot recover --connector "
+                        + settings.connector()));
+    }
+}

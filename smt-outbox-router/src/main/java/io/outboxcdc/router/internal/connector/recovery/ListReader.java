@@ -1,0 +1,124 @@
+package io.outboxcdc.router.internal.connector.recovery;
+
+import io.debezium.config.CommonConnectorConfig;
+import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
+import io.outboxcdc.router.internal.connector.continuity.Session;
+import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
+import io.outboxcdc.sql.internal.task.ListPosition;
+import org.apache.kafka.common.utils.ThreadUtils;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.postgresql.core.BaseConnection;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Reads a list one batch ahead of the task, on a thread of its own. It holds no transaction or lock between batches. */
+final class ListReader implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ListReader.class);
+    private static final long MAX_BATCH_BYTES = 4 << 20;
+
+    /** The task notices a stop or a pause after this long. */
+    private static final long MAX_WAIT_MILLIS = 250;
+
+    private record Batch(List<SourceRecord> records, ListPosition end) {}
+
+    private final StreamSettings settings;
+    private final StoredList list;
+    private final ListedChanges changes;
+    private final int maxRows;
+    private final long maxBytes;
+    private final Session session;
+    private final ExecutorService executor;
+    private Future<Batch> next;
+    private volatile boolean finished;
+
+    ListReader(
+            StreamSettings settings,
+            CommonConnectorConfig config,
+            StoredList list,
+            ListedChanges changes,
+            ListPosition start)
+            throws SQLException {
+        this.settings = settings;
+        this.list = list;
+        this.changes = changes;
+        maxRows = config.getMaxBatchSize();
+        maxBytes = config.getMaxQueueSizeInBytes() > 0
+                ? Math.min(config.getMaxQueueSizeInBytes(), MAX_BATCH_BYTES)
+                : MAX_BATCH_BYTES;
+        session = Session.plain(settings);
+        executor = Executors.newSingleThreadExecutor(
+                ThreadUtils.createThreadFactory("outbox-list-" + settings.slot(), true));
+        next = executor.submit(() -> read(start));
+    }
+
+    boolean isFinished() {
+        return finished;
+    }
+
+    /** The next batch, or nothing if it is not ready. */
+    List<SourceRecord> poll() throws SQLException, InterruptedException {
+        Batch batch;
+        try {
+            batch = next.get(MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            return List.of();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof SQLException cause) {
+                throw cause;
+            }
+            throw e.getCause() instanceof RuntimeException cause
+                    ? cause
+                    : new ConnectException("Cannot read a listed row.", e.getCause());
+        }
+        finished = batch.end().isFinished();
+        if (!finished) {
+            next = executor.submit(() -> read(batch.end()));
+        }
+        return batch.records();
+    }
+
+    @Override
+    public void close() {
+        executor.shutdownNow();
+        // An orderly close would wait for a running query.
+        Utils.closeQuietly(() -> session.jdbc().abort(Runnable::run), "connection for the recovery list");
+    }
+
+    private Batch read(ListPosition start) throws SQLException {
+        List<StoredList.Row> rows = list.rowsAfter(session, start.published(), maxRows, maxBytes);
+        if (rows.isEmpty()) {
+            throw ContinuityGuard.gap(settings, ListPublisher.OUTDATED);
+        }
+        BaseConnection connection = session.jdbc().unwrap(BaseConnection.class);
+        List<SourceRecord> records = new ArrayList<>(rows.size());
+        long position = start.published();
+        for (StoredList.Row row : rows) {
+            position++;
+            if (!row.fields().isEmpty()) {
+                records.add(changes.of(row, start.at(position), connection));
+            }
+        }
+        if (records.size() < rows.size()) {
+            // A row may only have got another key or partition, where the next recovery finds it.
+            ContinuityGuard.markReplayPending(session, settings);
+            LOG.warn(
+                    "LISTED_ROWS_GONE: {} rows were deleted or moved after the recovery listed them. Run: outboxctl slot recover --connector {}",
+                    rows.size() - records.size(),
+                    settings.connector());
+        }
+        return new Batch(records, start.at(position));
+    }
+}

@@ -1,0 +1,88 @@
+package io.outboxcdc.router.internal.connector.recovery;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.router.internal.connector.continuity.Session;
+import io.outboxcdc.sql.internal.task.ListPosition;
+import org.jspecify.annotations.Nullable;
+
+import java.io.UncheckedIOException;
+import java.sql.Array;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/** A recovery list, reached through the functions of {@code sql/runtime/recovery_list.sql}. Their names are quoted and qualified. */
+record StoredList(String id, String openFunction, String rowsFunction, String endFunction) {
+
+    /**
+     * A listed row.
+     *
+     * @param target its outbox's index in {@link #outboxes}
+     * @param fields the published columns as text; empty if the row was deleted after it was listed
+     */
+    record Row(int target, long transaction, long commitMicros, List<@Nullable String> fields) {}
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private static final String FIND = """
+            SELECT format('%I.%I', nspname, relname || '_open') AS open_function,
+                format('%I.%I', nspname, relname || '_rows') AS rows_function,
+                format('%I.%I', nspname, relname || '_end') AS end_function
+            FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid = ?::bigint::oid""";
+
+    /** Empty if the list's table is gone. */
+    static Optional<StoredList> find(Session session, ListPosition position) throws SQLException {
+        return session
+                .list(
+                        FIND,
+                        row -> new StoredList(
+                                position.id(),
+                                row.getString("open_function"),
+                                row.getString("rows_function"),
+                                row.getString("end_function")),
+                        position.table())
+                .stream()
+                .findFirst();
+    }
+
+    /** An array that describes the outboxes. It is empty if the list is gone. */
+    JsonNode outboxes(Session session) throws SQLException {
+        String json = session.one("SELECT coalesce(" + openFunction + "(?::uuid), '[]')", row -> row.getString(1), id);
+        try {
+            return JSON.readTree(json);
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The next rows: at least one, unless the list is finished or gone. */
+    List<Row> rowsAfter(Session session, long published, int maxRows, long maxBytes) throws SQLException {
+        return session.list(
+                "SELECT * FROM " + rowsFunction + "(?::uuid, ?::bigint, ?::int, ?::bigint)",
+                StoredList::row,
+                id,
+                published,
+                maxRows,
+                maxBytes);
+    }
+
+    void end(Session session) throws SQLException {
+        // Delivery must not wait for a synchronous standby, and a CDC role is often read-only by default.
+        session.execute(
+                "SELECT set_config('synchronous_commit', 'local', false), set_config('default_transaction_read_only', 'off', false)");
+        session.execute("SELECT " + endFunction + "(?::uuid)", id);
+    }
+
+    private static Row row(ResultSet row) throws SQLException {
+        Array fields = row.getArray("fields");
+        return new Row(
+                row.getInt("target"),
+                row.getLong("xact"),
+                row.getLong("commit_micros"),
+                fields == null ? List.of() : Arrays.asList((String[]) fields.getArray()));
+    }
+}
