@@ -32,14 +32,14 @@ class SlotReportTest {
             Optional.empty());
 
     @Test
-    void aSlotThatIsMadeAnewLosesWhatItHasNotDelivered() {
+    void aSlotThatIsRecreatedLosesWhatItHasNotDelivered() {
         assertThat(cost(Optional.empty(), TWO))
                 .contains("recreate  loses up to 2 events in 2.0 kB of WAL")
                 .contains("outboxctl slot recover");
     }
 
     @Test
-    void whatIsSentAgainIsNotCalledLost() {
+    void replayedEventsAreNotReportedAsLost() {
         assertThat(cost(Optional.of(SINCE), TWO.withReplaySince(SINCE)))
                 .contains("recreate  replays the events written since " + SINCE
                         + ", and loses only those that were written before " + SINCE

@@ -1,9 +1,7 @@
 package io.outboxcdc.it.faults;
 
-
-import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Outboxctl;
-
+import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.sql.LimitAdvice;
 import io.outboxcdc.it.sql.PostgresVersion;
 import io.outboxcdc.it.sql.SmallWalVolume;
@@ -56,7 +54,7 @@ class FullDiskIT {
     }
 
     /** The monitor does all that it may meanwhile. */
-@ParameterizedTest
+    @ParameterizedTest
     @EnumSource(Profile.class)
     void withTheLimitThatTheMonitorAdvisesTheDatabaseStaysUpAndTheEventsAreReplayed(Profile profile) throws Exception {
         try (TestServer server = start();
@@ -64,7 +62,7 @@ class FullDiskIT {
                 SlotMonitor monitor = watch(stack);
                 Trial trial = stack.trial("disk full of WAL, with a limit")) {
             server.run(LimitAdvice.of(monitor).toArray(String[]::new));
-            
+
             stack.awaitConfirmed();
 
             trial.fault(() -> {
@@ -76,7 +74,8 @@ class FullDiskIT {
                             .equals("lost");
                 });
                 stack.broker().start();
-                Outboxctl.startWith(TestStacks.environment(stack.stack()), "slot", "recover", "--yes").expect(0, LONG_ENOUGH);
+                Outboxctl.startWith(TestStacks.environment(stack.stack()), "slot", "recover", "--yes")
+                        .expect(0, LONG_ENOUGH);
             });
 
             assertThat(trial.finish()).matches(Outcome::keepsThePromise);

@@ -93,7 +93,7 @@ class MonitorActionsIT {
     }
 
     @Test
-    void aTaskThatFailsForWhatARestartCannotMendIsLeftAlone() throws Exception {
+    void aTaskWithAPermanentFailureIsNotRestarted() throws Exception {
         ObjectNode good = watched.connectorConfig();
         watched.reconfigure(good.deepCopy().put("transforms.outbox.on.invalid.event", "fail"));
         try (MonitorProcess monitor = monitor("action.restart=on")) {
@@ -130,7 +130,7 @@ class MonitorActionsIT {
     }
 
     @Test
-    void aConnectorWhoseSlotIsGoneIsStoppedAndMakesNone() throws Exception {
+    void aConnectorWithAMissingSlotIsStoppedBeforeItCreatesOne() throws Exception {
         try (MonitorProcess monitor = monitor("action.stop=on", "action.restart=on")) {
             await().atMost(SOON).until(() -> metric(monitor, "present{") == 1);
             watched.execute("ALTER ROLE outbox_cdc NOLOGIN");
@@ -156,7 +156,7 @@ class MonitorActionsIT {
 
     /** Without heartbeats a quiet outbox confirms nothing; a start writes a message, by which the connector finds its way. */
     @Test
-    void aReaderThatStandsStillIsStartedAgainWhenTimeIsShort() throws Exception {
+    void aStalledConnectorIsRestartedWhenTimeIsShort() throws Exception {
         ObjectNode good = watched.connectorConfig();
         ObjectNode without = good.deepCopy();
         without.remove("heartbeat.action.query");
@@ -200,7 +200,7 @@ class MonitorActionsIT {
     }
 
     @Test
-    void deadLettersFromWhileNoMonitorRanAreTold() throws Exception {
+    void deadLettersWrittenWhileTheMonitorWasDownAreReported() throws Exception {
         watched.outbox().insertUnchecked(OutboxRow.of("not a topic/").key("x"));
         await().atMost(SOON)
                 .until(() -> watched.text(watched.monitor().url() + "metrics")
@@ -235,7 +235,7 @@ class MonitorActionsIT {
 
     /** What would break: dead letters of long ago are read anew, and somebody is called for them. */
     @Test
-    void whatWasSeenOfAConnectorStaysWhileConnectDoesNotNameIt() throws Exception {
+    void aConnectorsLastStateIsKeptWhileConnectOmitsIt() throws Exception {
         ObjectNode config = watched.connectorConfig();
         watched.outbox().insertUnchecked(OutboxRow.of("not a topic/").key("x"));
         String written = watched.one("SELECT pg_current_wal_lsn()");
@@ -259,7 +259,7 @@ class MonitorActionsIT {
 
     @Test
     @Tag("also-faults")
-    void killedAndStartedAgainItGoesOnWithTheSameLagAndTellsNothingTwice() throws Exception {
+    void aKilledMonitorResumesWithTheSameLagAndDuplicatesNoAlert() throws Exception {
         List<String> told = new CopyOnWriteArrayList<>();
         HttpServer webhook = webhook(told);
         String[] settings = {

@@ -97,7 +97,7 @@ class SlotMonitorIT {
      * WAL which was held for good, at the pace of this load, would call.
      */
     @Test
-    void whileAPipelineIsHealthyNobodyIsCalledBeItIdleOrBusy(@TempDir Path own) throws Exception {
+    void aHealthyPipelineRaisesNoAlertWhetherIdleOrBusy(@TempDir Path own) throws Exception {
         List<String> settings = new ArrayList<>(List.of("sample.interval=2s", "database.shop.wal.volume=200GB"));
         AlertRule.names().forEach(rule -> settings.add("alert." + rule + ".for=2s"));
         limitSlotsTo("40GB");
@@ -191,7 +191,7 @@ class SlotMonitorIT {
 
     /** The connector tries again without end, while a login that is refused for good would fail its task. */
     @Test
-    void aTaskThatIsDeadWhileConnectSaysRunningIsCalledDead() {
+    void aDeadTaskIsDetectedAlthoughConnectReportsRunning() {
         watched.execute("ALTER ROLE outbox_cdc CONNECTION LIMIT 0");
         try {
             watched.execute("SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots WHERE active");
@@ -224,7 +224,7 @@ class SlotMonitorIT {
     }
 
     @Test
-    void aFrozenWorkerIsAHungClientAndThenGone() throws Exception {
+    void aFrozenWorkerIsAHungClientAndThenDisconnects() throws Exception {
         watched.pipeline().stack().connectProcess().freeze();
         try {
             // By the monitor's own clock, which begins with the sample that sees the last answer first.
@@ -241,13 +241,13 @@ class SlotMonitorIT {
     }
 
     @Test
-    void aFrozenBrokerStallsWhatComesBeforeIt() throws SQLException {
+    void aFrozenBrokerStallsThePipeline() throws SQLException {
         StackProcess broker = watched.pipeline().stack().kafkaProcess();
         withoutBroker(broker::freeze, broker::thaw);
     }
 
     @Test
-    void aBrokerThatIsGoneStallsWhatComesBeforeIt() throws SQLException {
+    void anUnavailableBrokerStallsThePipeline() throws SQLException {
         StackProcess broker = watched.pipeline().stack().kafkaProcess();
         withoutBroker(broker::kill, broker::start);
     }
@@ -320,7 +320,7 @@ class SlotMonitorIT {
 
     /** What would break: events are passed over and confirmed, and nobody is called. */
     @Test
-    void aConnectorThatWasToldToReadSomethingElseIsSeen() {
+    void aConnectorReconfiguredToReadSomethingElseIsDetected() {
         ObjectNode good = watched.connectorConfig();
         watched.execute("CREATE TABLE public.orders (id int); CREATE PUBLICATION orders FOR TABLE public.orders");
         String made = watched.one("SELECT pg_current_wal_lsn()");
@@ -369,7 +369,7 @@ class SlotMonitorIT {
     /** The slot is marked for failover, so the server sends nothing that this standby does not have. */
     @Test
     @Tag("also-faults")
-    void aStandbyThatIsAwayIsTheCauseAndNotTheConnector() throws SQLException {
+    void aStandbyThatIsUnavailableIsTheCauseAndNotTheConnector() throws SQLException {
         watched.execute("SELECT pg_create_physical_replication_slot('standby', true)");
         watched.execute("ALTER SYSTEM SET synchronized_standby_slots = 'standby'");
         watched.execute("SELECT pg_reload_conf()");
@@ -498,7 +498,7 @@ class SlotMonitorIT {
 
     @Test
     @Tag("also-faults")
-    void aSlotThatWasAdvancedAndAnOffsetAheadAreToldApart() throws SQLException {
+    void aSlotThatWasAdvancedAndAnOffsetAheadAreDistinguished() throws SQLException {
         watched.connect().stop(OutboxPipeline.CONNECTOR);
         try {
             awaitState("INACTIVE", "STOPPED");
@@ -522,7 +522,7 @@ class SlotMonitorIT {
 
     /** What would break: the loss is taken for over, and whoever looks is told to start the connector, which makes it final. */
     @Test
-    void aGapGoesOnForAMonitorThatIsStartedAnewWhileConnectIsSilent(@TempDir Path own) throws Exception {
+    void aGapSurvivesAMonitorRestartWhileConnectIsUnavailable(@TempDir Path own) throws Exception {
         watched.connect().stop(OutboxPipeline.CONNECTOR);
         try {
             await().atMost(SOON).until(SlotMonitorIT::nobodyReads);
@@ -547,7 +547,7 @@ class SlotMonitorIT {
     }
 
     @Test
-    void aDatabaseThatIsGoneIsAStateAndTheSeriesStay() throws Exception {
+    void anUnavailableDatabaseIsAStateAndKeepsItsMetrics() throws Exception {
         watched.pipeline().stack().postgresProcess().orElseThrow().freeze();
         try {
             awaitState("UNKNOWN", "cannot be read");

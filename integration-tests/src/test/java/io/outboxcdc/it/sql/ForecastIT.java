@@ -68,7 +68,7 @@ class ForecastIT {
     private record Prediction(long atMillis, String state, long heldBytes, double etaSeconds, Set<String> alerts) {}
 
     @Test
-    void fromHalfFullOnThePredictedTimeIsWithinAFifthOfTheTrueOneAndSomebodyKnows() throws Exception {
+    void fromHalfFullTheForecastIsWithinAFifthAndAnAlertFires() throws Exception {
         Set<Long> judged = new TreeSet<>();
         for (int trial = 0; trial < MOST_TRIALS && !judged.containsAll(SECOND_HALF); trial++) {
             judged.addAll(judge(Files.createDirectory(folder.resolve("trial-" + trial))));

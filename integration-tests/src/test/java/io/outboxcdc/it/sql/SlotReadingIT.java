@@ -194,7 +194,7 @@ class SlotReadingIT extends EachPostgresVersion {
     }
 
     @Test
-    void aSlotThatIsGoneIsMissingAndAlsoWhenAnotherDatabaseHasOneOfItsName() throws SQLException {
+    void aDroppedSlotIsMissingEvenIfAnotherDatabaseHasItsName() throws SQLException {
         TestDatabase other = databases.create(version, SETTINGS);
         database.run("SELECT pg_drop_replication_slot('outbox')");
         assertThat(state().state()).isEqualTo(SlotState.MISSING);
@@ -225,7 +225,7 @@ class SlotReadingIT extends EachPostgresVersion {
     }
 
     @Test
-    void whatThePublicationHasAndWhetherItIsOlderThanTheSlotIsRead() throws SQLException {
+    void thePublicationsContentsAndAgeAreRead() throws SQLException {
         assertThat(publication().tables()).contains(Set.of("outbox"));
         assertThat(publication().youngerThanSlot()).isFalse();
 
@@ -283,7 +283,7 @@ class SlotReadingIT extends EachPostgresVersion {
 
     /** What would break: while somebody alters the table, nothing at all is known of the slot. */
     @Test
-    void aRowFilterOfATableThatSomebodyHasLockedIsSeenWithoutItsCondition() throws SQLException {
+    void theRowFilterOfALockedTableIsDetectedWithoutItsCondition() throws SQLException {
         assumeThat(version.isAtLeast(15)).as("row filters").isTrue();
         database.run("ALTER PUBLICATION outbox SET TABLE outbox WHERE (aggregate_type = 'order')");
         try (Connection other = database.connect();
@@ -392,7 +392,7 @@ class SlotReadingIT extends EachPostgresVersion {
     }
 
     @Test
-    void aConnectionThatIsCutIsMadeAnew() throws SQLException {
+    void aBrokenConnectionIsReopened() throws SQLException {
         read();
         database.run("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'outbox_monitor'");
 
@@ -402,12 +402,12 @@ class SlotReadingIT extends EachPostgresVersion {
 
     /** What would break: a pipeline with a connector is called late for want of a relay that it does not need. */
     @Test
-    void anOutboxThatNoPollingRelayPublishesOwesNothingToOne() {
+    void anOutboxWithoutARelayHasNoRelayBacklog() {
         assertThat(read().relay()).isEmpty();
     }
 
     @Test
-    void whatHappensNowIsSaidWhenTheDatabaseCannotBeEntered() {
+    void theCurrentCauseIsReportedWhenTheLoginFails() {
         try (PostgresReader stranger = reader("nobody_known")) {
             assertThat(stranger.read().reason())
                     .hasValueSatisfying(reason -> assertThat(reason).contains("nobody_known"));

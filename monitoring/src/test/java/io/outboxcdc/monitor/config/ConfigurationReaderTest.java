@@ -60,7 +60,7 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void aDatabaseWithoutSlotsHasToSaySo() throws ConfigurationException {
+    void aDatabaseWithoutSlotsMustDeclareThat() throws ConfigurationException {
         Configuration configuration = read(Map.of("database.shop.slots", "none"));
 
         assertThat(configuration.databases())
@@ -70,7 +70,7 @@ class ConfigurationReaderTest {
 
     /** What would break: alerts about the slot outbox speak of the slot ***. */
     @Test
-    void ofTheSettingsOfKafkaOnlySecretsAreHidden() throws ConfigurationException {
+    void onlySecretKafkaSettingsAreHidden() throws ConfigurationException {
         Configuration configuration = read(Map.of(
                 "connect.clusters", "main",
                 "connect.main.url", "http://connect:8083",
@@ -108,7 +108,7 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void allProblemsAreSaidAtOnce() {
+    void allProblemsAreReportedTogether() {
         assertThatThrownBy(() -> read(Map.of(
                         "sample.intervall", "5s",
                         "sample.interval", "soon",
@@ -128,7 +128,7 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void upkeepIsOffUntilALoginIsGivenForIt() throws ConfigurationException {
+    void maintenanceIsOffUntilALoginIsGivenForIt() throws ConfigurationException {
         assertThat(read(Map.of()).upkeeps()).isEmpty();
 
         Configuration configuration = read(Map.of(
@@ -150,7 +150,7 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void aProblemIsSaidOnceHoweverManySlotsItConcerns() {
+    void aProblemIsReportedOnceHoweverManySlotsItConcerns() {
         assertThatThrownBy(() -> read(Map.of(
                         "connect.clusters", "not/a/name",
                         "database.shop.slots", "one,two",
@@ -161,7 +161,7 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void whatIsMissingIsNamedWithItsMeaning() {
+    void aMissingOptionIsNamedWithItsMeaning() {
         assertThatThrownBy(() -> ConfigurationReader.read(
                         ConfigurationFile.of("f", Map.of("databases", "shop"), Map.of()), RULES))
                 .hasMessageContaining("database.shop.jdbc.url is missing. jdbc:postgresql://host:port/database")
@@ -224,7 +224,7 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void anAddressForAlertsThatIsNotOfTheWebSaysWhatItIs() {
+    void anAlertAddressThatIsNotHttpIsRejected() {
         assertThatThrownBy(() -> read(Map.of("alert.webhook.url", "ftp://user:hush@x")))
                 .hasMessageContaining("alert.webhook.url must be host:port, or begin with http:// or https://")
                 .hasMessageNotContaining("hush");

@@ -49,7 +49,7 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void allProblemsAreSaidAtOnce() {
+    void allProblemsAreReportedTogether() {
         assertThatThrownBy(() -> read(Map.of(
                         "jdbc.url", "jdbc:mysql://db?password=hush",
                         "batch.max.row", "1",

@@ -1,7 +1,5 @@
 package io.outboxcdc.operations.redrive;
 
-import io.outboxcdc.operations.replay.WalEstimate;
-
 import io.outboxcdc.admin.catalog.ShardReader;
 import io.outboxcdc.admin.deadletter.DeadLetter;
 import io.outboxcdc.admin.internal.jdbc.Sql;
@@ -10,6 +8,7 @@ import io.outboxcdc.operations.checkpoint.Checkpoints;
 import io.outboxcdc.operations.replay.ReplayPlan;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrigins;
+import io.outboxcdc.operations.replay.WalEstimate;
 import io.outboxcdc.operations.table.MappedTable;
 
 import java.sql.SQLException;
@@ -27,7 +26,8 @@ public final class Redrive {
     /** A query for the ids of the redriven events. */
     public static final String IDS = "SELECT event_id FROM plan WHERE outcome = 'REDRIVE'";
 
-    private static final String PLANNED_ROWS = "(SELECT from_relid, place FROM plan WHERE outcome = 'REDRIVE') AS planned";
+    private static final String PLANNED_ROWS =
+            "(SELECT from_relid, place FROM plan WHERE outcome = 'REDRIVE') AS planned";
 
     private static final int SIZE = 2_000;
 

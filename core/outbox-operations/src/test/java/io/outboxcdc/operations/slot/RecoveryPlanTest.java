@@ -137,7 +137,7 @@ class RecoveryPlanTest {
 
     @ParameterizedTest
     @CsvSource({"false, false, 1", "true, false, 0", "false, true, 1", "true, true, 1"})
-    void onlyAnOperatorAcceptsALossAndNobodyABlocker(boolean acceptLoss, boolean unattended, int refusals) {
+    void onlyAnOperatorCanAcceptALossAndABlockerCannotBeAccepted(boolean acceptLoss, boolean unattended, int refusals) {
         RecoveryPlan plan = RecoveryPlan.of(LOST, options(acceptLoss, unattended));
 
         assertThat(plan.withRisks(List.of(), List.of("loss")).refusals()).hasSize(refusals);

@@ -219,7 +219,7 @@ class StateDecisionTest {
 
     /** What would break: a second person on call stops the connector that the first one has just got going. */
     @Test
-    void aSlotThatWasMadeAnewMayBeARepairAtWork() {
+    void aRecreatedSlotMayBeARecoveryInProgress() {
         assertThat(DECISION.of(madeAnew().build()).next())
                 .startsWith("If outboxctl slot recreate is replaying them")
                 .contains("this resolves by itself");
@@ -232,7 +232,7 @@ class StateDecisionTest {
 
     /** What would break: a slot is lost while people look at its publication only. */
     @Test
-    void aBrokenPublicationDoesNotHideThatNobodyReadsTheSlot() {
+    void aBrokenPublicationDoesNotHideAnInactiveSlot() {
         StateFinding unread = DECISION.of(healthy()
                 .publicationMissing()
                 .inactive()
@@ -259,7 +259,7 @@ class StateDecisionTest {
     }
 
     @Test
-    void whoeverIsCalledIsSentToKafkaOnlyWhenItIsKafkaThatIsSilent() {
+    void theAdviceNamesKafkaOnlyWhenKafkaIsUnavailable() {
         assertThat(DECISION.of(healthy()
                                 .inactive()
                                 .kafkaDown()
@@ -282,7 +282,7 @@ class StateDecisionTest {
     }
 
     @Test
-    void ofAConnectorThatReadsAnotherSlotTheNamesAreToBeMended() {
+    void aConnectorThatReadsAnotherSlotGetsAdviceToFixTheNames() {
         SampleBuilder other = healthy().inactive().config(Map.of("slot.name", "debezium"));
 
         assertThat(DECISION.of(other.build()).next())
@@ -335,7 +335,7 @@ class StateDecisionTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("lookAlikes")
-    void whatOnlyLooksLikeAFaultIsOk(String what, SampleBuilder sample) {
+    void harmlessConditionsThatResembleFaultsAreOk(String what, SampleBuilder sample) {
         assertThat(DECISION.of(sample.build()).state()).as(what).isEqualTo(SlotState.OK);
     }
 

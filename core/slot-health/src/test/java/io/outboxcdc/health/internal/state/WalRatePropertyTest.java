@@ -95,7 +95,7 @@ class WalRatePropertyTest {
     }
 
     @Example
-    void tooFewSamplesSayNothing() {
+    void tooFewSamplesGiveNoTrend() {
         TimeSeries heads = new TimeSeries(Long.MAX_VALUE / 2);
         heads.add(0, 0);
 
@@ -104,7 +104,7 @@ class WalRatePropertyTest {
 
     /** Seven days of samples are kept in fewer than three thousand points. */
     @Example
-    void whatIsKeptIsBounded() {
+    void theHistoryIsBounded() {
         TimeSeries heads = new TimeSeries(7L * 24 * 3600 * 1000);
         for (long millis = 0; millis < 8L * 24 * 3600 * 1000; millis += INTERVAL) {
             heads.add(millis, millis);

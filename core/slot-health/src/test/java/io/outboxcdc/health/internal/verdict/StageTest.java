@@ -35,7 +35,7 @@ class StageTest {
     }
 
     @Test
-    void whatCannotBeReadIsUnknownWhileTheSlotAdvances() {
+    void anUnreadableStageIsUnknownWhileTheSlotAdvances() {
         assertThat(failing(healthy().unreadable("refused"))).isEmpty();
         assertThat(Stage.database(Reading.unknown("refused")).health()).isEqualTo(Health.UNKNOWN);
         assertThat(Stage.topics(healthy().kafkaDown().build(), Optional.empty()).health())
