@@ -1,10 +1,13 @@
 package io.outboxcdc.it.recovery;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.OutboxRow;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
+import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.stack.PostgresAddress;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -149,6 +152,27 @@ class ListRecoveryIT extends OperatedPipeline {
             outage.awaitFailure("LIST_UNREADABLE");
             assertThat(outage.recover()).isEqualTo("reinsert");
             outage.events.assertAllArriveOnce();
+        }
+    }
+
+    @Test
+    void statusShowsTheProgress() throws Exception {
+        try (Outage outage = outage("progress")) {
+            outage.recoverUpToGate();
+
+            Outboxctl status = Outboxctl.startWith(
+                            TestStacks.environment(pipeline.stack(), outage.pipeline.address.jdbcUrl()),
+                            "status",
+                            "--connector=progress",
+                            "--output=json")
+                    .expect(3, SOON);
+            outage.openGate();
+
+            JsonNode report = JSON.readTree(status.output());
+            assertThat(report.findPath("recovery_published").asInt())
+                    .as(status.output())
+                    .isEqualTo(Outage.BEFORE_GATE);
+            assertThat(report.findPath("recovery_events").asInt()).isEqualTo(Outage.BACKLOG);
         }
     }
 
