@@ -37,6 +37,8 @@ record StartCheck(
             Map<String, ?> stored = offset.get();
             KafkaEvidence kafka = KafkaEvidence.read(
                     detector, server.registration().flatMap(SlotRow::receipt), new OffsetLabels(stored));
+            // Once the probe has read the slot, the session runs no further query.
+            boolean awaitsList = registry.awaitsList(session, settings.slot());
             SlotProbe probe = new SlotProbe(session, settings);
             Continuity continuity = new Continuity(
                     settings.connector(),
@@ -66,7 +68,7 @@ record StartCheck(
             }
             if (!(decision instanceof Fail || decision instanceof Decision.Wait)
                     && ListPosition.of(continuity.stored()).isEmpty()
-                    && registry.awaitsList(session, settings.slot())) {
+                    && awaitsList) {
                 decision =
                         new Fail(TaskCode.OFFSET_GAP, "follows a recovery list that the stored offset does not cover");
             }
