@@ -68,7 +68,17 @@ record SecuredFiles(String name, String secrets, Properties worker, List<String>
                 "group.id=" + group + "\nisolation.level=read_committed\n" + client("", group)));
         files.put(
                 SCRIPT,
-                ServerFiles.template(SCRIPT, Map.of("name", name, "secrets", secrets, "logins", logins(pipeline))));
+                ServerFiles.template(
+                        SCRIPT,
+                        Map.of(
+                                "name",
+                                name,
+                                "worker",
+                                workerHasLogin() ? "" : name + "-worker",
+                                "secrets",
+                                secrets,
+                                "logins",
+                                logins(pipeline))));
     }
 
     private String logins(Pipeline pipeline) {

@@ -61,7 +61,7 @@ create_login() {
 allow() {
   if ! $remove; then
     kafka-acls.sh "${kafka[@]}" --add --allow-principal "User:$1" "${@:2}" > /dev/null
-  elif is_own "$1" || [[ $1 != "@name@-worker" && $* == *" --topic "* ]]; then
+  elif is_own "$1" || [[ $1 != "@worker@" && $* == *" --topic "* ]]; then
     kafka-acls.sh "${kafka[@]}" --remove --force --allow-principal "User:$1" "${@:2}" > /dev/null
   fi
 }
