@@ -1,6 +1,6 @@
 package io.outboxcdc.client.inbox;
 
-import io.outboxcdc.client.internal.Pipelining;
+import io.outboxcdc.sql.internal.Pipelining;
 import io.outboxcdc.sql.internal.task.Jdbc;
 
 import java.sql.Connection;

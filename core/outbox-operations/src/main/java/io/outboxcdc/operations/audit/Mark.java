@@ -5,7 +5,7 @@ import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.operations.listing.UnfinishedList;
+import io.outboxcdc.operations.table.UnfinishedList;
 
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -7,6 +7,7 @@ import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.schema.SchemaVersion;
+import io.outboxcdc.operations.table.ListTables;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.sql.internal.task.GapRule;
@@ -133,7 +134,7 @@ public record ListSupport(Connection connection, OutboxTables captured) {
     private Optional<String> ofCreation(ListTables tables) throws SQLException {
         connection.setAutoCommit(false);
         try {
-            tables.create(connection, captured);
+            ListInstaller.install(connection, tables, captured);
             return Optional.empty();
         } catch (SQLException e) {
             return Optional.of("table " + tables.lists() + " cannot be created: " + SqlErrors.firstLine(e));

@@ -7,8 +7,10 @@ import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrder;
+import io.outboxcdc.operations.table.ListTables;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.table.UnfinishedList;
 import io.outboxcdc.sql.internal.task.ListPosition;
 
 import java.sql.Connection;
@@ -87,7 +89,7 @@ public final class ListWriter {
         List<MappedTable> outboxes = captured.selected(connection);
         this.connection = connection;
         this.tables = new ListTables(outboxes.get(0).id());
-        tables.create(connection, captured);
+        ListInstaller.install(connection, tables, captured);
         UnfinishedList.discard(connection, MappedTable.ids(outboxes), slot);
         StringJoiner described = new StringJoiner(",", "[", "]");
         for (MappedTable outbox : outboxes) {

@@ -6,9 +6,9 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.operations.listing.UnfinishedList;
 import io.outboxcdc.operations.slot.SlotContext.Server;
 import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.table.UnfinishedList;
 
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,4 +1,4 @@
-package io.outboxcdc.operations.listing;
+package io.outboxcdc.operations.table;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.TableId;

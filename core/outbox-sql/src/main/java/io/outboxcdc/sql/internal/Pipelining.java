@@ -1,4 +1,4 @@
-package io.outboxcdc.client.internal;
+package io.outboxcdc.sql.internal;
 
 import java.lang.reflect.Method;
 import java.sql.Connection;

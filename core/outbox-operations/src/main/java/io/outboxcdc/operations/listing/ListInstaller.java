@@ -1,0 +1,53 @@
+package io.outboxcdc.operations.listing;
+
+import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.replay.SideTable;
+import io.outboxcdc.operations.table.ListTables;
+import io.outboxcdc.operations.table.OutboxTables;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Applies {@code sql/runtime/recovery_list.sql} for an outbox. */
+final class ListInstaller {
+    private static final Pattern PLACEHOLDER = Pattern.compile(":recovery(\\w*)");
+    private static final String PUBLISHED =
+            "EXISTS (SELECT FROM pg_publication_tables WHERE schemaname = ? AND tablename = ?)";
+
+    private ListInstaller() {}
+
+    /** Creates the objects in the caller's transaction, unless they exist. */
+    static void install(Connection connection, ListTables tables, OutboxTables captured) throws SQLException {
+        // The shards of a pipeline can be recovered at the same time.
+        new AdvisoryLock("outboxctl " + tables.lists()).acquireForTransaction(connection);
+        if (tables.exist(connection)) {
+            return;
+        }
+        Sql.execute(
+                connection,
+                PLACEHOLDER
+                        .matcher(Sql.script("runtime/recovery_list.sql"))
+                        .replaceAll(found -> Matcher.quoteReplacement(
+                                tables.name(found.group(1)).sql())));
+        String owner = tables.owner(connection);
+        for (String function : List.of("_open", "_rows", "_end")) {
+            Sql.execute(connection, "ALTER FUNCTION " + tables.name(function).sql() + " OWNER TO " + owner);
+        }
+        for (TableId table : List.of(tables.pages(), tables.lists())) {
+            // A publication of all tables would pass their rows to every subscriber.
+            if (Sql.isTrue(connection, PUBLISHED, table.schema(), table.name())) {
+                Sql.execute(connection, "ALTER TABLE " + table.sql() + " SET UNLOGGED");
+            }
+            SideTable.adopt(connection, table, tables.outbox());
+            if (captured.routed(connection).contains(table)) {
+                throw new SQLException(
+                        "the connector would route " + table + " as an outbox. Narrow its table.include.list");
+            }
+        }
+    }
+}
