@@ -50,7 +50,7 @@ class WalRatePropertyTest {
         assertThat(WalRate.expected(heads, LONG_STALL)).isCloseTo((double) rate, within(rate * 0.001));
     }
 
-    /** What would break: somebody is called at night for a disk that is not getting full. */
+    /** What would break: a page for a disk that is not filling up. */
     @Property
     void aBulkLoadThatIsOverDoesNotGrow(
             @ForAll @IntRange(min = 5, max = 60) int seconds, @ForAll @IntRange(min = 30, max = 3000) int ago) {
