@@ -89,13 +89,16 @@ class ListRecoveryIT extends OperatedPipeline {
         }
     }
 
-    @Test
-    void aTaskWithoutItsOffsetDoesNotSkipTheList() throws Exception {
-        try (Outage outage = outage("no_offset")) {
+    @ParameterizedTest
+    @EnumSource(names = {"SHIPPED", "OWN_TABLE"})
+    void aTaskWithoutItsOffsetDoesNotSkipTheList(Layout layout) throws Exception {
+        String name = "no_offset_" + layout.name().toLowerCase(Locale.ROOT);
+        try (Outage outage = new Outage(pipeline.stack(), name, layout, Map.of())) {
             outage.interruptAt("Resuming");
             outage.events.write(30);
-            outage.connect.deleteOffsets("no_offset");
-            outage.connect.resume("no_offset");
+
+            outage.connect.deleteOffsets(name);
+            outage.connect.resume(name);
 
             outage.awaitFailure("OFFSET_GAP");
             assertThat(outage.recover()).isEqualTo("list");

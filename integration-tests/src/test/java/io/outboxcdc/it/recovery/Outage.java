@@ -61,11 +61,16 @@ final class Outage implements AutoCloseable {
 
     /** Returns how the events were replayed. */
     String recover() throws IOException {
-        return pipeline.run("slot recover").expect(0).json().path("method").asText();
+        return pipeline.run(command()).expect(0).json().path("method").asText();
+    }
+
+    private String command() {
+        // Nothing protects the rows of a team's own table from its cleanup job.
+        return "slot recover" + (pipeline.layout == Layout.OWN_TABLE ? " --accept-loss" : "");
     }
 
     void interruptAt(String step) throws IOException {
-        pipeline.run("slot recover", pipeline.name, Optional.of(step)).expect(-1);
+        pipeline.run(command(), pipeline.name, Optional.of(step)).expect(-1);
     }
 
     /** Recovers until Kafka has {@link #BEFORE_GATE} listed events and their offset. */

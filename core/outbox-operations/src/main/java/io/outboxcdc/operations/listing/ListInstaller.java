@@ -49,5 +49,7 @@ final class ListInstaller {
                         "the connector would route " + table + " as an outbox. Narrow its table.include.list");
             }
         }
+        // A task that has lost its offset must see that its slot has a list. Slot names are public anyway.
+        Sql.execute(connection, "GRANT SELECT (slot_name) ON " + tables.lists().sql() + " TO PUBLIC");
     }
 }

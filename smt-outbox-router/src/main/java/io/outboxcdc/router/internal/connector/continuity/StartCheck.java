@@ -38,7 +38,8 @@ record StartCheck(
             KafkaEvidence kafka = KafkaEvidence.read(
                     detector, server.registration().flatMap(SlotRow::receipt), new OffsetLabels(stored));
             // Once the probe has read the slot, the session runs no further query.
-            boolean awaitsList = registry.awaitsList(session, settings.slot());
+            boolean awaitsList = registry.awaitsList(session, settings.slot())
+                    || (stored.isEmpty() && StoredLists.anyOfSlot(session, settings));
             SlotProbe probe = new SlotProbe(session, settings);
             Continuity continuity = new Continuity(
                     settings.connector(),
