@@ -162,7 +162,8 @@ class TracingAgentIT extends OperatedPipeline {
         assertThat(Topics.headers(published(publisher, "invoice", key)))
                 .contains("baggage=tenant=acme")
                 .anyMatch(header -> header.startsWith("traceparent=00-" + trace));
-        assertThat(span(consumer, CLIENT, trace).path("name").asText()).contains("INSERT");
+        assertThat(span(consumer, CLIENT, trace, "INSERT").path("name").asText())
+                .contains("INSERT");
     }
 
     /** Returns the trace id. */
@@ -194,7 +195,7 @@ class TracingAgentIT extends OperatedPipeline {
                         .filter(record -> new String(record.key(), UTF_8).equals(key)));
     }
 
-    private static JsonNode span(LoggedProcess process, int kind, String text) throws Exception {
+    private static JsonNode span(LoggedProcess process, int kind, String... texts) throws Exception {
         return first(process, () -> {
             List<JsonNode> spans = new ArrayList<>();
             Matcher batch = Pattern.compile("(\\{\"resource.*)\n").matcher(process.log());
@@ -202,8 +203,8 @@ class TracingAgentIT extends OperatedPipeline {
                 JSON.readTree(batch.group(1)).findValues("spans").forEach(list -> list.forEach(spans::add));
             }
             return spans.stream()
-                    .filter(span ->
-                            span.path("kind").asInt() == kind && span.toString().contains(text));
+                    .filter(span -> span.path("kind").asInt() == kind
+                            && Stream.of(texts).allMatch(span.toString()::contains));
         });
     }
 
