@@ -45,6 +45,9 @@ class WalLimitRecoveryIT extends WatchedRecovery {
                 audit.assertNoAlarm();
                 assertThat(outbox.number("SELECT count(*) FROM outbox_slot_log WHERE action = 'recreate'"))
                         .isOne();
+
+                stop(NAME, NAME);
+                assertThat(run(1, "replay --since=1h --yes").errors()).contains("[WAL_LIMIT]");
                 assertThat(outbox.number("SELECT pg_stat_get_tuples_deleted('outbox'::regclass)"))
                         .isZero();
             }
