@@ -94,9 +94,7 @@ class RecoveryBenchmarkIT {
             long megabytes = Math.max(32, (outageWal / 5) >> 20);
             try (WalLimit limit = WalLimit.of(outbox, megabytes)) {
                 limit.enforce(NAME);
-                stack.connect().resume(NAME);
-                await().atMost(LONG)
-                        .until(() -> stack.connect().status(NAME).toString().contains("FAILED"));
+                resumeUntilFailed();
                 events.keepWriting(WRITES_PER_SECOND);
                 long start = walBesideWriter();
                 Outboxctl watch = Outboxctl.spawn(TestStacks.environment(stack), "slot", "recover", "--watch");
@@ -146,15 +144,25 @@ class RecoveryBenchmarkIT {
             outbox.execute("SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
             outbox.execute("CHECKPOINT");
             int backlog = events.written();
+            resumeUntilFailed();
             events.keepWriting(WRITES_PER_SECOND);
             long start = walBesideWriter();
-            Outboxctl command = Outboxctl.startScript(
-                    build.resolve("outboxctl"), TestStacks.environment(stack), "slot", "recover", "--yes");
-            time(size, label, () -> events.awaitArrived(backlog, LONG));
-            report(size, "WAL of " + label + ", MB", (walBesideWriter() - start) / 1048576.0);
-            System.out.println(command.expect(0, LONG).everything());
-            events.assertAllArriveOnce();
+            Outboxctl watch = Outboxctl.startScript(
+                    build.resolve("outboxctl"), TestStacks.environment(stack), "slot", "recover", "--watch");
+            try {
+                time(size, label, () -> events.awaitArrived(backlog, LONG));
+                report(size, "WAL of " + label + ", MB", (walBesideWriter() - start) / 1048576.0);
+                events.assertAllArriveOnce();
+            } finally {
+                watch.signal("KILL");
+                System.out.println(watch.everything());
+            }
         }
+    }
+
+    private static void resumeUntilFailed() {
+        stack.connect().resume(NAME);
+        await().atMost(LONG).until(() -> stack.connect().status(NAME).toString().contains("FAILED"));
     }
 
     /** Returns the WAL of the inserts. The table is then vacuumed, as autovacuum does during a longer outage. */

@@ -34,6 +34,8 @@ record RowMover(Connection connection, List<EventTable> sources, List<RowWriter>
                     row_number() OVER (PARTITION BY target, id, created_at ORDER BY %1$s) > 1 AS repeats FROM replay_queue) AS event) AS moved
             WHERE replay_queue.ctid = moved.at AND moved.steps > 0""".formatted(RowOrder.COLUMNS);
 
+    private static final String SHARED_ID = "EXISTS (SELECT FROM replay_queue GROUP BY target, id HAVING count(*) > 1)";
+
     /** Deletes the original rows. If they stayed, the next repair would take their copies for a writer's retries. */
     private static final String DELETE =
             "DELETE FROM %s AS event USING replay_queue WHERE event.tableoid = replay_queue.from_relid AND event.ctid = replay_queue.place";
@@ -75,7 +77,9 @@ record RowMover(Connection connection, List<EventTable> sources, List<RowWriter>
             delete(source.name(), inOrder);
         }
         Sql.execute(connection, KEEP_TIMES_IN_ORDER);
-        Sql.execute(connection, KEEP_KEYS_APART);
+        if (Sql.isTrue(connection, SHARED_ID)) {
+            Sql.execute(connection, KEEP_KEYS_APART);
+        }
         long total = Sql.number(connection, "SELECT count(*) FROM replay_queue");
         if (total <= BATCH) {
             insert(ReplayQueue.TABLE);

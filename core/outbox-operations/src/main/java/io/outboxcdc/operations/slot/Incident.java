@@ -7,11 +7,8 @@ import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.checkpoint.AuditEvidence;
 import io.outboxcdc.operations.checkpoint.Checkpoints;
 import io.outboxcdc.operations.checkpoint.VerifiedHistory;
-import io.outboxcdc.operations.delivery.Fact;
 import io.outboxcdc.operations.delivery.Route;
 import io.outboxcdc.operations.delivery.Routes;
-import io.outboxcdc.operations.delivery.TopicCleanup;
-import io.outboxcdc.operations.delivery.TopicCleanup.Compaction;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrder;
 import io.outboxcdc.operations.replay.RowSurvey;
@@ -22,16 +19,13 @@ import io.outboxcdc.operations.verify.Focus;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Finds the rows that an incident affects, so that the other steps of a recovery reach them by id. It scans the outbox twice: for the
@@ -217,41 +211,11 @@ public final class Incident {
     /** What explains the absence of surveyed rows. The other arguments are those of {@link RemovedRecords}. */
     public RemovedRecords removedRecords(Optional<Instant> offsetTime, boolean contiguous, RemovedRecords.Mode mode)
             throws SQLException, InterruptedException {
-        Map<String, TopicCleanup> byTopic = kafka.read(
-                searched,
-                log -> TopicCleanup.read(
-                        log,
-                        log.topics().stream()
-                                .filter(topic -> searched.contains(topic)
-                                        && !searched.deadLetters().contains(topic))
-                                .collect(Collectors.toSet()),
-                        evidence.search(),
-                        outbox.selected(connection)));
-        TopicCleanup unreadable =
-                new TopicCleanup(Compaction.UNKNOWN, Optional.of(Instant.now().plus(Duration.ofHours(1))));
-        Map<String, TopicCleanup> byType = new HashMap<>();
-        for (Route route : routes) {
-            TopicCleanup cleanup = route.facts().containsKey(Fact.NOT_SEARCHED)
-                    ? unreadable
-                    : TopicCleanup.of(byTopic, route::expects);
-            byType.merge(route.type(), cleanup, TopicCleanup::or);
-        }
-        Map<Fact, String> facts = evidence.about(RemovedRecords.ROW);
-        if (evidence.vouches()) {
-            List<String> retired = routes.stream()
-                    .filter(route -> route.hasNoTopicIn(byTopic.keySet()))
-                    .map(Route::type)
-                    .toList();
-            facts.put(Fact.NO_TOPIC, RemovedRecords.ROW.type() + Sql.isAnyOf(retired, "text"));
-        }
-        return new RemovedRecords(byType, facts, offsetTime, contiguous, mode);
+        return absenceEvidence().removedRecords(offsetTime, contiguous, mode);
     }
 
-    /** Skips only the rows whose absence an operator has accepted. */
-    RemovedRecords acceptedRecords() {
-        Map<Fact, String> facts = evidence.about(RemovedRecords.ROW);
-        facts.keySet().retainAll(Set.of(Fact.ACCEPTED));
-        return new RemovedRecords(Map.of(), facts, Optional.empty(), false, RemovedRecords.Mode.MANUAL);
+    AbsenceEvidence absenceEvidence() throws SQLException {
+        return new AbsenceEvidence(kafka, searched, outbox.selected(connection), routes, evidence);
     }
 
     /** Whether verifying only the affected rows is less work than verifying all. */

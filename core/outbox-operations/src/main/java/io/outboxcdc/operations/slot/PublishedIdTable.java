@@ -57,6 +57,14 @@ final class PublishedIdTable {
                 AND (id, row_xact::text) IN (SELECT id, letter_xact FROM pg_temp.arrived WHERE NOT delivered)
                 AND id NOT IN (SELECT id FROM %1$s WHERE id IN (SELECT id FROM pg_temp.arrived WHERE NOT delivered) GROUP BY id HAVING count(*) > 1)""";
 
+    /** The EXISTS saves reading the surveyed rows if every route accepts every record. */
+    private static final String REMOVE_COPIES = """
+            DELETE FROM pg_temp.arrived WHERE ctid = ANY (ARRAY(
+                SELECT seen.ctid FROM pg_temp.arrived AS seen JOIN %1$s AS event USING (id) JOIN route USING (target, aggregate_type)
+                WHERE delivered AND in_kafka
+                  AND EXISTS (SELECT FROM (SELECT DISTINCT topic FROM pg_temp.arrived WHERE delivered AND in_kafka) AS seen, route WHERE %2$s IS NOT TRUE)
+                GROUP BY seen.ctid HAVING bool_or(%2$s) IS NOT TRUE))""";
+
     private PublishedIdTable() {}
 
     static void drop(Connection connection) throws SQLException {
@@ -75,12 +83,7 @@ final class PublishedIdTable {
      * The table of {@link Routes#load} must exist.
      */
     static void removeCopies(Connection connection) throws SQLException {
-        String rows = "SELECT FROM " + RowSurvey.TABLE
-                + " AS event JOIN route USING (target, aggregate_type) WHERE event.id = seen.id";
-        Sql.execute(
-                connection,
-                "DELETE FROM " + TABLE + " AS seen WHERE delivered AND in_kafka AND EXISTS (" + rows
-                        + ") AND NOT EXISTS (" + rows + " AND " + Routes.accepts("seen.topic") + ")");
+        Sql.execute(connection, REMOVE_COPIES.formatted(RowSurvey.TABLE, Routes.accepts("seen.topic")));
     }
 
     /** Creates an empty table if none was loaded, for a replay without access to Kafka. */

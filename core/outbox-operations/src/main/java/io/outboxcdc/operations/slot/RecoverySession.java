@@ -23,6 +23,10 @@ public final class RecoverySession {
                 ('work_mem', '64MB'), ('default_statistics_target', '20'))
                 AS wanted (name, value) USING (name)""";
 
+    /** A queue's rows are updated in random order. A pooler's session refuses this setting once it has used a temporary table. */
+    private static final String TEMP_BUFFERS =
+            "DO $$ BEGIN SET temp_buffers = '64MB'; EXCEPTION WHEN invalid_parameter_value THEN NULL; END $$";
+
     private RecoverySession() {}
 
     /** Opens a connection that fails if the server does not answer a statement in time. */
@@ -48,6 +52,7 @@ public final class RecoverySession {
         try {
             setTimeout(connection, timeout);
             configure(connection);
+            Sql.execute(connection, TEMP_BUFFERS);
             return connection;
         } catch (SQLException e) {
             connection.close();

@@ -86,7 +86,7 @@ record ReplayPlanner(Connection connection, RecoveryTarget target, RecoveryOptio
                             target.database(connection).mayHavePassedGap());
             replay.skip(incident.removedRecords(offsetTime, contiguous, skipMode()));
         } else {
-            replay.skip(incident.acceptedRecords());
+            replay.skip(incident.absenceEvidence().acceptedRecords());
         }
     }
 

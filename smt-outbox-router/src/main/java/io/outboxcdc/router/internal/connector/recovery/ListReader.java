@@ -32,7 +32,11 @@ final class ListReader implements AutoCloseable {
     /** The task notices a stop or a pause after this long. */
     private static final long MAX_WAIT_MILLIS = 250;
 
-    private record Batch(List<SourceRecord> records, ListPosition end) {}
+    private record Batch(ListPosition start, List<StoredList.Row> rows) {
+        ListPosition end() {
+            return start.at(start.published() + rows.size());
+        }
+    }
 
     private final StreamSettings settings;
     private final StoredList list;
@@ -83,11 +87,13 @@ final class ListReader implements AutoCloseable {
                     ? cause
                     : new ConnectException("Cannot read a listed row.", e.getCause());
         }
-        finished = batch.end().isFinished();
-        if (!finished) {
-            next = executor.submit(() -> read(batch.end()));
-        }
-        return batch.records();
+        // The server reads the next batch while this one is converted.
+        ListPosition end = batch.end();
+        Future<Batch> following = end.isFinished() ? next : executor.submit(() -> read(end));
+        List<SourceRecord> records = convert(batch);
+        next = following;
+        finished = end.isFinished();
+        return records;
     }
 
     @Override
@@ -102,23 +108,28 @@ final class ListReader implements AutoCloseable {
         if (rows.isEmpty()) {
             throw ContinuityGuard.gap(settings, ListPublisher.OUTDATED);
         }
-        BaseConnection connection = session.jdbc().unwrap(BaseConnection.class);
-        List<SourceRecord> records = new ArrayList<>(rows.size());
-        long position = start.published();
-        for (StoredList.Row row : rows) {
-            position++;
-            if (!row.fields().isEmpty()) {
-                records.add(changes.of(row, start.at(position), connection));
-            }
-        }
-        if (records.size() < rows.size()) {
+        long gone = rows.stream().filter(row -> row.fields().isEmpty()).count();
+        if (gone > 0) {
             // A row may only have got another key or partition, where the next recovery finds it.
             ContinuityGuard.markReplayPending(session, settings);
             LOG.warn(
                     "LISTED_ROWS_GONE: {} rows were deleted or moved after the recovery listed them. Run: outboxctl slot recover --connector {}",
-                    rows.size() - records.size(),
+                    gone,
                     settings.connector());
         }
-        return new Batch(records, start.at(position));
+        return new Batch(start, rows);
+    }
+
+    private List<SourceRecord> convert(Batch batch) throws SQLException {
+        BaseConnection connection = session.jdbc().unwrap(BaseConnection.class);
+        List<SourceRecord> records = new ArrayList<>(batch.rows().size());
+        long position = batch.start().published();
+        for (StoredList.Row row : batch.rows()) {
+            position++;
+            if (!row.fields().isEmpty()) {
+                records.add(changes.of(row, batch.start().at(position), connection));
+            }
+        }
+        return records;
     }
 }
