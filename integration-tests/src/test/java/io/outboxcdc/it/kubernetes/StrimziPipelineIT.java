@@ -132,17 +132,16 @@ class StrimziPipelineIT {
 
         try (Connection writer = stack.postgres().connect();
                 Statement statement = writer.createStatement()) {
-            // Blocks the recovery before it can commit its replay.
-            statement.execute("BEGIN; LOCK outbox IN ROW EXCLUSIVE MODE");
+            // Blocks the recovery between its list and the new slot.
+            statement.execute("BEGIN; SELECT pg_current_xact_id()");
             try (LoggedProcess recovery = pods.startRecovery()) {
-                recovery.awaitUntil(() -> outbox.text(
-                                "SELECT count(*) FROM pg_locks WHERE mode = 'ShareRowExclusiveLock' AND NOT granted")
-                        .equals("1"));
+                recovery.awaitOutput("Waiting for open transactions");
                 operator.reconcile();
                 recovery.awaitUntil(() ->
                         stack.connect().status("billing").orElseThrow().state().equals("RUNNING"));
                 statement.execute("COMMIT");
                 recovery.awaitOutput("RECOVERED");
+                assertThat(recovery.log()).doesNotContain("RETRYING");
             }
         }
         assertDeliveredInOrder("watched", events);

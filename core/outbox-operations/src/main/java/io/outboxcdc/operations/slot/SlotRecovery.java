@@ -94,8 +94,7 @@ public final class SlotRecovery {
                 RecoverySession.openReplication(planner.target().address(), SLOT_CREATION)) {
             progress.accept("Listing the missing events.");
             ListWriter list = listing.begin(publication);
-            keepStopped(planned);
-            SlotContext now = awaitIdleSlot();
+            SlotContext now = awaitIdleSlot(planned);
             progress.accept("Recreating the slot.");
             database.log(new SlotOperation.Recreate(Optional.empty()), now, loss);
             created = database.recreate(replication, now, loss);
@@ -119,7 +118,7 @@ public final class SlotRecovery {
             throws SQLException, InterruptedException {
         String publication = planned.context().publication().orElseThrow();
         if (planned.plan().action() == Action.RECREATE) {
-            recreateSlot(planned.context(), loss);
+            recreateSlot(planned, loss);
         } else {
             database.log("replay", planned.context(), Optional.empty(), loss);
         }
@@ -184,17 +183,19 @@ public final class SlotRecovery {
         }
     }
 
-    private SlotContext awaitIdleSlot() throws SQLException, InterruptedException {
+    private SlotContext awaitIdleSlot(RecoveryPlanner.Planned planned) throws SQLException, InterruptedException {
         OpenTransactions.await(planner.connection(), slot, progress);
+        keepStopped(planned);
         SlotContext now = database.read(Optional.of(connector.read()));
         SlotChange.refuse(slot, SlotPreconditions.unlessIdle(slot, now));
         return now;
     }
 
-    private void recreateSlot(SlotContext planned, Loss loss) throws SQLException, InterruptedException {
-        SlotContext now = awaitIdleSlot();
+    private void recreateSlot(RecoveryPlanner.Planned planned, Loss loss) throws SQLException, InterruptedException {
+        SlotContext now = awaitIdleSlot(planned);
         // Patroni recreates a permanent slot by itself, and any usable slot can carry the replay.
-        if (now.slot().filter(each -> !each.lost()).isPresent() && !now.slot().equals(planned.slot())) {
+        if (now.slot().filter(each -> !each.lost()).isPresent()
+                && !now.slot().equals(planned.context().slot())) {
             database.log("replay", now, Optional.empty(), loss);
             return;
         }
