@@ -48,9 +48,16 @@ class HealthCommandsIT extends OperatedPipeline {
                     header_names, header_values, state)
                 VALUES ('mail', '1', gen_random_uuid(), 'orders', 0, 0, now(), '{}', '{}', 'parked')""");
 
-        assertThat(json(0, "status" + CONNECTOR).at("/figures/parked_messages").asText())
-                .isEqualTo("0");
-        assertThat(json(3, "status").at("/figures/parked_messages").asText()).isEqualTo("1");
+        try {
+            assertThat(json(0, "status" + CONNECTOR)
+                            .at("/figures/parked_messages")
+                            .asText())
+                    .isEqualTo("0");
+            assertThat(json(3, "status").at("/figures/parked_messages").asText())
+                    .isEqualTo("1");
+        } finally {
+            outbox.execute("DELETE FROM public.inbox_message");
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.outboxcdc.it.commands;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.StackReset;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -24,11 +25,12 @@ class UnlikePipelinesIT extends OperatedPipeline {
     @TempDir
     private Path folder;
 
+    /** The commands would warn about an unused slot, such as the stack's own. */
+    @BeforeEach
     @AfterEach
     void freeTheSlots() throws SQLException {
         StackReset.removeConnectors(pipeline.stack().connect());
-        outbox.execute(
-                "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active AND slot_name <> 'outbox'");
+        outbox.execute("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active");
     }
 
     @Test
