@@ -12,6 +12,7 @@ import io.outboxcdc.stack.PostgresAddress;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.List;
@@ -90,8 +91,8 @@ class ListRecoveryIT extends OperatedPipeline {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"SHIPPED", "OWN_TABLE"})
-    void aTaskWithoutItsOffsetDoesNotSkipTheList(Layout layout) throws Exception {
+    @CsvSource({"SHIPPED, list", "OWN_TABLE, reinsert"})
+    void aTaskWithoutItsOffsetDoesNotSkipTheList(Layout layout, String method) throws Exception {
         String name = "no_offset_" + layout.name().toLowerCase(Locale.ROOT);
         try (Outage outage = new Outage(pipeline.stack(), name, layout, Map.of())) {
             outage.interruptAt("Resuming");
@@ -101,7 +102,8 @@ class ListRecoveryIT extends OperatedPipeline {
             outage.connect.resume(name);
 
             outage.awaitFailure("OFFSET_GAP");
-            assertThat(outage.recover()).isEqualTo("list");
+            // The slot of a team's own table is kept, because it may hold rows that were deleted since.
+            assertThat(outage.recover()).isEqualTo(method);
             outage.events.assertAllArriveOnce();
         }
     }

@@ -62,11 +62,13 @@ class RecoveryOfOtherTablesIT extends WatchedRecovery {
         OutboxRow row = OutboxRow.of("reconciled");
         UUID before = delivered(row);
         UUID missing = loseSlotWith(row);
+        // A usable slot is kept, so the rows are reinserted.
+        outbox.execute("SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
         Outboxctl service;
         UUID during;
         try (Connection writer = pipeline.stack().postgres().connect();
                 Statement statement = writer.createStatement()) {
-            // Holds the recovery between the creation of the slot and the replay.
+            // Holds the recovery before the replay.
             statement.execute("BEGIN; LOCK outbox IN ROW EXCLUSIVE MODE");
             service = watch();
             await().atMost(SOON)

@@ -143,7 +143,16 @@ class CombinedRepairsIT extends OperatedPipeline {
                     .untilAsserted(() -> assertThat(own.records()).containsEntry("a", List.of("1", "2", "1r", "2r")));
             assertThat(replay.number("/pending")).isEqualTo(2);
             assertThat(replay.json().path("compacted_topics")).hasToString("[\"lost.event.order\"]");
-            assertThat(recovery.json().path("other_slots")).hasToString("[\"audit\"]");
+            assertThat(recovery.json().path("other_slots"))
+                    .as("a list reaches no other slot")
+                    .hasToString("[]");
+
+            own.stop(own.shards.get(0));
+            own.write(List.of(new Event(3, "b", 0, Defect.NONE)));
+            own.execute("SELECT pg_replication_slot_advance('lost', pg_current_wal_lsn())");
+            Result reinsertion = own.run("slot recover").expect(0);
+
+            assertThat(reinsertion.json().path("other_slots")).hasToString("[\"audit\"]");
         }
     }
 
