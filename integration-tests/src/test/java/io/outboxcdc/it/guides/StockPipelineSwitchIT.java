@@ -2,6 +2,7 @@ package io.outboxcdc.it.guides;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.it.faults.WorkerInstallation;
+import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.MonitorProcess;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -89,6 +90,13 @@ class StockPipelineSwitchIT {
                     .containsOnly("{\"price\":19.9}");
             run(stack, "verify", "--grace=5s");
             assertMonitorIsOk(stack);
+
+            stack.connect().delete("shop");
+            await().atMost(SOON).until(() -> !database.slotIsRead("debezium"));
+            database.execute(DocumentedBlocks.of("docs/how-to/remove-a-pipeline.md", "sql")
+                    .get(0));
+            assertThat(database.number("SELECT count(*) FROM pg_replication_slots"))
+                    .isZero();
         }
     }
 

@@ -102,7 +102,8 @@ final class ConnectorChecks {
                     "SLOT_SHARED",
                     "connector " + other.name() + " also reads slot "
                             + pipeline.slot().orElse("") + ": only one of them gets events",
-                    "Give this connector its own slot. If it replaces the other one, stop that first.");
+                    "Give this connector its own slot. If it replaces the other one, stop that first."
+                            + " To update the other one instead, name it with --connector.");
         } else if (!pipeline.differsFrom(other.pipeline(), "topic.prefix")) {
             out.error(
                     "TOPIC_PREFIX_SHARED",
