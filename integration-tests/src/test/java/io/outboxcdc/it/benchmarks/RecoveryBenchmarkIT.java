@@ -134,7 +134,7 @@ class RecoveryBenchmarkIT {
     }
 
     private static void reinsert(Path build, String label) throws Exception {
-        int size = Integer.getInteger("recovery.reinserted", 100_000);
+        int size = Integer.getInteger("recovery.reinserted", 200_000);
         try (SequencedEvents events = events(TOPIC)) {
             try (BackgroundAudit audit = new BackgroundAudit(stack, stack.postgres())) {
                 writeOutage(events, audit, size);

@@ -108,8 +108,7 @@ class MinimalConnectorIT {
                     return outbox.slotHasConfirmed(position);
                 });
             }
-            // The settings that the file omits are reported as advice.
-            assertThat(watched.told()).isSubsetOf("firing OutboxPreflight");
+            assertThat(watched.told()).isEmpty();
         }
     }
 
