@@ -38,9 +38,10 @@ final class BenchCluster {
     void apply(Shape shape) throws InterruptedException, ExecutionException {
         stack.proxy().setRoundTrip(shape.roundTrip());
         if (created.addAll(shape.topicNames())) {
+            short replicas = (short) stack.brokers().size();
             try (Admin admin = admin()) {
                 admin.createTopics(shape.topicNames().stream()
-                                .map(name -> new NewTopic(name, shape.partitionsPerTopic(), (short) shape.brokers())
+                                .map(name -> new NewTopic(name, shape.partitionsPerTopic(), replicas)
                                         .configs(Map.of("segment.bytes", "134217728", "retention.bytes", "268435456")))
                                 .toList())
                         .all()

@@ -131,15 +131,13 @@ public final class PipelineBenchmark {
                     && ModuleLayer.boot().findModule("jdk.attach").isEmpty()) {
                 progress.accept(scenario + ": skipped, because it needs a JDK");
             } else {
-                boolean onCluster = scenario.shape.brokers() > 1;
                 if (exactlyOnce && !scenario.exactlyOnce()) {
                     progress.accept("restarting the worker without exactly-once");
                     testbed.disableExactlyOnce();
                     exactlyOnce = false;
-                    if (!onCluster) {
-                        warmUp(Scenario.AT_LEAST_ONCE_DRAIN, plan.warmUps());
-                    }
+                    warmUp(Scenario.AT_LEAST_ONCE_DRAIN, plan.warmUps());
                 } else if (!warm) {
+                    boolean onCluster = scenario.shape.brokers() > 1;
                     warmUp(onCluster ? Scenario.CLUSTER_2MS_3P : Scenario.DRAIN_240B_X10, plan.warmUps());
                 }
                 warm = true;
