@@ -52,7 +52,7 @@ class AlertDetailsTest {
     }
 
     @Test
-    void aDiskThatFillsIsLaidToTheTransactionThatHoldsTheWal() {
+    void aFillingDiskIsAttributedToTheTransactionThatRetainsWal() {
         String text = said(
                 healthy().retained(3 * GB).writer(7200),
                 AlertRule.DISK_FULL_IN_A_DAY,
@@ -67,7 +67,7 @@ class AlertDetailsTest {
     }
 
     @Test
-    void walThatOthersHoldIsNotLaidToTheConnector() {
+    void walThatOthersRetainIsNotAttributedToTheConnector() {
         assertThat(said(
                         healthy().inactive().retained(30 * GB).standbyHolds(20 * GB),
                         AlertRule.WAL_HELD_MUCH,
@@ -138,7 +138,7 @@ class AlertDetailsTest {
 
     /** What would break: people mend what they were told first, and nobody hears that the task fails for another reason since. */
     @Test
-    void aTaskThatFailsForAnotherReasonIsNews() {
+    void aTaskThatFailsForAnotherReasonIsReportedAgain() {
         Map<String, String> connector = Map.of("cluster", "main", "connector", "outbox");
 
         String first = details(healthy().taskFailure("LSN flush timed out for 0/1A2B3C8"))

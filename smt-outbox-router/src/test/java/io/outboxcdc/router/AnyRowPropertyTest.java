@@ -93,7 +93,7 @@ class AnyRowPropertyTest {
     }
 
     @Property(tries = 1_000, edgeCases = EdgeCasesMode.NONE)
-    void theRecordThatCameInIsNeverChangedAndASecondTimeGivesTheSame(
+    void routingIsRepeatableAndLeavesItsInputUnchanged(
             @ForAll("options") Map<String, String> options, @ForAll("rows") OutboxRow row) {
         OutboxRouter<SourceRecord> router = RouterUnderTest.with(options).router;
         SourceRecord record = row.record();

@@ -24,7 +24,7 @@ class CommitRaceIT {
 
     @Test
     @Tag("full")
-    void norDoesItInALongerRun(@TempDir Path folder) throws Exception {
+    void theConnectorNeitherHangsNorDuplicatesInALongRun(@TempDir Path folder) throws Exception {
         race(40, folder);
     }
 

@@ -27,7 +27,7 @@ class LogEndTest {
     }
 
     @Test
-    void knowsATakenPortInTheWordsOfJavaAndOfPostgres() throws IOException {
+    void recognizesAPortConflictInJavaAndPostgresLogs() throws IOException {
         assertThat(LogEnd.of(log("java.net.BindException: Address already in use"))
                         .showsTakenPort())
                 .isTrue();

@@ -69,7 +69,7 @@ class StreamFaultsIT extends PipelineTrials {
     /** The rows of a COPY share a position in the WAL, provided that they bring their {@code created_at} along. */
     @Test
     @Tag("also-faults")
-    void aCopyIsWholeAfterAKillInItsMiddle() throws Exception {
+    void aWorkerKillDuringABulkCopyLosesNoEvent() throws Exception {
         try (Trial trial = stack.trialWithoutLoad("COPY with a worker SIGKILL")) {
             for (int round = 0; round < 3; round++) {
                 List<UUID> ids =

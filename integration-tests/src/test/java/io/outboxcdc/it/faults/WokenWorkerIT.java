@@ -27,7 +27,7 @@ class WokenWorkerIT {
     private Path folder;
 
     @Test
-    void theMonitorStartsATaskThatHasDiedUnseen() throws Exception {
+    void theMonitorRestartsATaskThatStoppedSilently() throws Exception {
         try (FaultStack stack = FaultStack.start(Profile.EXACTLY_ONCE, new StackSize(1, 2))) {
             StackWorker sleeper = stack.workerOfTheTask();
 

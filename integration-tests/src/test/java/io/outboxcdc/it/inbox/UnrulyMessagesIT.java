@@ -222,7 +222,7 @@ class UnrulyMessagesIT extends ConsumerFixture {
 
     /** All in one poll, so that the claims of the others are there when a handler commits, and one of them fails behind it. */
     @Test
-    void aCommitThatAHandlerHidesInItsSqlTakesNoOtherMessageAlong() throws Exception {
+    void aCommitInAHandlersSqlCommitsNoOtherMessage() throws Exception {
         String together = name + "-together";
         stack.createTopic(together, 1);
         for (int n = 1; n <= 3; n++) {

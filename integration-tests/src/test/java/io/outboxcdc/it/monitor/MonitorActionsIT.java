@@ -72,7 +72,7 @@ class MonitorActionsIT {
 
     @Test
     @Tag("smoke")
-    void aTaskThatFailedForATrifleIsStartedAgainAndCounted() throws Exception {
+    void aTaskWithATransientFailureIsRestartedAndCounted() throws Exception {
         ObjectNode good = watched.connectorConfig();
         watched.reconfigure(good.deepCopy().put("errors.max.retries", "0"));
         try (MonitorProcess monitor = monitor("action.restart=on")) {
@@ -213,7 +213,7 @@ class MonitorActionsIT {
 
     /** The topic has one name for all, unless somebody gives another. What would break: one of them is blamed by chance. */
     @Test
-    void deadLettersInATopicThatConnectorsShareAreNewsOfEach() throws Exception {
+    void deadLettersInASharedTopicAreReportedForEachConnector() throws Exception {
         watched.outbox().insertUnchecked(OutboxRow.of("not a topic/").key("x"));
         Map<String, String> config =
                 Map.of("transforms", "outbox", "transforms.outbox.type", "io.outboxcdc.router.OutboxRouter");

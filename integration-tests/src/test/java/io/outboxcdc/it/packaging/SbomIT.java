@@ -44,7 +44,7 @@ class SbomIT {
     }
 
     @Test
-    void theRoutersBillListsTheJarsOfItsArchives() throws IOException {
+    void theRoutersSbomListsTheJarsOfItsArchives() throws IOException {
         Path folder = TestHome.path().resolve("smt-outbox-router/target");
         Set<String> listed = jars(bill(folder, "smt-outbox-router-plugin"));
 
@@ -60,7 +60,7 @@ class SbomIT {
     }
 
     @Test
-    void theBillOfTheCommandLineListsTheJarsBesideIt() throws IOException {
+    void theSbomOfOutboxctlListsItsJars() throws IOException {
         Path folder = TestHome.path().resolve("cli/target");
         Set<String> listed = new TreeSet<>(jars(bill(folder, "outboxctl")));
         // The module of the development commands writes the bill, so it lists outboxctl.jar in place of itself.

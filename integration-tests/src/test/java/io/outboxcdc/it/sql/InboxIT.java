@@ -190,7 +190,7 @@ class InboxIT extends InboxFixture {
 
     /** A server that is gone without a word would be waited for until the process ends. */
     @Test
-    void noAnswerIsWaitedForWithoutEndAndAConnectionOfAPoolGoesBackAsItCame() throws Exception {
+    void queriesHaveATimeoutAndAPooledConnectionIsReturnedUnchanged() throws Exception {
         try (Connection pooled = consumer.getConnection()) {
             BILLING.handleOnce(
                     new SingleConnectionDataSource(pooled, true),

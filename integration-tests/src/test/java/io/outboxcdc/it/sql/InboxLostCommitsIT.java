@@ -195,7 +195,7 @@ class InboxLostCommitsIT extends InboxFixture {
     }
 
     @Test
-    void aMemberThatWasReplacedUnawaresCausesNoRewindAndNoSecondRow() throws Exception {
+    void aZombieConsumerCausesNoRewindAndNoSecondRow() throws Exception {
         Member replaced = new Member(BILLING).consume(1);
         Member successor = new Member(BILLING).consume(9);
 

@@ -63,7 +63,7 @@ class OutboxWriterIT extends EachPostgresVersion {
     }
 
     @Test
-    void anEventLivesAndDiesWithTheTransactionOfTheChange() throws SQLException {
+    void anEventCommitsOrRollsBackWithTheBusinessTransaction() throws SQLException {
         try (Connection connection = begin()) {
             OUTBOX.append(connection, EVENT);
             connection.rollback();

@@ -66,7 +66,7 @@ class PartitionLifeIT extends EachPostgresVersion {
 
     @Test
     @Tag("smoke")
-    void aPartitionGoesWhenItsTimeIsOverAndTheSlotHasConfirmedPastItsEnd() throws Exception {
+    void anExpiredPartitionIsDroppedOnceTheSlotHasConfirmedIt() throws Exception {
         String partition = upkeep.pastPartition(30);
         database.run(Upkeep.insertFrom(30), Events.INSERT);
 
@@ -90,7 +90,7 @@ class PartitionLifeIT extends EachPostgresVersion {
 
     /** Its position in the WAL lies far ahead of all that the new server will write for long. */
     @Test
-    void aSealedPartitionThatCameWithADumpGoesWhenTheSlotHasConfirmedWhatIsThere() throws Exception {
+    void aSealedPartitionFromADumpIsDroppedOnceTheSlotHasCaughtUp() throws Exception {
         String partition = upkeep.pastPartition(30);
         upkeep.round();
         database.run("UPDATE outbox_partition SET sealed_lsn = 'FFFF/0' WHERE partition_name = '" + partition + "'");
@@ -210,7 +210,7 @@ class PartitionLifeIT extends EachPostgresVersion {
     }
 
     @Test
-    void withoutARegisteredSlotNothingGoes() throws Exception {
+    void withoutARegisteredSlotNothingIsDropped() throws Exception {
         String partition = upkeep.pastPartition(30);
         database.run("DELETE FROM outbox_slot");
 

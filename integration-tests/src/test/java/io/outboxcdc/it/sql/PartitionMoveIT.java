@@ -196,7 +196,7 @@ class PartitionMoveIT extends EachPostgresVersion {
     }
 
     @Test
-    void theOldTableGoesAsASealedPartitionDoesAndTheScriptsApplyAgain() throws Exception {
+    void theOldTableIsDroppedLikeASealedPartitionAndTheScriptsApplyAgain() throws Exception {
         database.run(Events.INSERT);
         prepare();
         swap();

@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class PartitionRangesIT extends EachPostgresVersion {
 
     @Test
-    void whereDaysFollowHoursOrHoursDaysThereIsNeitherGapNorStop() throws Exception {
+    void switchingBetweenDailyAndHourlyPartitionsLeavesNoGap() throws Exception {
         Upkeep upkeep = Upkeep.of(database, "hour");
         for (String change : List.of(
                 "partition_by = 'day', make_ahead = '9 days'",

@@ -34,7 +34,7 @@ class PlainRetentionIT extends EachPostgresVersion {
 
     @Test
     @Tag("smoke")
-    void rowsGoWhenTheirTimeIsOverAndTheSlotHasConfirmedThem() throws Exception {
+    void expiredRowsAreDeletedOnceTheSlotHasConfirmedThem() throws Exception {
         database.run(OLD, OLD, Upkeep.insertFrom(6), Events.INSERT);
 
         upkeep.round();

@@ -306,7 +306,7 @@ class PollingSqlIT extends EachPostgresVersion {
 
     /** Else nobody would call when it commits. */
     @Test
-    void aShardDoesNotFallAsleepWhileAWriterIsAtWorkThatFoundItAwake(@TempDir Path folder) throws Exception {
+    void aShardStaysAwakeWhileAWritersTransactionIsOpen(@TempDir Path folder) throws Exception {
         withoutSlot(folder).applyTo(database.connect());
         int shard = Integer.parseInt(database.one("SELECT outbox_shard_of('7', 4)"));
         try (Connection relay = database.connect();

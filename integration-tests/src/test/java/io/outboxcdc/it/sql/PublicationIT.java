@@ -61,7 +61,7 @@ class PublicationIT extends EachPostgresVersion {
     }
 
     @Test
-    void aColumnIsDroppedInTheWayThatTheHintNamesAndDoesNotTakeTheOutboxAlong() throws SQLException {
+    void droppingAColumnAsTheHintAdvisesKeepsTheOutboxPublished() throws SQLException {
         assumeThat(version.isAtLeast(15)).as("column lists").isTrue();
         database.apply();
         database.run(
@@ -122,7 +122,7 @@ class PublicationIT extends EachPostgresVersion {
     }
 
     @Test
-    void applyingAgainLeavesTheGuardAsItIsWithoutAWord() throws SQLException {
+    void reapplyingKeepsTheGuardAndPrintsNoNotice() throws SQLException {
         applyAndHandToInstaller();
         String guard = database.one(GUARD);
 

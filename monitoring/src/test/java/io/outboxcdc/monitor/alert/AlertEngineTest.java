@@ -44,7 +44,7 @@ class AlertEngineTest {
     }
 
     @Test
-    void aValueThatSwaysAroundItsBoundIsOneAlert() {
+    void aValueThatFlapsAroundItsThresholdIsOneAlert() {
         at(0, lag(100));
         at(300, lag(100));
 

@@ -239,7 +239,7 @@ class DeliveryTest {
     }
 
     @Test
-    void alertmanagerHearsOfAnAlertAsLongAsItLasts() {
+    void aFiringAlertIsResentToAlertmanager() {
         Delivery delivery = new Delivery(
                 new AlertmanagerReceiver(url(), "runbook.md", Clock.fixed(NOW, ZoneOffset.UTC)), () -> time);
 
@@ -258,7 +258,7 @@ class DeliveryTest {
 
     /** Else it would end, in the middle of a disaster, what it does not hear of. */
     @Test
-    void alertmanagerHearsOfAnAlertThoughTheClockWasSetBack() {
+    void anAlertIsResentToAlertmanagerAfterTheClockIsSetBack() {
         Delivery delivery = new Delivery(
                 new AlertmanagerReceiver(url(), "runbook.md", Clock.fixed(NOW, ZoneOffset.UTC)), () -> time);
         deliver(delivery, NOW, List.of(alert(AlertRule.SLOT_LOST)));

@@ -26,7 +26,7 @@ class HistoriesTest {
 
     @ParameterizedTest
     @EnumSource
-    void aLineGoesAsFarBackAsItsRangeWithNoMorePointsThanAChartShows(ChartRange range) {
+    void aSeriesCoversItsRangeWithinTheChartsPointLimit(ChartRange range) {
         fill();
 
         Line line = line(range);

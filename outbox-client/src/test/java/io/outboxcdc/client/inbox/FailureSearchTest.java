@@ -28,7 +28,7 @@ class FailureSearchTest {
     }
 
     @Test
-    void aMessageThatThrewWhenItWasFirstIsToBlame() {
+    void aMessageThatFailsFirstInItsBatchIsTheCause() {
         search.narrow(stored(3), thrown);
         assertThat(culprit()).isEqualTo(3);
     }
@@ -45,7 +45,7 @@ class FailureSearchTest {
 
     /** A restart of the database is nobody's fault, and each restart that a message causes costs all of its clients. */
     @Test
-    void aMessageWithWhichTheSessionEndedIsToBlameWhenItHappensAgainWithItAlone() {
+    void aMessageThatEndsTheSessionAgainOnItsOwnIsTheCause() {
         search.narrow(stored(3, 4, 7), disconnected);
         assertThat(search.end()).isEqualTo(7);
 

@@ -38,7 +38,7 @@ class LedgerTest {
     }
 
     @Test
-    void eachFurtherSightingIsADuplicate() {
+    void eachFurtherDeliveryIsADuplicate() {
         UUID event = commit(ORDER_1, 1);
 
         ledger.seen(event);

@@ -87,7 +87,7 @@ class ConnectReaderAnswersTest {
 
     /** What would break: its offset and its heartbeats are looked for under a name that nobody has. */
     @Test
-    void aPrefixThatAConfigProviderFillsInIsTheOneThatHasGotFarthest() {
+    void aPrefixFromAConfigProviderSelectsTheHighestOffset() {
         answer(exchange -> {
             String json = exchange.getRequestURI().getPath().endsWith("/offsets")
                     ? "{\"offsets\": [{\"partition\": {\"server\": \"former\"}, \"offset\": {\"lsn_proc\": 100}},"

@@ -44,7 +44,7 @@ class KafkaHistoryTest {
     }
 
     @Test
-    void oneWhoseHeartbeatNeverCameIsMissedFromTheFirstSampleOn() {
+    void withoutAnyHeartbeatTheAgeCountsFromTheFirstSample() {
         assertThat(ageLater(healthy().kafkaUp(0).config(Map.of("heartbeat.interval.ms", "5000"))))
                 .isEqualTo(600);
     }
@@ -84,7 +84,7 @@ class KafkaHistoryTest {
 
     /** What would break: after a restart the alert goes on for too long, and the next dead letter is nobody's news. */
     @Test
-    void deadLettersFromBeforeTheFirstSampleAreNewsForTenMinutesSinceTheyCame() {
+    void deadLettersFromBeforeTheFirstSampleAreRecentForTenMinutes() {
         KafkaHistory watch = new KafkaHistory();
         Instant restarted = NOW.plusSeconds(480);
         watch.take(snapshot(restarted, healthy().kafkaUp(3)));

@@ -32,7 +32,7 @@ class DeadLettersTest {
     }
 
     @Test
-    void oneWithAnOlderTimeCameNoEarlierThanTheOneBeforeIt() {
+    void aDeadLetterIsNeverDatedBeforeItsPredecessor() {
         letters.firstSeen(new TopicPartition("dead", 0), 2);
         letters.add(record(0, CAME), List.of("shop"), RESTARTED);
         letters.add(record(1, CAME.minusSeconds(3600)), List.of("shop"), RESTARTED);

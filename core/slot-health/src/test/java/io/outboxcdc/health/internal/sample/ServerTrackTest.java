@@ -92,7 +92,7 @@ class ServerTrackTest {
 
     /** What would break: a copy of the disk catches up within a sample, and what it writes up to the old offset is skipped in silence. */
     @Test
-    void aServerThatCameUpBeforeTheEndThatWasSeenWasRestored() {
+    void aRestartAtAnEarlierWalPositionIsARestore() {
         ServerTrack server = track(Optional.empty());
         promotion(server, healthy().checkpoint(900));
 

@@ -13,7 +13,7 @@ class ForecastTest {
     private static final OptionalDouble MB_A_SECOND = OptionalDouble.of(MB);
 
     @Test
-    void segmentsBeyondTheHeldOnesAreRoom() {
+    void recyclableSegmentsCountAsFreeSpace() {
         Forecast forecast = forecast(healthy().retained(40 * MB).disk(100 * MB, 64 * MB), MB_A_SECOND);
 
         assertThat(forecast.diskFullSeconds()).hasValue(124);
@@ -31,7 +31,7 @@ class ForecastTest {
     }
 
     @Test
-    void withoutGrowthNothingIsForetold() {
+    void withoutGrowthThereIsNoForecast() {
         assertThat(forecast(healthy().disk(1, 1).safeWalSize(1), OptionalDouble.of(0)))
                 .isEqualTo(Forecast.NONE);
         assertThat(forecast(healthy().disk(1, 1).safeWalSize(1), OptionalDouble.empty()))
@@ -39,12 +39,12 @@ class ForecastTest {
     }
 
     @Test
-    void aDiskThatIsNotKnownIsNotInvented() {
+    void anUnknownDiskSizeGivesNoForecast() {
         assertThat(forecast(healthy().retained(64 * MB), MB_A_SECOND)).isEqualTo(Forecast.NONE);
     }
 
     @Test
-    void aLimitThatLetsTheSlotGoBeforeKeepsTheDiskFromFilling() {
+    void aLowEnoughSlotLimitPreventsAFullDisk() {
         SampleBuilder small =
                 healthy().retained(64 * MB).disk(100 * MB, 64 * MB).maxWal(32 * MB);
 
@@ -67,7 +67,7 @@ class ForecastTest {
     }
 
     @Test
-    void norDoesItWhileTheArchiverFailsAndASlotHoldsMore() {
+    void aFailingArchiverFillsTheDiskEvenIfALimitedSlotRetainsMore() {
         SampleBuilder small = healthy()
                 .retained(64 * MB)
                 .disk(100 * MB, 64 * MB)
@@ -80,7 +80,7 @@ class ForecastTest {
     }
 
     @Test
-    void pastTheLimitTheNextCheckpointMayBeTheEnd() {
+    void aSlotPastItsLimitHasNoTimeLeft() {
         assertThat(forecast(healthy().safeWalSize(-1), OptionalDouble.of(0)).slotLostSeconds())
                 .hasValue(0);
     }

@@ -16,7 +16,7 @@ class SlotFactsTest {
     private static final Optional<Lsn> NOT_KNOWN = Optional.empty();
 
     @Test
-    void aLargeTransactionThatLiesOnDiskIsBeingDecoded() {
+    void aSpilledTransactionCountsAsDecoding() {
         assertThat(isBeingDecoded(healthy().spilled(OptionalLong.of(MB)), NOT_KNOWN, 0))
                 .isTrue();
         assertThat(isBeingDecoded(healthy().spilled(OptionalLong.of(0)), NOT_KNOWN, MB))

@@ -195,7 +195,7 @@ class StateDecisionTest {
 
     @ParameterizedTest
     @MethodSource("faults")
-    void everyStateHasItsCauseInWords(SlotState state, String cause, SampleBuilder sample) {
+    void everyStateDescribesItsCause(SlotState state, String cause, SampleBuilder sample) {
         StateFinding found = DECISION.of(sample.build());
 
         assertThat(found.state()).isEqualTo(state);

@@ -31,7 +31,7 @@ class TraceContextTest {
                 "01-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01x",
                 "\"00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01\""
             })
-    void anInvalidParentDoesNotTravelNorDoesItsState(String parent) {
+    void anInvalidTraceparentIsDroppedWithItsTracestate(String parent) {
         TraceContext trace = TraceContext.of(parent, "a=1", "k=v");
 
         assertThat(trace.parent()).isEmpty();
