@@ -82,7 +82,7 @@ public record Stage(String name, Health health, String detail) {
                                 NOT_MONITORED,
                                 sample.usesDebeziumServer()
                                         ? "Debezium Server, observed through its slot"
-                                        : "no Connect URL");
+                                        : "needs a Connect URL and the slot's connector");
             }
             return new Stage(
                     "Connector",
