@@ -1036,7 +1036,7 @@
         <it.few.stacks>false</it.few.stacks>
         <error-prone.tests>${error-prone.without-nullness}</error-prone.tests>
         <it.install.phase>pre-integration-test</it.install.phase>
-        <it.excluded.groups>benchmark | docker | (faults &amp; !also-faults)</it.excluded.groups>
+        <it.excluded.groups>benchmark | docker | (faults &amp; !also-faults &amp; !ci)</it.excluded.groups>
         <it.postgres19.phase>pre-integration-test</it.postgres19.phase>
         <postgres.versions>14,15,16,17,18,19</postgres.versions>
       </properties>

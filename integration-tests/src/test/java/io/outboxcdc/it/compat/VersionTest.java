@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class VersionTest {
 
     private static final Pattern NAMED = Pattern.compile(
-            "(?:smt-outbox-router-|outbox-cdc-|io\\.outboxcdc:[\\w-]+:|<outbox\\.version>|>outbox-[\\w-]+</artifactId>\\s*<version>)"
+            "(?:smt-outbox-router-|outbox-cdc-|/outbox-(?:connect|monitor):|io\\.outboxcdc:[\\w-]+:|<outbox\\.version>|>outbox-[\\w-]+</artifactId>\\s*<version>)"
                     + "(\\d+\\.\\d+\\.\\d+(?:-SNAPSHOT)?)");
 
     @Test
@@ -41,10 +41,13 @@ class VersionTest {
     }
 
     @Test
-    void theManualAndTheExampleNameThisVersion() throws IOException {
+    void theManualManifestsAndExampleNameThisVersion() throws IOException {
         List<File> files = new ArrayList<>(FileUtils.listFiles(new File("../docs"), new String[] {"md"}, true));
         files.add(new File("../README.md"));
         files.add(new File("../examples/spring-boot-orders/pom.xml"));
+        for (String folder : List.of("../connector-configs/strimzi", "../monitoring/kubernetes")) {
+            files.addAll(FileUtils.listFiles(new File(folder), new String[] {"yml"}, true));
+        }
 
         List<String> named = new ArrayList<>();
         for (File file : files) {

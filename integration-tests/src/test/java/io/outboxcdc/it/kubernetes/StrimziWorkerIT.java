@@ -26,8 +26,7 @@ import static io.outboxcdc.it.fixture.TestStacks.SOON;
 class StrimziWorkerIT {
 
     @Test
-    void eventsArriveWithStrimzisSettingsAndPluginLayout(@TempDir Path plugins)
-            throws Exception {
+    void eventsArriveWithStrimzisSettingsAndPluginLayout(@TempDir Path plugins) throws Exception {
         List<JsonNode> resources = Resources.of(TestHome.path().resolve("connector-configs/strimzi/kafka-connect.yml"));
         Map<String, String> settings = new HashMap<>();
         Resources.only(resources, "KafkaConnect")

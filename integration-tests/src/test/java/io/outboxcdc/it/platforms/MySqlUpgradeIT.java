@@ -8,7 +8,7 @@ import io.outboxcdc.stack.JvmProfile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -19,16 +19,22 @@ import static io.outboxcdc.it.platforms.MySqlPipeline.LETTERS;
 import static io.outboxcdc.it.platforms.MySqlPipeline.insert;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The table, offset and schema history of 0.4.0 work with the current router and Debezium. */
+/** The table, offset and schema history of earlier releases work with the current router and Debezium. */
 @Tag("full")
 @RequiresProgram({"mariadbd", "mariadb"})
 class MySqlUpgradeIT {
 
     @ParameterizedTest
-    @EnumSource
-    void theConnectorResumesAtTheReleasesOffset(Flavor flavor, @TempDir Path folder) throws Exception {
+    @CsvSource({
+        "MARIADB, V0_4_0, 3.7.1.Final",
+        "MYSQL, V0_4_0, 3.7.1.Final",
+        "MARIADB, V0_5_0, 3.8.0.Final",
+        "MYSQL, V0_5_0, 3.8.0.Final"
+    })
+    void theConnectorResumesAtTheReleasesOffset(
+            Flavor flavor, ReleasedBuild release, String debezium, @TempDir Path folder) throws Exception {
         try (MySqlPipeline pipeline = new MySqlPipeline(flavor, folder)) {
-            pipeline.use(ReleasedBuild.V0_4_0.home(), "3.7.1.Final");
+            pipeline.use(release.home(), debezium);
             pipeline.start(JvmProfile.QUICK_START);
             pipeline.server.sql(insert(0, 50));
             pipeline.deploy();

@@ -158,8 +158,7 @@ class SqlSettingsIT {
     }
 
     @Test
-    void aSyntaxErrorNamesItsLineAndKeepsEarlierChanges(@TempDir Path folder)
-            throws IOException, SQLException {
+    void aSyntaxErrorNamesItsLineAndKeepsEarlierChanges(@TempDir Path folder) throws IOException, SQLException {
         Files.writeString(folder.resolve("1_first.sql"), "CREATE TABLE first ();");
         Files.writeString(folder.resolve("2_second.sql"), "CREATE TABLE second ();\n\n-- now\nSELECT\n  1 +;\n");
 
