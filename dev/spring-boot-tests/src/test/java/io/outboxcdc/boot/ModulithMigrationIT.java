@@ -213,11 +213,11 @@ class ModulithMigrationIT {
                         OptionalLibraries.WITH_MODULITH_KAFKA,
                         "spring.flyway.enabled=false",
                         "spring.modulith.events.jdbc.schema-initialization.enabled=true",
-                        "spring.kafka.bootstrap-servers=" + servers,
                         "spring.kafka.consumer.auto-offset-reset=earliest",
                         "spring.kafka.consumer.isolation-level=read_committed")
                 .sources(Routes.class, OwnListener.class)
-                .run("--spring.datasource.hikari.auto-commit=true")) {
+                // An argument overrides the system property that another test's embedded broker sets.
+                .run("--spring.datasource.hikari.auto-commit=true", "--spring.kafka.bootstrap-servers=" + servers)) {
             context.getBean(TransactionTemplate.class)
                     .executeWithoutResult(status -> EVENTS.forEach(context::publishEvent));
             ListenerFixture.eventually(() -> {
