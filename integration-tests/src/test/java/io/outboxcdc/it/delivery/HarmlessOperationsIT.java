@@ -66,6 +66,23 @@ class HarmlessOperationsIT extends OperatedPipeline {
     }
 
     @Test
+    void aRedriveWhileTheConnectorIsStoppedDoesNotFailItsNextTask() throws Exception {
+        shop = new ConvertedOutbox(pipeline.stack(), topics, "stopped").start("jsonb", CAST);
+        outbox.execute("CREATE ROLE unrelated LOGIN");
+        insert(1500, "CASE WHEN n % 10 = 0 THEN 'x' ELSE '' END || n");
+        assertFlows();
+        stop("stopped", "stopped");
+
+        run(0, "deadletters redrive --all --yes --wait=0s --connector=stopped");
+        pipeline.stack().connect().resume("stopped");
+
+        assertFlows();
+        assertThat(topics.idsOf(shop.letters())).hasSize(300);
+        assertThat(outbox.text("SELECT has_any_column_privilege('unrelated', 'stopped_dead_letter', 'SELECT')::text"))
+                .isEqualTo("false");
+    }
+
+    @Test
     void anIncompleteLetterOfAnAbortedTransactionKeepsNoRow() throws Exception {
         deploy(SMALL + " transforms.outbox.table.op.invalid.behavior=fatal transaction.boundary=interval"
                 + " transaction.boundary.interval.ms=600000 skipped.operations=none");

@@ -15,13 +15,22 @@ final class JournalTable {
 
     /**
      * Generates a GRANT for each role that the scripts allow to protect rows, or else for the connector's configured or connected
-     * login.
+     * login. A config provider hides the login of a disconnected task. The candidates are then all replication logins, which can
+     * read the same ids in the WAL.
      */
     private static final String GRANT_IDS = """
-            SELECT format('GRANT SELECT (event_id) ON %s TO %I', journal, rolname) FROM pg_roles, CAST(? AS regclass) AS journal,
-                LATERAL (SELECT oid IN (SELECT grantee FROM pg_proc, aclexplode(proacl) WHERE pg_proc.oid = to_regprocedure(?))) AS known (scripts)
-            WHERE NOT has_column_privilege(oid, journal, 'event_id', 'SELECT') AND (scripts OR rolname = ? OR oid IN (
-                SELECT usesysid FROM pg_stat_activity JOIN pg_replication_slots ON active_pid = pid WHERE slot_name = ?))
+            WITH given AS (SELECT CAST(? AS regclass) AS journal),
+            candidate AS (
+                SELECT oid, rolname,
+                    oid IN (SELECT grantee FROM pg_proc, aclexplode(proacl) WHERE pg_proc.oid = to_regprocedure(?)) AS scripts,
+                    rolname = ? OR oid IN (
+                        SELECT usesysid FROM pg_stat_activity JOIN pg_replication_slots ON active_pid = pid WHERE slot_name = ?) AS connector,
+                    rolcanlogin AND has_database_privilege(oid, current_database(), 'CONNECT')
+                        AND (rolreplication OR pg_has_role(oid, to_regrole('rds_replication'), 'MEMBER')) AS replicates
+                FROM pg_roles)
+            SELECT format('GRANT SELECT (event_id) ON %s TO %I', journal, rolname) FROM candidate, given
+            WHERE NOT has_column_privilege(oid, journal, 'event_id', 'SELECT')
+                AND (scripts OR connector OR (replicates AND NOT EXISTS (SELECT FROM candidate WHERE scripts OR connector)))
             ORDER BY scripts DESC, rolname""";
 
     private JournalTable() {}
