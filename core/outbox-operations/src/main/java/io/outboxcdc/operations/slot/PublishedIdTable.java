@@ -38,7 +38,7 @@ final class PublishedIdTable {
     private static final String DELIVERED = """
             WITH seen AS (
                 SELECT id, max(replays) FILTER (WHERE delivered) AS replays FROM pg_temp.arrived WHERE delivered IS NOT NULL GROUP BY id),
-            known AS (SELECT id, aggregate_id FROM %3$s JOIN seen USING (id)),
+            known AS (SELECT id, aggregate_id FROM %3$s WHERE id IN (SELECT id FROM seen)),
             event AS (
                 SELECT id, seen.replays >= queued.replays AS delivered,
                     bool_or(seen.id IS NULL OR shared.id IS NOT NULL OR ambiguous_id)
