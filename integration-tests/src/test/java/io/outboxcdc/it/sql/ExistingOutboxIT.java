@@ -16,13 +16,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
 
 /** The checks on tables and publications that our scripts did not create. */
 @Tag("ci")
@@ -217,6 +220,51 @@ class ExistingOutboxIT extends EachPostgresVersion {
         }
 
         assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void anOlderTransactionDoesNotMakeANewOutboxsPublicationLookLate() throws Exception {
+        database.run("CREATE TABLE outbox " + COLUMNS);
+        FutureTask<Boolean> creation = new FutureTask<>(() -> {
+            publish("TABLE outbox");
+            return true;
+        });
+        try (Connection older = database.connect();
+                Statement statement = older.createStatement()) {
+            statement.execute("BEGIN; SELECT pg_current_xact_id()");
+            new Thread(creation).start();
+            await().until(() -> !database.queryAs(
+                            "postgres", "SELECT 1 FROM pg_replication_slots WHERE catalog_xmin IS NOT NULL")
+                    .isEmpty());
+        }
+        creation.get();
+
+        assertThat(findings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "; DELETE FROM outbox"})
+    void reportsAPublicationThatFollowsItsSlotAndARow(String cleanup) throws SQLException {
+        database.run(
+                "CREATE TABLE outbox " + COLUMNS,
+                "SELECT pg_create_logical_replication_slot('debezium', 'pgoutput')",
+                "INSERT INTO outbox VALUES (gen_random_uuid())" + cleanup,
+                "CREATE PUBLICATION dbz_publication FOR TABLE outbox");
+
+        assertThat(findings()).containsExactly("WARNING PUBLICATION_AFTER_SLOT publication dbz_publication");
+    }
+
+    @Test
+    void reportsAPublicationThatDirectlyFollowsItsSlot() throws SQLException {
+        database.run(
+                "CREATE TABLE outbox " + COLUMNS,
+                "SELECT pg_create_logical_replication_slot('debezium', 'pgoutput')",
+                "CREATE PUBLICATION dbz_publication FOR TABLE outbox");
+        assumeThat(database.one("SELECT p.xmin = catalog_xmin FROM pg_publication p, pg_replication_slots"))
+                .as("autovacuum took no transaction id in between")
+                .isEqualTo("t");
+
+        assertThat(findings()).containsExactly("WARNING PUBLICATION_AFTER_SLOT publication dbz_publication");
     }
 
     /** With the names and options that Debezium uses. */

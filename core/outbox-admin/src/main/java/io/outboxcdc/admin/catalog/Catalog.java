@@ -30,7 +30,7 @@ public record Catalog(
      * @param operations any of insert, update, delete and truncate
      * @param tables the names of its tables; empty when it publishes a whole schema or database
      * @param youngerThanSlot whether it was created or altered after the slot's position
-     * @param ageUnknown whether other slots of the server make that impossible to tell
+     * @param ageUnknown whether other slots or transactions of the server make that impossible to tell
      */
     public record Publication(
             long oid,

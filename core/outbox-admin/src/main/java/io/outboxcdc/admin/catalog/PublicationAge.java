@@ -11,8 +11,8 @@ import java.util.Optional;
 
 /**
  * Checks whether a publication is newer than its slot. The indication is that the slot's {@code catalog_xmin} precedes the
- * publication. A new slot inherits that value from the server's oldest slot, so this is conclusive only if the server has a
- * single slot.
+ * publication. A new slot inherits that value from the server's oldest slot or open transaction, so the indication needs
+ * further evidence.
  */
 final class PublicationAge {
 
@@ -29,6 +29,17 @@ final class PublicationAge {
 
     private static final String OTHER_SLOTS =
             "SELECT FROM pg_replication_slots WHERE slot_name <> ? AND catalog_xmin IS NOT NULL";
+
+    /** Whether no transaction before the publication's own can explain the slot's {@code catalog_xmin}. */
+    private static final String CREATED_NEXT =
+            "SELECT FROM pg_replication_slots, pg_publication p WHERE slot_name = ? AND p.oid = ? AND p.xmin = catalog_xmin";
+
+    /** Statistics can lag or be reset, and a vacuum can truncate the file, so either counts. A locked table's size is not read. */
+    private static final String WRITTEN = """
+            SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = ? AND relname = ? AND CASE
+                WHEN pg_stat_get_tuples_inserted(c.oid) > 0 THEN true
+                WHEN EXISTS (SELECT FROM pg_locks WHERE relation = c.oid AND mode = 'AccessExclusiveLock') THEN true
+                ELSE pg_relation_size(c.oid) > 0 END""";
 
     private PublicationAge() {}
 
@@ -49,8 +60,22 @@ final class PublicationAge {
                 }
             }
         }
-        boolean alone = !Sql.hasRows(connection, OTHER_SLOTS, slot);
-        return with(found, alone, !alone);
+        // Once a row could have been skipped, a possible loss outweighs a possible false warning.
+        boolean younger = !Sql.hasRows(connection, OTHER_SLOTS, slot)
+                && (Sql.hasRows(connection, CREATED_NEXT, slot, found.oid()) || mayHaveHadRows(connection, tables));
+        return with(found, younger, !younger);
+    }
+
+    private static boolean mayHaveHadRows(Connection connection, List<CatalogTable> tables) throws SQLException {
+        for (CatalogTable table : tables) {
+            for (CatalogTable.Relation leaf : table.leaves()) {
+                if (Sql.hasRows(
+                        connection, WRITTEN, leaf.id().schema(), leaf.id().name())) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private static Publication with(Publication found, boolean younger, boolean unknown) {
