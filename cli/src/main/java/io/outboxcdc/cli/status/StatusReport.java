@@ -48,7 +48,7 @@ final class StatusReport {
             figures.put("retained_bytes", slot.measures().retainedBytes());
             lines.add("  Lag        %s; slot %s retains %s of WAL"
                     .formatted(
-                            lag(lag),
+                            sample.recovery().isPresent() ? "not measured during a recovery" : lag(lag),
                             slot.expected().slot(),
                             Words.bytes(slot.measures().retainedBytes())));
         }

@@ -165,14 +165,15 @@ class ListRecoveryIT extends OperatedPipeline {
         try (Outage outage = outage("progress")) {
             outage.recoverUpToGate();
 
-            Outboxctl status = Outboxctl.startWith(
-                            TestStacks.environment(pipeline.stack(), outage.pipeline.address.jdbcUrl()),
-                            "status",
-                            "--connector=progress",
-                            "--output=json")
+            Map<String, String> environment =
+                    TestStacks.environment(pipeline.stack(), outage.pipeline.address.jdbcUrl());
+            Outboxctl status = Outboxctl.startWith(environment, "status", "--connector=progress", "--output=json")
+                    .expect(3, SOON);
+            Outboxctl text = Outboxctl.startWith(environment, "status", "--connector=progress")
                     .expect(3, SOON);
             outage.openGate();
 
+            assertThat(text.output()).containsPattern("Lag .*recovery");
             JsonNode report = JSON.readTree(status.output());
             assertThat(report.findPath("recovery_published").asInt())
                     .as(status.output())

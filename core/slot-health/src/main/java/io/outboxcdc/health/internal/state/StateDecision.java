@@ -1,6 +1,7 @@
 package io.outboxcdc.health.internal.state;
 
 import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.Words;
 
 import java.util.Optional;
@@ -112,6 +113,14 @@ public record StateDecision(Thresholds thresholds) {
                 .isPresent();
         if (sample.otherSlot().isPresent()) {
             return Optional.of(new StateFinding(SlotState.INACTIVE, why, ConnectorCauses.slotNameAdvice(sample), why));
+        }
+        Optional<SlotRegistration> pending = sample.registration().filter(SlotRegistration::replayPending);
+        if (pending.isPresent() && sample.isConnector("STOPPED")) {
+            // Resuming first could deliver new events ahead of the missing ones.
+            String next = pending.get().recovering()
+                    ? "Wait for the running recovery, and leave the connector stopped."
+                    : "A replay is pending. Run outboxctl slot recover before you resume the connector.";
+            return Optional.of(new StateFinding(SlotState.INACTIVE, why, next, why));
         }
         return Optional.of(new StateFinding(
                 SlotState.INACTIVE,

@@ -379,4 +379,16 @@ class StateDecisionTest {
                 .contains("INACTIVE", "STOPPED")
                 .doesNotContain("inactive");
     }
+
+    @Test
+    void aStoppedConnectorWithAPendingReplayIsLeftToTheRecovery() {
+        SampleBuilder stopped =
+                healthy().inactive().connector("STOPPED", "STOPPED").registered(0);
+
+        assertThat(DECISION.of(stopped.build()).next()).doesNotContain("recover");
+        assertThat(DECISION.of(stopped.replayPending().build()).next()).contains("outboxctl slot recover");
+        assertThat(DECISION.of(stopped.recovering().build()).next())
+                .contains("recovery")
+                .doesNotContain("outboxctl");
+    }
 }
