@@ -53,6 +53,20 @@ class SchemaCommandIT extends EachPostgresVersion {
     }
 
     @Test
+    void theFlagAdvisedForATakenSlotNameCompletesTheInstallation() throws Exception {
+        database.run("SELECT pg_create_physical_replication_slot('outbox')");
+        try {
+            assertThat(SchemaRun.of(database, "apply").exits(1).messages()).contains("--set slot_name=");
+
+            SchemaRun.of(database, "apply", "--set", "slot_name=events").exits(0);
+
+            assertThat(database.query("SELECT slot_name FROM outbox_slot")).containsExactly("events");
+        } finally {
+            database.run("SELECT pg_drop_replication_slot('outbox')");
+        }
+    }
+
+    @Test
     void theUsersOwnTablesAreLeftAlone() throws Exception {
         database.run("CREATE TABLE outbox (id int)", "CREATE TABLE inbox (mail text)");
         database.install(SqlScripts.bundled().only("10_roles.sql", "15_event_rules.sql", "55_holds.sql"));

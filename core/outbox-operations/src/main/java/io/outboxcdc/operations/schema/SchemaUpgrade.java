@@ -13,6 +13,7 @@ import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * Applies a plan while applications write. Each script is one transaction, so an interrupted run can simply be repeated.
@@ -26,6 +27,9 @@ public record SchemaUpgrade(Connection connection, Duration patience, Consumer<S
     private static final AdvisoryLock LOCK = new AdvisoryLock("outbox installation");
 
     private static final Backoff BACKOFF = new Backoff(200, 3_000);
+
+    private static final Pattern SET_ADVICE =
+            Pattern.compile("SET outbox\\.(slot_name|publication_name|replication) = ");
 
     /**
      * Excludes other installers until the connection closes. Call it before reading the plan. A pooler would keep such a lock, so
@@ -70,10 +74,17 @@ public record SchemaUpgrade(Connection connection, Duration patience, Consumer<S
                     .get(0);
         } catch (SqlScriptException e) {
             throw new OperationException(
-                    e.getMessage() + "\n-- That script was rolled back. Fix the cause and run this command again.", e);
+                    withFlags(String.valueOf(e.getMessage()))
+                            + "\n-- That script was rolled back. Fix the cause and run this command again.",
+                    e);
         } catch (SQLTimeoutException e) {
             throw blocked(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** The scripts advise a SET, which this command's user has no session for. */
+    private static String withFlags(String message) {
+        return SET_ADVICE.matcher(message).replaceAll("pass --set $1=");
     }
 
     private static OperationException blocked(String reason) {
