@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -144,6 +145,25 @@ class OrdinarySetupsIT extends OperatedPipeline {
         }
         assertThat(run(3, "doctor" + options).output()).containsPattern("\\[KAFKA].*refuses connections");
         run(2, "doctor --timeout=0" + options);
+    }
+
+    @Test
+    void oneSlowHandshakeIsNotAKafkaOutage() throws Exception {
+        deploy(ownTable("handshake"), "handshake");
+        int port = Integer.parseInt(pipeline.stack().bootstrapServers().replaceFirst(".*:", ""));
+        AtomicBoolean first = new AtomicBoolean(true);
+        try (DelayingProxy proxy = new DelayingProxy()) {
+            int entry = proxy.forward(() -> {
+                if (first.getAndSet(false)) {
+                    proxy.hold(Duration.ofMillis(5500));
+                }
+                return port;
+            });
+
+            assertThat(run(0, "doctor --connector=handshake --bootstrap-servers=127.0.0.1:" + entry)
+                            .output())
+                    .doesNotContain("[KAFKA]");
+        }
     }
 
     @Test

@@ -24,6 +24,11 @@ final class KafkaOutage {
     private KafkaOutage() {}
 
     static Optional<Finding> check(Properties client) {
+        // On a busy machine, a new JVM's first TLS and SASL handshake can take the whole timeout.
+        return check(client, 2);
+    }
+
+    private static Optional<Finding> check(Properties client, int attempts) {
         String servers = client.getProperty("bootstrap.servers", "");
         try {
             FirstContact.requireReachable(client);
@@ -33,6 +38,9 @@ final class KafkaOutage {
                 return finding(
                         "Kafka refuses connections at " + servers,
                         "Start the brokers, or correct --bootstrap-servers.");
+            }
+            if (attempts > 1) {
+                return check(client, attempts - 1);
             }
             return finding(
                     "the request to Kafka at " + servers + " timed out after "
