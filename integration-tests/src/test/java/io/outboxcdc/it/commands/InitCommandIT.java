@@ -4,6 +4,7 @@ import io.outboxcdc.admin.connect.ConnectorFile;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.sql.SqlScripts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,9 +21,11 @@ import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The files that init writes. Needs no stack. */
+@Tag("ci")
 public class InitCommandIT {
 
     @Test
+    @Tag("smoke")
     void theNameOutboxGivesTheShippedScripts(@TempDir Path folder) throws Exception {
         assertThat(init(folder, "--name=outbox")).isZero();
 
@@ -31,6 +34,7 @@ public class InitCommandIT {
     }
 
     @Test
+    @Tag("smoke")
     void theConnectorSharesNoNameWithTheShippedOne(@TempDir Path folder) throws Exception {
         assertThat(init(folder, "--name=billing", "--table=shop.\"Events\"", "--at-least-once"))
                 .isZero();
@@ -63,6 +67,7 @@ public class InitCommandIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"nats", "rabbitmq"})
+    @Tag("smoke")
     void anotherBrokerNeedsNeitherKafkaNorConnect(String broker, @TempDir Path folder) throws Exception {
         assertThat(init(folder, "--name=billing", "--broker=" + broker)).isZero();
 
@@ -77,6 +82,7 @@ public class InitCommandIT {
     }
 
     @Test
+    @Tag("smoke")
     void aSecuredWorkerKeepsItsLoginAndProviders(@TempDir Path folder) throws Exception {
         Path worker = Files.writeString(
                 folder.resolve("existing.properties"),
@@ -96,6 +102,7 @@ public class InitCommandIT {
     }
 
     @Test
+    @Tag("smoke")
     void aPasswordFileReplacesTheVariableOfEveryShard(@TempDir Path folder) throws Exception {
         assertThat(init(folder, "--name=billing", "--shards=2", "--password-file=/run/secrets/db"))
                 .isZero();
@@ -122,6 +129,7 @@ public class InitCommandIT {
     }
 
     @Test
+    @Tag("smoke")
     void shardsDifferOnlyInTheirNames(@TempDir Path folder) throws Exception {
         assertThat(init(folder, "--name=billing", "--shards=2", "--format=cloudevents"))
                 .isZero();

@@ -5,6 +5,7 @@ import io.outboxcdc.admin.connect.ConnectorFile;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestHome;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,12 +20,14 @@ import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The manifests that init writes. Needs neither a stack nor a cluster. */
+@Tag("ci")
 class InitKubernetesIT {
 
     @TempDir
     private Path folder;
 
     @Test
+    @Tag("smoke")
     void eachShardsResourceHasTheSettingsOfItsJson() throws Exception {
         init("--name=billing --shards=2 --strict-order --format=cloudevents");
 
@@ -61,6 +64,7 @@ class InitKubernetesIT {
     }
 
     @Test
+    @Tag("smoke")
     void theImagesNameTheVersionAndThePluginsChecksum() throws Exception {
         String version = TestHome.projectVersion();
         Path archive =

@@ -5,6 +5,7 @@ import io.outboxcdc.health.internal.verdict.Health;
 import io.outboxcdc.operations.audit.Audit;
 import io.outboxcdc.operations.audit.RoutingChange;
 import io.outboxcdc.service.PostgresUrl;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.HashMap;
@@ -16,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** What the audit must not take for a loss. */
+@Tag("ci")
 class AuditFalseAlarmIT extends AuditedDatabase {
 
     @Test
@@ -37,6 +39,7 @@ class AuditFalseAlarmIT extends AuditedDatabase {
     }
 
     @Test
+    @Tag("smoke")
     void compactionExpiryAndAclsLeaveEventsUnverified() throws Exception {
         start();
         for (String type : List.of("compacted", "expired", "undescribed", "hidden")) {
@@ -60,6 +63,7 @@ class AuditFalseAlarmIT extends AuditedDatabase {
     }
 
     @Test
+    @Tag("smoke")
     void deadLettersAccountForRowsAndMayBeHidden() throws Exception {
         start();
         kafka.publish("outbox.dead-letter", write("order", 2));

@@ -10,6 +10,7 @@ import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.doctor.Diagnosis;
 import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.sql.SqlScripts;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.PrintWriter;
@@ -26,9 +27,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 /** What the audit must notice. */
+@Tag("ci")
 class AuditLossIT extends AuditedDatabase {
 
     @Test
+    @Tag("smoke")
     void aMissingEventSuspendsRetentionUntilItArrivesOrIsAccepted() throws Exception {
         start();
         deliver(5);

@@ -5,6 +5,7 @@ import io.outboxcdc.operations.audit.Audit;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,9 +18,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Retention must not remove a row before the audit has compared it, nor wait for an abandoned audit. */
+@Tag("ci")
 class AuditRetentionIT extends AuditedDatabase {
 
     @Test
+    @Tag("smoke")
     void expiredRowsStayUntilTheyAreComparedOrSkippedOrTheAuditIsAbandoned() throws Exception {
         start();
         assertANewRowIsKept();
@@ -38,6 +41,7 @@ class AuditRetentionIT extends AuditedDatabase {
     }
 
     @Test
+    @Tag("smoke")
     void aPartitionStaysAttachedUntilTheAuditHasPassedIt() throws Exception {
         start(SqlScripts.bundled().with("outbox.partition_by", "day"), Audit.SMALL_TABLE_BYTES);
         String oldest = database.one("SELECT min(partition_name) FROM outbox_partition");

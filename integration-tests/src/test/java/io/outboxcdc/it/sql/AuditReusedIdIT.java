@@ -15,6 +15,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** An earlier record with a row's id must not hide the loss of the row's own record. */
+@Tag("full")
 class AuditReusedIdIT extends AuditedDatabase {
 
     private static final String LETTERS = "outbox.dead-letter";
@@ -22,6 +23,7 @@ class AuditReusedIdIT extends AuditedDatabase {
             "INSERT INTO outbox (id, aggregate_type, aggregate_id, payload) SELECT id, aggregate_type, aggregate_id, '[]' FROM ";
 
     @Test
+    @Tag("ci")
     void aLostReplayIsMissingUntilThatReplayArrives() throws Exception {
         start();
         List<String> ids = deliver(3);
@@ -43,7 +45,6 @@ class AuditReusedIdIT extends AuditedDatabase {
     }
 
     @Test
-    @Tag("full")
     void aSweepFindsOneLostReplayAmongManyOldRows() throws Exception {
         start(SqlScripts.bundled().with("outbox.partition_by", "day"), 0);
         List<String> ids = database.query(insert("order", 10_000, "now() - interval '5 hours'"));
@@ -59,6 +60,7 @@ class AuditReusedIdIT extends AuditedDatabase {
     }
 
     @Test
+    @Tag("smoke")
     void aSecondRowWithAnIdNeedsItsOwnRecord() throws Exception {
         start(SqlScripts.bundled().with("outbox.partition_by", "day"), 0);
         List<String> ids = deliver(2);
@@ -75,6 +77,7 @@ class AuditReusedIdIT extends AuditedDatabase {
     }
 
     @Test
+    @Tag("ci")
     void aDiscardedDeadLetterDoesNotAccountForANewRow() throws Exception {
         start();
         List<String> ids = write("order", 1);
@@ -96,6 +99,7 @@ class AuditReusedIdIT extends AuditedDatabase {
     }
 
     @Test
+    @Tag("ci")
     void aDeadLetteredRowThatMayOnlyHaveBeenUpdatedIsUnverified() throws Exception {
         start();
         kafka.publish(LETTERS, write("order", 1));

@@ -72,6 +72,7 @@ class ConnectionInputIT extends EachPostgresVersion {
     @ParameterizedTest
     @CsvSource({"transaction,extra_float_digits", "transaction,options", "session,extra_float_digits"})
     @RequiresProgram("pgbouncer")
+    @Tag("ci")
     void theMonitorReadsThroughPgBouncerAndLeavesNoSessionState(String mode, String ignored) throws Exception {
         database.apply();
         int port = freePort();

@@ -11,6 +11,7 @@ import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -30,6 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** The inbox commands and the monitor, on messages that a consumer has parked. */
+@Tag("ci")
 class InboxCommandsIT extends EachPostgresVersion {
 
     private final List<String> handled = new ArrayList<>();
@@ -52,6 +54,7 @@ class InboxCommandsIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void retryAndDiscardReleaseTheLaterMessagesOfOneConsumer() throws Exception {
         InboxReceiver billing = receive(Inbox.of("billing"), "a'1", "a2", "b1", "b2");
         receive(Inbox.of("mail"), "b1");
@@ -76,6 +79,7 @@ class InboxCommandsIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void listShowsCausesAndFramesAndHidesTheirMessages() throws SQLException {
         receive(Inbox.of("billing"), "a1", "b1");
         // As older clients stored it.

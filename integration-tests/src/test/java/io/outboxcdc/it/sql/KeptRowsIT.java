@@ -1,5 +1,6 @@
 package io.outboxcdc.it.sql;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -11,12 +12,14 @@ import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Retention keeps the rows that dead letters need, and only those. */
+@Tag("ci")
 class KeptRowsIT extends EachPostgresVersion {
     private static final String EXPIRED = "INSERT INTO outbox (aggregate_type, aggregate_id, payload, created_at)"
             + " VALUES ('Order', '%s', to_jsonb(repeat('x', %s)), now() - interval '30 days')";
 
     @ParameterizedTest
     @CsvSource({"none, false", "none, true", "day, false", "day, true"})
+    @Tag("smoke")
     void rowsStayUntilTheirReasonEnds(String partitionBy, boolean bySql) throws Exception {
         Upkeep upkeep = Upkeep.of(database, partitionBy);
         String table = partitionBy.equals("none") ? "outbox" : upkeep.pastPartition(30);

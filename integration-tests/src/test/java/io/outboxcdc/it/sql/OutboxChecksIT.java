@@ -2,6 +2,7 @@ package io.outboxcdc.it.sql;
 
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.PSQLState;
@@ -20,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 /** What the router would have to dead-letter does not get into the table, and what it takes does. */
+@Tag("ci")
 class OutboxChecksIT extends EachPostgresVersion {
     private record Refused(String column, String expression, String constraint) {}
 
@@ -65,6 +67,7 @@ class OutboxChecksIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void badRowsAreRefusedByTheNameOfTheConstraintWithWhatToDo() {
         for (Refused refused : REFUSED) {
             ServerErrorMessage error = refusal(Events.insertWith(refused.column(), refused.expression()));
@@ -160,6 +163,7 @@ class OutboxChecksIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void goodRowsAreTakenAndDecoded() throws SQLException {
         database.run(ACCEPTED.toArray(String[]::new));
 

@@ -12,6 +12,7 @@ import io.outboxcdc.sql.SqlScriptException;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -25,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Scripts, writer, inbox and maintenance under names other than the standard ones. */
+@Tag("ci")
 class OwnNamesIT extends EachPostgresVersion {
 
     private static final TableName OUTBOX = new TableName("Billing EU", "order");
@@ -38,6 +40,7 @@ class OwnNamesIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void eventsAreWrittenPublishedAndExpiredWithoutAPublicSchema() throws Exception {
         database.run("DROP SCHEMA public");
         SqlScripts everything = BILLING.with("outbox.polling", "on").with("outbox.table_free", "on");
@@ -78,6 +81,7 @@ class OwnNamesIT extends EachPostgresVersion {
     }
 
     @Test
+    @Tag("smoke")
     void theInboxInstallsAloneAndDeduplicates() throws Exception {
         database.install(BILLING.only("70_inbox.sql"));
         database.run("CREATE ROLE app LOGIN IN ROLE billing_inbox_consumer");

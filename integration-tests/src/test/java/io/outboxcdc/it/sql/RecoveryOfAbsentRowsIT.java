@@ -8,6 +8,7 @@ import io.outboxcdc.operations.slot.Rehearsal;
 import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.operations.slot.SlotReplay;
 import io.outboxcdc.operations.table.OutboxTables;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Which rows without a record are gaps, and which need an operator. All of them stay in the replay. */
+@Tag("ci")
 class RecoveryOfAbsentRowsIT extends EachPostgresVersion {
     private static final String INSERT = "INSERT INTO outbox (aggregate_type, aggregate_id, payload, headers) ";
 
@@ -86,6 +88,7 @@ class RecoveryOfAbsentRowsIT extends EachPostgresVersion {
 
     @ParameterizedTest
     @CsvSource({"current", "not upgraded", "upgraded"})
+    @Tag("smoke")
     void aRowThatAnEarlierSlotHadToDeliverIsAGap(String schema) throws SQLException {
         database.apply();
         if (!schema.equals("current")) {
