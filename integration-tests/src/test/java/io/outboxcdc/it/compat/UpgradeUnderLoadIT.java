@@ -68,6 +68,11 @@ class UpgradeUnderLoadIT {
     @Test
     @Tag("ci")
     void holdsCheckpointsAndFindingsSurviveTogether() throws Exception {
+        assertAuditedPipelineSurvives(ReleasedBuild.V0_6_0);
+    }
+
+    @Test
+    void theFirstFormatOfAcceptedFindingsSurvives() throws Exception {
         assertAuditedPipelineSurvives(ReleasedBuild.V0_5_0);
     }
 

@@ -65,10 +65,12 @@ class SchemaUpgradeIT extends EachPostgresVersion {
         "0.3.0,command",
         "0.4.0,command",
         "0.5.0,command",
+        "0.6.0,command",
         "0.1.0,scripts",
         "0.3.0,scripts",
         "0.4.0,scripts",
-        "0.5.0,scripts"
+        "0.5.0,scripts",
+        "0.6.0,scripts"
     })
     void anInstallationKeepsItsSettings(String release, String means) throws Exception {
         SqlScripts scripts =
@@ -151,7 +153,7 @@ class SchemaUpgradeIT extends EachPostgresVersion {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.3.0", "0.4.0", "0.5.0"})
+    @CsvSource({"0.3.0", "0.4.0", "0.5.0", "0.6.0"})
     void olderScriptsOverANewerInstallationAreNoticed(String release) throws Exception {
         database.apply();
 

@@ -69,7 +69,13 @@ class ReleasedExamplesIT {
 
     /** The coordinates of 0.2.0 and 0.3.0 are relocated. From 0.4.0 on, a build names the release that it wants. */
     @ParameterizedTest(name = "{0}")
-    @CsvSource({"0.2.0, baea5e3, true", "0.3.0, ffb5f338, true", "0.4.0, 270e62cf, false", "0.5.0, 5f797192, false"})
+    @CsvSource({
+        "0.2.0, baea5e3, true",
+        "0.3.0, ffb5f338, true",
+        "0.4.0, 270e62cf, false",
+        "0.5.0, 5f797192, false",
+        "0.6.0, fe8872cf, false"
+    })
     void aReleasedExamplePassesItsTestsUnchanged(
             String release, String commit, boolean relocated, @TempDir Path example) throws Exception {
         assertPasses(
