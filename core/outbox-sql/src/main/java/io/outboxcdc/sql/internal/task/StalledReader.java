@@ -1,0 +1,13 @@
+package io.outboxcdc.sql.internal.task;
+
+/**
+ * Names the idle session that a task keeps while it has closed its replication connection because it cannot take more. The
+ * session tells such a task from one that has crashed, without Kafka or Connect.
+ */
+public final class StalledReader {
+
+    /** The session's {@code application_name} is this and the slot's name, which PostgreSQL cuts to 63 characters. */
+    public static final String PREFIX = "Outbox stalled: ";
+
+    private StalledReader() {}
+}
