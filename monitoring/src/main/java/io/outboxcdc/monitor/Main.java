@@ -3,61 +3,67 @@ package io.outboxcdc.monitor;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.config.ConfigurationReader;
+import io.outboxcdc.monitor.config.OptionFlags;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.service.Endpoint;
+import io.outboxcdc.service.Flag;
 import io.outboxcdc.service.Program;
+import io.outboxcdc.service.ProgramArguments;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Starts the monitor from its configuration file. */
 public final class Main {
 
-    private static final String USAGE = """
+    private static final Flag CHECK = Flag.withoutValue("--check", "validates the configuration and exits");
+    private static final Flag ONCE = Flag.withoutValue("--once", "prints the slots and exits");
+    private static final Flag JSON = Flag.withoutValue("--json", "makes --once print JSON");
+    private static final Flag OUTPUT = new Flag("--output", "text|json", "the format of --once", Main::requireFormat);
 
-        --once prints the slots and exits: 0 healthy, 1 could not check, 2 invalid arguments, 3 degraded or failing, 4 unknown.
-        --json, or --output json, makes --once print JSON.
+    static final List<Flag> FLAGS =
+            List.of(OptionFlags.WAL_VOLUME, OptionFlags.PORT, OptionFlags.WEBHOOK_URL, CHECK, ONCE, JSON, OUTPUT);
+
+    private static final String FOOTER = """
+
+        Exit codes of --once: 0 healthy, 1 could not check, 2 invalid arguments, 3 degraded or failing, 4 unknown.
         With only --jdbc-url, every replication slot of the server is watched. The user needs pg_monitor.""";
 
     private Main() {}
 
     /** Takes a configuration file or connection flags, and runs until it is stopped. */
     public static void main(String[] arguments) throws InterruptedException {
-        List<String> rest = new ArrayList<>(List.of(arguments));
-        boolean once = rest.removeIf("--once"::equals);
-        boolean json = once && removeFormat(rest);
-        Program.run(
-                "slot-monitor",
-                USAGE,
-                rest.toArray(String[]::new),
-                List.of(Endpoint.values()),
-                Optional.of(Main::check),
-                file -> {
-                    boolean namesSlots = ConfigurationReader.namesSlots(file);
-                    Configuration given = ConfigurationReader.read(file, AlertRule.names());
-                    Configuration configuration = namesSlots ? given : SlotDiscovery.apply(given);
-                    if (once) {
-                        System.exit(SingleCheck.run(configuration, json, System.out, System.err));
-                    }
-                    SlotMonitor monitor = SlotMonitor.start(configuration);
-                    return new Program.Running("The slot monitor runs at " + monitor.url(), monitor::close);
-                });
+        Program.run("slot-monitor", FOOTER, arguments, List.of(Endpoint.values()), FLAGS, Main::start);
     }
 
-    /** Removes the output options, and returns whether they ask for JSON. */
-    private static boolean removeFormat(List<String> arguments) {
-        int option = arguments.indexOf("--output");
-        if (option >= 0 && option + 1 < arguments.size()) {
-            arguments.set(option, "--output=" + arguments.remove(option + 1));
+    @SuppressWarnings("SystemOut") // the command's result
+    private static Program.Running start(ProgramArguments arguments) throws ConfigurationException, IOException {
+        if (!arguments.has(ONCE) && (arguments.has(JSON) || arguments.has(OUTPUT))) {
+            System.err.println("--json and --output need --once.");
+            System.exit(Program.USAGE);
         }
-        arguments.removeIf("--output=text"::equalsIgnoreCase);
-        return arguments.removeIf(argument -> argument.matches("(?i)--(output=)?json"));
+        ConfigurationFile file = OptionFlags.configuration(arguments);
+        boolean namesSlots = ConfigurationReader.namesSlots(file);
+        Configuration given = ConfigurationReader.read(file, AlertRule.names());
+        if (arguments.has(CHECK)) {
+            new StateFile(given.stateFile()).requireFolder();
+            System.out.println("The configuration is valid.");
+            System.exit(0);
+        }
+        Configuration configuration = namesSlots ? given : SlotDiscovery.apply(given);
+        if (arguments.has(ONCE)) {
+            boolean json =
+                    arguments.has(JSON) || arguments.value(OUTPUT).orElse("").equalsIgnoreCase("json");
+            System.exit(SingleCheck.run(configuration, json, System.out, System.err));
+        }
+        SlotMonitor monitor = SlotMonitor.start(configuration);
+        return new Program.Running("The slot monitor runs at " + monitor.url(), monitor::close);
     }
 
-    private static void check(ConfigurationFile file) throws ConfigurationException, IOException {
-        new StateFile(ConfigurationReader.read(file, AlertRule.names()).stateFile()).requireFolder();
+    private static void requireFormat(String format) {
+        if (!format.matches("(?i)text|json")) {
+            throw new IllegalArgumentException("use text or json");
+        }
     }
 }

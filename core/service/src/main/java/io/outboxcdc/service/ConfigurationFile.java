@@ -109,6 +109,12 @@ public final class ConfigurationFile {
         entries.put(key, value);
     }
 
+    /** Replaces the file's entry, whose variables then need not be set. */
+    public void override(String key, String value) {
+        discard(key);
+        set(key, value);
+    }
+
     /** Discards the file's entry, so that the variables in it need not be set. */
     void discard(String key) {
         entries.remove(key);

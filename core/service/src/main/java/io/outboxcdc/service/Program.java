@@ -2,9 +2,7 @@ package io.outboxcdc.service;
 
 import java.io.IOException;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
@@ -12,8 +10,8 @@ import java.util.stream.Stream;
 /** Starts the monitor or the relay from its arguments and runs it until the JVM is stopped. */
 public final class Program {
 
-    private static final int USAGE = 2;
-    private static final String CHECK = "--check";
+    /** The exit code for invalid arguments. */
+    public static final int USAGE = 2;
 
     private Program() {}
 
@@ -25,54 +23,26 @@ public final class Program {
      */
     public record Running(String greeting, Runnable end) {}
 
-    /** Starts a program from its configuration. */
+    /** Starts a program from its command line. */
     @FunctionalInterface
     public interface Start {
 
         /** The message of a checked exception is printed without a stack trace, so it must state the cause and the fix. */
-        Running from(ConfigurationFile configuration) throws ConfigurationException, IOException, SQLException;
-    }
-
-    /** Validates a configuration without contacting a server. */
-    @FunctionalInterface
-    public interface Check {
-        void of(ConfigurationFile configuration) throws ConfigurationException, IOException;
-    }
-
-    /** Like the other {@code run}, for a program without {@code --check}. */
-    public static void run(String program, String[] arguments, List<Endpoint> endpoints, Start start)
-            throws InterruptedException {
-        run(program, arguments, endpoints, Optional.empty(), start);
-    }
-
-    /** Like the other {@code run}, for a program without options of its own. */
-    public static void run(
-            String program, String[] arguments, List<Endpoint> endpoints, Optional<Check> check, Start start)
-            throws InterruptedException {
-        run(program, "", arguments, endpoints, check, start);
+        Running from(ProgramArguments arguments) throws ConfigurationException, IOException, SQLException;
     }
 
     /**
      * Runs the program. Exits with code 2 for invalid arguments, and with 1 if startup fails.
      *
      * @param program the name of the installed command
-     * @param ownUsage describes the options that the caller has removed from the arguments
+     * @param footer follows the options in the help
      */
     @SuppressWarnings("SystemOut") // before there is a log
     public static void run(
-            String program,
-            String ownUsage,
-            String[] arguments,
-            List<Endpoint> endpoints,
-            Optional<Check> check,
-            Start start)
+            String program, String footer, String[] arguments, List<Endpoint> endpoints, List<Flag> flags, Start start)
             throws InterruptedException {
         DriverLog.withholdUrls();
-        String usage = ProgramArguments.usage(program, endpoints)
-                + (check.isPresent() ? "\n" + CHECK + " validates the configuration and exits." : "")
-                + ownUsage;
-        List<String> rest = new ArrayList<>(List.of(arguments));
-        boolean checks = check.isPresent() && rest.remove(CHECK);
+        String usage = ProgramArguments.usage(program, endpoints, flags) + footer;
         if (Stream.of(arguments).anyMatch(Set.of("--help", "-h")::contains)) {
             System.out.println(usage);
             return;
@@ -83,19 +53,14 @@ public final class Program {
         }
         ProgramArguments parsed;
         try {
-            parsed = ProgramArguments.parse(rest, endpoints, System.getenv());
+            parsed = ProgramArguments.parse(List.of(arguments), endpoints, flags, System.getenv());
         } catch (IllegalArgumentException e) {
             System.err.println(usage + "\n" + e.getMessage());
             System.exit(USAGE);
             return;
         }
         try {
-            if (checks) {
-                check.orElseThrow().of(parsed.configuration());
-                System.out.println("The configuration is valid.");
-                return;
-            }
-            Running running = start.from(parsed.configuration());
+            Running running = start.from(parsed);
             Runtime.getRuntime().addShutdownHook(new Thread(running.end, "shutdown"));
             System.out.println(running.greeting);
             new CountDownLatch(1).await();

@@ -1,5 +1,6 @@
 package io.outboxcdc.service;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -8,57 +9,108 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The command line of the monitor and the relay.
  *
- * @param environment with each flag stored in the variable that overrides the file
+ * @param environment with each address flag stored in the variable that overrides the file
+ * @param values the value of each given flag, by its name
  */
-record ProgramArguments(Optional<Path> file, Map<String, String> environment) {
+public record ProgramArguments(Optional<Path> file, Map<String, String> environment, Map<String, String> values) {
 
-    /** Throws {@link IllegalArgumentException} with a message that quotes no value. */
-    static ProgramArguments parse(List<String> arguments, List<Endpoint> endpoints, Map<String, String> environment) {
-        Map<String, String> merged = new HashMap<>(environment);
+    /** The system property with which an image's launcher names the file to read if the arguments name none. */
+    private static final String DEFAULT_FILE = "outbox.default.configuration";
+
+    /** Throws {@link IllegalArgumentException} with a message that quotes no URL. */
+    public static ProgramArguments parse(
+            List<String> arguments, List<Endpoint> endpoints, List<Flag> flags, Map<String, String> environment) {
+        Map<String, Flag> known = all(endpoints, flags).collect(Collectors.toMap(Flag::name, flag -> flag));
+        Map<String, String> values = new HashMap<>();
         List<Path> files = new ArrayList<>();
         for (Iterator<String> rest = arguments.iterator(); rest.hasNext(); ) {
             String argument = rest.next();
-            if (!argument.startsWith("-")) {
-                if (argument.contains("://") || PostgresUrl.hasPassword(argument)) {
-                    throw new IllegalArgumentException("A URL must follow an option such as --jdbc-url.");
-                }
+            if (argument.startsWith("-")) {
+                String[] parts = argument.split("[=\\s]", 2);
+                values.put(parts[0], valueOf(find(parts[0], known), parts, rest));
+            } else if (argument.contains("://") || PostgresUrl.hasPassword(argument)) {
+                throw new IllegalArgumentException("A URL must follow an option such as --jdbc-url.");
+            } else if (!argument.isEmpty()) {
                 files.add(Path.of(argument));
-                continue;
             }
-            String[] flag = argument.split("[=\\s]", 2);
-            Endpoint endpoint = endpoints.stream()
-                    .filter(known -> known.flag().equals(flag[0]))
-                    .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException("Unknown option " + flag[0] + "."));
-            String value = flag.length > 1 ? flag[1] : rest.hasNext() ? rest.next() : "";
-            if (value.isBlank() || value.startsWith("--")) {
-                throw new IllegalArgumentException(flag[0] + " needs a value.");
-            }
-            merged.put(endpoint.ownVariable(), value);
         }
-        if (files.size() > 1
-                || (files.isEmpty() && Endpoint.JDBC_URL.value(merged).isEmpty())) {
-            throw new IllegalArgumentException(
-                    "Specify one configuration file, or a database with --jdbc-url or JDBC_URL.");
+        Map<String, String> merged = new HashMap<>(environment);
+        for (Endpoint endpoint : endpoints) {
+            Optional.ofNullable(values.get(endpoint.flag()))
+                    .ifPresent(value -> merged.put(endpoint.ownVariable(), value));
         }
-        return new ProgramArguments(files.stream().findFirst(), merged);
+        return new ProgramArguments(select(files, values, merged), merged, values);
     }
 
-    static String usage(String program, List<Endpoint> endpoints) {
+    static String usage(String program, List<Endpoint> endpoints, List<Flag> flags) {
         return "usage: " + program + " CONFIGURATION-FILE\nThese options override the file, or replace it:\n"
-                + endpoints.stream()
-                        .map(endpoint -> "  %-27s or %s; %s if the file sets none"
-                                .formatted(endpoint.flag() + " VALUE", endpoint.ownVariable(), endpoint))
-                        .collect(Collectors.joining("\n"));
+                + all(endpoints, flags).map(Flag::usage).collect(Collectors.joining("\n"));
     }
 
-    ConfigurationFile configuration() throws ConfigurationException {
+    public boolean has(Flag flag) {
+        return values.containsKey(flag.name());
+    }
+
+    public Optional<String> value(Flag flag) {
+        return Optional.ofNullable(values.get(flag.name()));
+    }
+
+    public ConfigurationFile configuration() throws ConfigurationException {
         return file.isPresent()
                 ? ConfigurationFile.read(file.get(), environment)
                 : ConfigurationFile.of("from flags and environment", Map.of(), environment);
+    }
+
+    private static Stream<Flag> all(List<Endpoint> endpoints, List<Flag> flags) {
+        return Stream.concat(endpoints.stream().map(Flag::of), flags.stream());
+    }
+
+    private static Flag find(String name, Map<String, Flag> known) {
+        return Optional.ofNullable(known.get(name))
+                .orElseThrow(() -> new IllegalArgumentException("Unknown option " + name + "."
+                        + NearestName.of(name, known.keySet())
+                                .map(nearest -> " Did you mean " + nearest + "?")
+                                .orElse("")));
+    }
+
+    private static String valueOf(Flag flag, String[] parts, Iterator<String> rest) {
+        if (flag.label().isEmpty()) {
+            if (parts.length > 1) {
+                throw new IllegalArgumentException(flag.name() + " takes no value.");
+            }
+            return "";
+        }
+        String value = parts.length > 1 ? parts[1] : rest.hasNext() ? rest.next() : "";
+        if (value.isBlank() || value.startsWith("--")) {
+            throw new IllegalArgumentException(flag.name() + " needs a value.");
+        }
+        try {
+            flag.validator().accept(value);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(flag.name() + ": " + e.getMessage(), e);
+        }
+        return value;
+    }
+
+    private static Optional<Path> select(
+            List<Path> files, Map<String, String> values, Map<String, String> environment) {
+        // Only the flag excuses a missing default file. With a variable, a forgotten mount would go unnoticed.
+        boolean required = !values.containsKey(Endpoint.JDBC_URL.flag());
+        Optional<Path> byDefault = Optional.of(System.getProperty(DEFAULT_FILE, ""))
+                .filter(name -> !name.isEmpty())
+                .map(Path::of)
+                .filter(path -> required || !Files.notExists(path));
+        Optional<Path> file = files.stream().findFirst().or(() -> byDefault);
+        if (files.size() > 1
+                || (file.isEmpty() && Endpoint.JDBC_URL.value(environment).isEmpty())) {
+            throw new IllegalArgumentException(
+                    "Specify one configuration file, or a database with --jdbc-url or JDBC_URL.");
+        }
+        return file;
     }
 }

@@ -38,7 +38,7 @@ class ProgramArgumentsTest {
 
     private static Map<String, String> entries(Map<String, String> environment, String... arguments)
             throws ConfigurationException {
-        ConfigurationFile file = ProgramArguments.parse(List.of(arguments), ENDPOINTS, environment)
+        ConfigurationFile file = ProgramArguments.parse(List.of(arguments), ENDPOINTS, List.of(), environment)
                 .configuration();
         Endpoint.JDBC_URL.applyTo(file, "url");
         return file.entries();

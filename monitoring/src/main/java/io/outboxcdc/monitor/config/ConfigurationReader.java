@@ -25,7 +25,7 @@ public final class ConfigurationReader {
 
     private static final String KAFKA = ".kafka.";
 
-    private static final String NO_LOGIN = "alerts are sent without authentication";
+    static final String NO_LOGIN = "alerts are sent without authentication";
 
     private final Entries entries;
 

@@ -10,7 +10,7 @@ import java.util.Map;
 
 /** Merges connection flags and environment variables into the configuration. They describe one database and one cluster. */
 final class ConnectionDefaults {
-    private static final String NAME = "main";
+    static final String NAME = "main";
 
     private ConnectionDefaults() {}
 

@@ -1,0 +1,52 @@
+package io.outboxcdc.monitor.config;
+
+import io.outboxcdc.service.ConfigurationException;
+import io.outboxcdc.service.ConfigurationFile;
+import io.outboxcdc.service.Flag;
+import io.outboxcdc.service.HttpUrl;
+import io.outboxcdc.service.ProgramArguments;
+import io.outboxcdc.service.Values;
+
+import java.util.List;
+
+/** The flags that override an option of the file. */
+public final class OptionFlags {
+
+    public static final Flag WAL_VOLUME = new Flag(
+            "--wal-volume", "SIZE", "the disk space that pg_wal can use, such as 100GB", OptionFlags::requireVolume);
+    public static final Flag PORT =
+            new Flag("--port", "NUMBER", "the port of the page and metrics; 8090 by default", Values::port);
+    public static final Flag WEBHOOK_URL = new Flag(
+            "--webhook-url",
+            "URL",
+            "a webhook that receives alerts as JSON",
+            url -> HttpUrl.parse(url, ConfigurationReader.NO_LOGIN));
+
+    private OptionFlags() {}
+
+    /** Reads the file, if there is one, and applies the flags to it. */
+    public static ConfigurationFile configuration(ProgramArguments arguments) throws ConfigurationException {
+        ConfigurationFile file = arguments.configuration();
+        arguments.value(PORT).ifPresent(port -> file.override(Option.HTTP_PORT.key(), port));
+        arguments.value(WEBHOOK_URL).ifPresent(url -> file.override(Option.ALERT_WEBHOOK.key(), url));
+        arguments.value(WAL_VOLUME).ifPresent(size -> setVolume(file, size));
+        return file;
+    }
+
+    private static void requireVolume(String size) {
+        if (Values.size(size) == 0) {
+            throw new IllegalArgumentException("the size must be above zero, such as 100GB");
+        }
+    }
+
+    private static void setVolume(ConfigurationFile file, String size) {
+        List<String> databases = Values.names(file.entries().getOrDefault(Option.DATABASES.key(), ""));
+        if (databases.size() > 1) {
+            file.problem("%s is ambiguous with %d databases; set %s for each in the file instead"
+                    .formatted(WAL_VOLUME.name(), databases.size(), Option.DATABASE_WAL_VOLUME.key()));
+            return;
+        }
+        String database = databases.isEmpty() ? ConnectionDefaults.NAME : databases.get(0);
+        file.override(Option.DATABASE_WAL_VOLUME.key(database), size);
+    }
+}
