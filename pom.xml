@@ -131,8 +131,8 @@
     <okhttp.version>5.5.0</okhttp.version>
     <testcontainers.version>2.0.5</testcontainers.version>
 
-    <!-- The default test tier; the profiles ci and full widen it. CONTRIBUTING.md explains the tags. -->
-    <it.groups/>
+    <!-- The default test tier; the profiles quality, ci and full widen it. CONTRIBUTING.md explains the tags. -->
+    <it.groups>basic</it.groups>
     <it.excluded.groups>benchmark | docker | faults | ((ci | full) &amp; !smoke)</it.excluded.groups>
     <!-- Tests provoke errors on purpose. Their logs go to target/*-reports/*-output.txt. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -158,10 +158,14 @@
     <sbom.skip>true</sbom.skip>
     <sbom.folder>${project.build.directory}</sbom.folder>
 
-    <!-- Quality gates. -->
+    <!-- Static checks and SBOMs. A profile cannot include another, so quality, ci and full each set the next three properties. -->
+    <checks.phase>none</checks.phase>
+    <sbom.phase>none</sbom.phase>
+    <error-prone.main>${javac.lint}</error-prone.main>
     <javac.lint>-Xlint:all,-processing,-serial,-classfile,-options,-try</javac.lint>
     <!-- Test sources get Error Prone only with -Pci and -Pfull. -->
     <error-prone.tests>-proc:none</error-prone.tests>
+    <error-prone.with-nullness>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:.*/generated-sources/.*</error-prone.with-nullness>
     <error-prone.without-nullness>-Xplugin:ErrorProne -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</error-prone.without-nullness>
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -970,13 +974,16 @@
       </build>
     </profile>
     <profile>
-      <!-- Fails a selection that runs no test. -->
+      <!-- Lets -Dit.test name any test of the quality tier, and fails a selection that runs no test. -->
       <id>selection</id>
       <activation>
         <property>
           <name>it.test</name>
         </property>
       </activation>
+      <properties>
+        <it.groups/>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -1017,8 +1024,22 @@
       </build>
     </profile>
     <profile>
+      <!-- The tier for contributors, and the release build. -->
+      <id>quality</id>
+      <properties>
+        <checks.phase>process-sources</checks.phase>
+        <sbom.phase>package</sbom.phase>
+        <error-prone.main>${error-prone.with-nullness}</error-prone.main>
+        <it.groups/>
+      </properties>
+    </profile>
+    <profile>
       <id>ci</id>
       <properties>
+        <checks.phase>process-sources</checks.phase>
+        <sbom.phase>package</sbom.phase>
+        <error-prone.main>${error-prone.with-nullness}</error-prone.main>
+        <it.groups/>
         <it.few.stacks>false</it.few.stacks>
         <error-prone.tests>${error-prone.without-nullness}</error-prone.tests>
         <it.install.phase>pre-integration-test</it.install.phase>
@@ -1033,6 +1054,10 @@
         <module>dev/spring-boot3-tests</module>
       </modules>
       <properties>
+        <checks.phase>process-sources</checks.phase>
+        <sbom.phase>package</sbom.phase>
+        <error-prone.main>${error-prone.with-nullness}</error-prone.main>
+        <it.groups/>
         <it.few.stacks>false</it.few.stacks>
         <error-prone.tests>${error-prone.without-nullness}</error-prone.tests>
         <it.install.phase>pre-integration-test</it.install.phase>
@@ -1094,8 +1119,8 @@
       </build>
     </profile>
     <profile>
-      <!-- The quality gates. -Dquick skips them. -->
-      <id>quality</id>
+      <!-- Defines the static checks and the SBOMs, so that -Dquick removes them from any tier. -->
+      <id>unless-quick</id>
       <activation>
         <property>
           <name>!quick</name>
@@ -1112,7 +1137,7 @@
             <executions>
               <execution>
                 <id>format</id>
-                <phase>process-sources</phase>
+                <phase>${checks.phase}</phase>
                 <goals>
                   <goal>check</goal>
                 </goals>
@@ -1124,7 +1149,7 @@
             <artifactId>maven-enforcer-plugin</artifactId>
             <executions>
               <execution>
-                <id>toolchain-and-dependencies</id>
+                <id>toolchain</id>
                 <goals>
                   <goal>enforce</goal>
                 </goals>
@@ -1137,10 +1162,43 @@
                     <requireMavenVersion>
                       <version>[3.8,)</version>
                     </requireMavenVersion>
+                  </rules>
+                </configuration>
+              </execution>
+              <execution>
+                <id>dependencies</id>
+                <phase>${checks.phase}</phase>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
                     <dependencyConvergence/>
                     <banDuplicatePomDependencyVersions/>
                     <requirePluginVersions/>
                   </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- The compiler would reuse the classes of a build without Error Prone, and check nothing. -->
+                <id>unchecked-classes</id>
+                <phase>${checks.phase}</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.outputDirectory}</directory>
+                    </fileset>
+                  </filesets>
                 </configuration>
               </execution>
             </executions>
@@ -1152,7 +1210,7 @@
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:.*/generated-sources/.*</arg>
+                <arg>${error-prone.main}</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -1188,7 +1246,7 @@
             <executions>
               <execution>
                 <id>bill-of-materials</id>
-                <phase>package</phase>
+                <phase>${sbom.phase}</phase>
                 <goals>
                   <goal>makeBom</goal>
                 </goals>

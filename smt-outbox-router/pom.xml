@@ -345,7 +345,7 @@
 
   <profiles>
     <profile>
-      <id>quality</id>
+      <id>unless-quick</id>
       <activation>
         <property>
           <name>!quick</name>

@@ -82,6 +82,7 @@ class InboxListenerIT {
     }
 
     @Test
+    @Tag("basic")
     void skipsDuplicatesAndAbortedRecords() {
         double duplicates = count("duplicates");
         long timed = timedAttempts();
@@ -99,6 +100,7 @@ class InboxListenerIT {
     }
 
     @Test
+    @Tag("basic")
     void parksAFailingMessageAndHoldsBackOnlyItsKey() throws SQLException {
         AtomicInteger attempts = new AtomicInteger();
         actions.put("a1", () -> {

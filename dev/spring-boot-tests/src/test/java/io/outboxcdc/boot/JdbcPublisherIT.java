@@ -2,6 +2,7 @@ package io.outboxcdc.boot;
 
 import io.outboxcdc.client.outbox.OutboxEvent;
 import io.outboxcdc.spring.test.WrittenEvent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -19,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 @SpringBootTest(properties = {Application.WITHOUT_JPA, "outbox.name=billing", "outbox.table=billing.events"})
+@Tag("basic")
 class JdbcPublisherIT extends PublisherContract {
 
     @Test

@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Deploys the README's connector with its command, on a worker that has only the settings without a usable default. */
-@Tag("full")
+@Tag("ci")
 @RequiresProgram("curl")
 class MinimalConnectorIT {
 

@@ -72,6 +72,7 @@ class MonitorActionsIT {
 
     @Test
     @Tag("smoke")
+    @Tag("basic")
     void aTaskWithATransientFailureIsRestartedAndCounted() throws Exception {
         ObjectNode good = watched.connectorConfig();
         watched.reconfigure(good.deepCopy().put("errors.max.retries", "0"));

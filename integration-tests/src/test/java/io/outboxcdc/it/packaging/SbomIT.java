@@ -88,7 +88,7 @@ class SbomIT {
 
     private static List<Component> bill(Path folder, String name) throws IOException {
         Path file = folder.resolve(name + "-" + TestHome.projectVersion() + ".cdx.json");
-        Prerequisite.require(Files.exists(file), file + " is missing. Build without -Dquick.");
+        Prerequisite.require(Files.exists(file), file + " is missing. Build with -Pquality and without -Dquick.");
         JsonNode bill = JSON.readTree(file.toFile());
         List<Component> components = new ArrayList<>();
         for (JsonNode component : bill.path("components")) {

@@ -9,8 +9,7 @@ import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackOptions;
 import io.outboxcdc.stack.StackProcess;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.util.List;
@@ -24,9 +23,18 @@ import static org.awaitility.Awaitility.await;
 @Tag("also-faults")
 class ListCrashIT {
 
-    @ParameterizedTest(name = "exactly-once: {0}")
-    @ValueSource(booleans = {true, false})
-    void theTaskResumesInsideItsList(boolean exactlyOnce) throws Exception {
+    @Test
+    @Tag("ci")
+    void anExactlyOnceTaskResumesInsideItsList() throws Exception {
+        assertResumesInsideItsList(true);
+    }
+
+    @Test
+    void anAtLeastOnceTaskResumesInsideItsList() throws Exception {
+        assertResumesInsideItsList(false);
+    }
+
+    private static void assertResumesInsideItsList(boolean exactlyOnce) throws Exception {
         StackOptions options = TestHome.options()
                 .withWorkerSettings(Map.of("exactly.once.source.support", exactlyOnce ? "enabled" : "disabled"));
         Map<String, String> settings = Map.of(

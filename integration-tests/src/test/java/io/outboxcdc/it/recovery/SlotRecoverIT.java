@@ -37,6 +37,7 @@ class SlotRecoverIT extends OperatedPipeline {
 
     @Test
     @Tag("smoke")
+    @Tag("basic")
     void oneCommandReplaysExactlyWhatKafkaLacks() throws Exception {
         OutboxRow row = OutboxRow.of("missing");
         UUID before = delivered(row);

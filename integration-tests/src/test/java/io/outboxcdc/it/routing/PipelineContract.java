@@ -20,6 +20,7 @@ import io.outboxcdc.stack.OutboxPipeline;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -108,6 +109,7 @@ abstract class PipelineContract {
     }
 
     @Test
+    @Tag("basic")
     void aCommittedRowArrivesWithItsKeyItsPayloadAndItsHeaders() throws SQLException {
         String traceparent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
         OutboxRow row = OutboxRow.of("shape")
@@ -134,6 +136,7 @@ abstract class PipelineContract {
     }
 
     @Test
+    @Tag("basic")
     void aRolledBackTransactionLeavesNoEvent() throws SQLException {
         outbox.insertAndRollBack(OutboxRow.of("rollback").key("1"));
         UUID follower = outbox.insert(OutboxRow.of("rollback").key("1"));
@@ -143,6 +146,7 @@ abstract class PipelineContract {
     }
 
     @Test
+    @Tag("basic")
     void aPoisonRowBecomesADeadLetterAndItsFollowerFlows() throws Exception {
         UUID poison = outbox.insertUnchecked(
                 OutboxRow.of("No Topic/Ä").key("p1").payload("{\"kept\": 1.10}").eventType("Poisoned"));
@@ -308,6 +312,7 @@ abstract class PipelineContract {
     }
 
     @Test
+    @Tag("basic")
     void aKilledWorkerLosesAndDuplicatesNothing() throws Exception {
         Verdict verdict = writeOrders(5_000, () -> {
             pipeline.killWorker();

@@ -82,6 +82,7 @@ class SecuredPipelineIT {
 
     @Test
     @Order(1)
+    @Tag("ci")
     void anEventFlowsToAConsumerThatMayReadItsTopicAndNoOther() throws Exception {
         UUID invoice = outbox.insert(OutboxRow.of("invoice"));
         outbox.insert(OutboxRow.of("salary"));
@@ -94,6 +95,7 @@ class SecuredPipelineIT {
 
     @Test
     @Order(1)
+    @Tag("ci")
     void verifyFindsTheEventsOfAClusterThatAsksForALogin() throws Exception {
         UUID event = outbox.insert(OutboxRow.of("verified"));
         try (Topics topics = topics("outbox-operator")) {
@@ -123,6 +125,7 @@ class SecuredPipelineIT {
 
     @Test
     @Order(1)
+    @Tag("ci")
     void theMonitorSeesHeartbeatsWithItsOwnLogin() throws Exception {
         try (MonitorProcess monitor = startMonitor("outbox-monitor")) {
             // Without heartbeats the age only grows, from the first sample on.
@@ -248,6 +251,7 @@ class SecuredPipelineIT {
 
     @Test
     @Order(1)
+    @Tag("ci")
     void aDatabaseConnectionThatIsNotEncryptedIsRefused() {
         assertThatThrownBy(() -> DriverManager.getConnection(
                         secured.jdbcUrl().replace("verify-full", "disable"), "outbox_monitor", PASSWORD))
