@@ -23,13 +23,20 @@ named=(
 
 # Java reads Latin-1 and escapes, in UTF-16.
 escaped() {
-  local text=$1 char code i
+  local text=$1 char code i bytes byte
   for ((i = 0; i < ${#text}; i++)); do
     char=${text:i:1}
     case $char in
       [\ -~]) [[ $char != '\' && ($char != ' ' || $i != 0) ]] && printf '%s' "$char" && continue ;;
     esac
-    printf -v code '%d' "'$char"
+    read -ra bytes <<< "$(printf '%s' "$char" | od -An -tu1)"
+    code=${bytes[0]}
+    if ((${#bytes[@]} > 1)); then
+      code=$((code & (0x7f >> ${#bytes[@]})))
+      for byte in "${bytes[@]:1}"; do
+        code=$((code << 6 | (byte & 0x3f)))
+      done
+    fi
     if ((code > 0xffff)); then
       printf '\\u%04x' $((0xd7c0 + (code >> 10))) $((0xdc00 + (code & 0x3ff)))
     else
