@@ -61,7 +61,7 @@ class StateFileTest {
         assertThat(file.read()).get().usingRecursiveComparison().isEqualTo(state);
     }
 
-    /** What would break: after an upgrade, the monitor restarts a connector whose offset would skip events. */
+    /** After an upgrade, the monitor must not restart a connector whose offset would skip events. */
     @Test
     void aReleasedRestartPlanIsKeptWhole() throws IOException {
         String plan = """
@@ -77,7 +77,7 @@ class StateFileTest {
         assertThat(path).content().contains(plan);
     }
 
-    /** What would break: after a change of version the monitor calls everybody once more, and has forgotten its restarts. */
+    /** A change of version must not resend alerts or forget restarts. */
     @Test
     void anUnknownRuleInTheFileIsSkipped() throws IOException {
         Path path = folder.resolve("state");
@@ -99,7 +99,6 @@ class StateFileTest {
                                 "log", log -> assertThat(log.waiting()).containsExactly(lost)));
     }
 
-    /** What would break: after a change of version everybody is called once more for what goes on. */
     @Test
     void aFileOfAFormerVersionThatDidNotKnowAllOfThisIsRead() throws IOException {
         Path path = Files.writeString(folder.resolve("state"), SLOT.formatted(""));
@@ -110,7 +109,7 @@ class StateFileTest {
         });
     }
 
-    /** What would break: events are lost, the monitor is started anew, and nobody hears of it any more. */
+    /** A restart of the monitor must not hide lost events. */
     @Test
     void aMismatchBetweenSlotAndConnectorIsPersisted() throws IOException {
         String gap = "\"gap\":{\"slot\":{\"position\":9},\"offset\":{\"position\":5},\"madeAnew\":true}";
@@ -126,7 +125,7 @@ class StateFileTest {
         assertThat(path).content().contains(gap, "\"readerMissing\":true");
     }
 
-    /** What would break: only after the next start somebody finds that everything was forgotten. */
+    /** The operator would otherwise notice the missing state only after a restart. */
     @Test
     void aFolderThatIsNotThereIsRefused() throws IOException {
         assertThatThrownBy(() -> new StateFile(folder.resolve("none/state")).requireFolder())
@@ -136,7 +135,6 @@ class StateFileTest {
         new StateFile(Path.of("slot-monitor.state")).requireFolder();
     }
 
-    /** What would break: the monitor does not start, each time anew. */
     @ParameterizedTest
     @ValueSource(strings = {"", "null", "[]", "{\"form\":3}", "{\"form\":3,\"samples\":{}}", "{\"form\":3,\"sam"})
     void aTruncatedFileIsIgnored(String content) throws IOException {

@@ -39,8 +39,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What holds for each row of an outbox, good or bad, under all options that a user may combine. Rows are far worse than
- * any table would let in. What would break: the promise that one row is one event or one dead letter, and never trouble.
+ * Under any combination of options, each row becomes exactly one event or one dead letter. The generated rows include
+ * many that no table would accept.
  */
 class AnyRowPropertyTest {
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
-/** What would break: Ctrl-C waits for a part that is just being started, or shows its failure. */
+/** Ctrl-C ends a command without waiting for a starting component, or reporting that start as failed. */
 class InterruptionTest {
 
     private final Interruption interruption = new Interruption();

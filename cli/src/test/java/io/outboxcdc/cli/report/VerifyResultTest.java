@@ -18,7 +18,7 @@ import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a script that takes a faulty or an unfinished pipeline for a sound one. */
+/** The verdict of {@code verify} for each kind of finding, and for an incomplete comparison. */
 class VerifyResultTest {
 
     @ParameterizedTest
@@ -40,7 +40,7 @@ class VerifyResultTest {
         assertThat(result(Map.of(Kind.DUPLICATED, 1L)).verdict(true)).isEqualTo(Verdict.CLEAN);
     }
 
-    /** What would break: a table that was emptied, or another database, passes for a sound pipeline. */
+    /** An emptied table or the wrong database must not pass as clean. */
     @Test
     void theResultIsUndecidedWithoutRowsOrWithUncomparedRows() {
         assertThat(result(0, true, Map.of()).verdict(false)).isEqualTo(Verdict.UNDECIDED);

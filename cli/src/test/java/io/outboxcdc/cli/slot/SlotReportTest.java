@@ -21,7 +21,7 @@ import java.util.Optional;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: an operator does not dare what loses nothing, or dares what loses events. */
+/** The report of a slot command says which events are lost, and which are replayed. */
 class SlotReportTest {
 
     private static final Instant SINCE = Instant.parse("2026-01-31T12:00:00Z");

@@ -19,7 +19,7 @@ class ConfigurationFileTest {
     @TempDir
     private Path folder;
 
-    /** What would break: a threshold is raised in one place, and another line lower down undoes it without a word. */
+    /** The later line would silently override an edit of the earlier one. */
     @Test
     void aKeyThatIsThereTwiceIsNamed() throws Exception {
         ConfigurationFile file = read("one=1\ntwo=2\none=3\n".getBytes(StandardCharsets.UTF_8));

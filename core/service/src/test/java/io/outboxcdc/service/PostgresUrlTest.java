@@ -14,7 +14,7 @@ import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/** What would break: a password on a page that has no login, in the log and in alerts. */
+/** Parses JDBC and libpq URLs, and finds their passwords so that pages, logs and alerts can omit them. */
 class PostgresUrlTest {
 
     @ParameterizedTest

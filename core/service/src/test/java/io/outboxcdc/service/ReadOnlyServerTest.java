@@ -20,7 +20,7 @@ class ReadOnlyServerTest {
 
     private static final int SLOW = 20;
 
-    /** What would break: a probe gets no answer, and a program that works is started again and again. */
+    /** An unanswered liveness probe would get a healthy program restarted. */
     @Test
     void clientsThatSendHalfARequestDoNotKeepOthersOut() throws Exception {
         List<Socket> slow = new ArrayList<>();

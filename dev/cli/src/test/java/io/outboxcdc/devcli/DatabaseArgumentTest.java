@@ -17,7 +17,7 @@ import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a slip of one character puts a password into a job's log, and into the server's. */
+/** Commands reject a mistyped database URL without printing its password or sending it to the server. */
 class DatabaseArgumentTest {
 
     @ParameterizedTest

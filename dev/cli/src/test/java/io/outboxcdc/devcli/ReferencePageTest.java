@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a reference page that tells of options that are no longer there. */
+/** Compares the reference page of {@code outboxctl} with the commands' help. */
 class ReferencePageTest {
 
     private static final Path PAGE = Path.of("../../docs/reference/outboxctl.md");

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a command that does something with arguments that make no sense. */
+/** Contradictory arguments for the local stack are usage errors. */
 class StackArgumentsTest {
 
     record Case(List<String> arguments, String complaint) {

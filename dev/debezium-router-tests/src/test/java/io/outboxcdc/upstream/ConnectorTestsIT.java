@@ -12,8 +12,8 @@ import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Debezium's tests of its router behind its PostgreSQL connector, on a real PostgreSQL. What would break: records of a
- * real connector that only a hand-made record resembles.
+ * Runs Debezium's router tests with its PostgreSQL connector on a real server, because hand-built records can differ
+ * from a connector's.
  */
 @Tag("ci")
 class ConnectorTestsIT {

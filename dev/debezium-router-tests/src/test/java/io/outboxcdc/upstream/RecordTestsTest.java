@@ -5,8 +5,8 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Debezium's tests of single records, by the options that they set. What would break: the promise that changing the class
- * is all that a change of routers takes. A test that newly fails, or newly passes, fails this one.
+ * Runs Debezium's single-record router tests against our router, which must be a drop-in replacement. This test fails
+ * if one of them newly fails or newly passes.
  */
 class RecordTestsTest {
 

@@ -100,7 +100,7 @@ class LocalStackIT {
         assertThat(probe.query("SELECT v FROM kept")).isEqualTo("still here");
     }
 
-    /** What would break: {@code up} cannot restart a server that was killed during a long query. */
+    /** {@code up} must be able to restart a server that was killed during a long query. */
     @Test
     void aKilledPostgresStartsAgainThoughOneOfItsBackendsComputes() throws Exception {
         StackProcess postgres = stack.postgresProcess().orElseThrow();

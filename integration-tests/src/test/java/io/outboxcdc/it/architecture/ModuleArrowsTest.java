@@ -30,7 +30,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a module that can no longer be used without the ones above it. */
+/** Enforces which modules and libraries each module may depend on. */
 class ModuleArrowsTest {
 
     private static final Path HOME = Path.of("..");
@@ -93,7 +93,7 @@ class ModuleArrowsTest {
                         "com.fasterxml.jackson..",
                         "org.slf4j..",
                         "org.jspecify.annotations.."))
-                .because("its jar is dropped into the connector's folder alone");
+                .because("its jar is installed in Debezium's directory without further libraries");
 
         rule.check(OURS);
     }
@@ -118,7 +118,7 @@ class ModuleArrowsTest {
                 .should()
                 .onlyDependOnClassesThat(
                         resideInAnyPackage("io.outboxcdc.client.ledger..", "java..", "org.jspecify.annotations.."))
-                .because("it judges every pipeline, whatever reads and writes it");
+                .because("it evaluates any pipeline, regardless of its database and broker clients");
 
         rule.check(OURS);
     }
@@ -136,7 +136,7 @@ class ModuleArrowsTest {
                                 "com.fasterxml.uuid..",
                                 "org.jspecify.annotations..")
                         .or(resideInAnyPackage("com.fasterxml.jackson..", "tools.jackson..", "io.opentelemetry..")))
-                .because("it goes into every application that writes");
+                .because("every producing application inherits its dependencies");
 
         rule.check(OURS);
     }
@@ -155,7 +155,7 @@ class ModuleArrowsTest {
                 .should()
                 .dependOnClassesThat(
                         resideInAnyPackage("com.fasterxml.jackson..", "tools.jackson..", "io.opentelemetry.."))
-                .because("any other class must load when they are not there");
+                .because("the other classes must load without these optional libraries");
 
         rule.check(OURS);
     }
@@ -172,7 +172,7 @@ class ModuleArrowsTest {
                         "io.outboxcdc.sql..",
                         "java..",
                         "org.jspecify.annotations.."))
-                .because("an application and the command line run it");
+                .because("both applications and outboxctl embed it");
 
         rule.check(OURS);
     }
@@ -191,7 +191,7 @@ class ModuleArrowsTest {
                         "javax.sql..",
                         "org.apache.kafka..",
                         "org.jspecify.annotations.."))
-                .because("it goes into every application that consumes");
+                .because("every consuming application inherits its dependencies");
 
         rule.check(OURS);
     }
@@ -204,7 +204,7 @@ class ModuleArrowsTest {
                         "io\\.outboxcdc\\.client\\.inbox\\.(Inbox|InboxRetention|WaitingMessages|Transaction|HandlersConnection)")
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("org.apache.kafka.."))
-                .because("who has a consumer loop of another make uses the inbox alone");
+                .because("applications with their own consumer loop may not have the Kafka clients");
 
         rule.check(OURS);
     }
@@ -239,7 +239,7 @@ class ModuleArrowsTest {
                 .should()
                 .dependOnClassesThat(
                         resideInAnyPackage("io.outboxcdc.router..", "io.outboxcdc.stack..", "io.debezium.."))
-                .because("it watches any pipeline, wherever that came from");
+                .because("it also monitors pipelines that do not use this plugin");
 
         rule.check(OURS);
     }
@@ -277,7 +277,7 @@ class ModuleArrowsTest {
                 .doNotHaveSimpleName("UpkeepSchedule")
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("io.outboxcdc.client.."))
-                .because("upkeep is the one thing that the monitor does to an outbox");
+                .because("the monitor needs the client only to run maintenance");
 
         rule.check(OURS);
     }
@@ -307,7 +307,7 @@ class ModuleArrowsTest {
                 .should()
                 .dependOnClassesThat(
                         resideInAPackage("io.outboxcdc..").and(resideOutsideOfPackage("io.outboxcdc.service..")))
-                .because("monitor and relay both stand on it");
+                .because("both the monitor and the relay depend on it");
 
         rule.check(OURS);
     }
@@ -324,7 +324,7 @@ class ModuleArrowsTest {
                         "io.outboxcdc.monitor..",
                         "io.outboxcdc.bench..",
                         "io.outboxcdc.cli.."))
-                .because("it runs by itself, and publishes what the router makes");
+                .because("it is a standalone program that publishes the router's records");
 
         rule.check(OURS);
     }
@@ -336,7 +336,7 @@ class ModuleArrowsTest {
                 .resideOutsideOfPackage("io.outboxcdc.relay..")
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("io.outboxcdc.relay.."))
-                .because("it is one of two ways, and the other does without");
+                .because("a pipeline with a connector must not need the relay");
 
         rule.check(OURS);
     }

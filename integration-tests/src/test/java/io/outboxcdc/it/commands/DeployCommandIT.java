@@ -25,7 +25,7 @@ import java.util.function.LongUnaryOperator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What would break: a connector is deployed that loses events, or does not deliver, and nobody is told. */
+/** {@code outboxctl deploy} refuses a connector that would lose events, and reports one that does not deliver. */
 @Tag("ci")
 class DeployCommandIT extends OnSharedPipeline {
 
@@ -68,7 +68,7 @@ class DeployCommandIT extends OnSharedPipeline {
         assertThat(connect().connectors()).doesNotContain("nowhere");
     }
 
-    /** What would break: the default is looked at in its place, and the advice is to give up what no slot is about to lose. */
+    /** Checking the default value instead would add misleading advice to accept a loss. */
     @Test
     void aMisspelledNameCausesOnlyOneFinding() throws Exception {
         ConnectorVariant misspelt = ready("misspelt").without("slot.name").with("slot.nmae", "misspelt");
@@ -101,7 +101,6 @@ class DeployCommandIT extends OnSharedPipeline {
         connect().delete("deployed");
     }
 
-    /** What would break: a start that was killed in the middle leaves a pipeline without events, and the next one is content. */
     @Test
     void anInterruptedDeploymentIsCompletedAndAPausedConnectorIsKept() throws Exception {
         ConnectorVariant kept = ready("kept");

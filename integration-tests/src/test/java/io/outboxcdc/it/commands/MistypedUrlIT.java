@@ -12,7 +12,10 @@ import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** In a process of its own, since the driver writes past the command's streams. What would break: a password in a job's log. */
+/**
+ * A mistyped URL never shows its password. The command runs in its own process, because the driver bypasses the
+ * command's streams.
+ */
 @Tag("ci")
 class MistypedUrlIT {
 

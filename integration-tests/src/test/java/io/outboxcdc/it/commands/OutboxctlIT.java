@@ -65,7 +65,7 @@ class OutboxctlIT {
         assertThat(demo.stillRunning()).isEmpty();
     }
 
-    /** What would break: whoever lets the demo run gets an alert after an hour. */
+    /** A demo that is left running must not raise an alert after an hour. */
     @Test
     @Tag("full")
     void theDemoPrintsTheAddressOfAHealthyMonitor() throws Exception {

@@ -20,7 +20,7 @@ import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a program, script or dashboard written against a release. */
+/** Every released name and HTTP route still exists, for the programs, scripts and dashboards that use it. */
 class CompatibilityTest {
 
     @Test

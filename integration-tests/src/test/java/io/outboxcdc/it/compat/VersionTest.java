@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a release whose programs, manual or example name another version. */
+/** The programs, SQL scripts, manual, manifests and example all name the Maven version. */
 class VersionTest {
 
     private static final Pattern NAMED = Pattern.compile(

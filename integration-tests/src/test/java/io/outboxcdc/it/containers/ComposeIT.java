@@ -43,10 +43,7 @@ import java.util.stream.StreamSupport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/**
- * The pipeline in containers, started, used and ended by the commands that the page about it shows. What would break: a
- * newcomer's first minutes, and events when a container dies.
- */
+/** Starts, uses and stops the Compose stack with the documented commands, and checks that killing a container loses no event. */
 @Tag("docker")
 class ComposeIT {
 

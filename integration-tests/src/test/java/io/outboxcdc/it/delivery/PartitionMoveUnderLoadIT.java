@@ -24,10 +24,7 @@ import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/**
- * A plain outbox becomes a partitioned one while orders are written and the connector reads; then what it was goes. What
- * would break: an event that falls between the two tables, or overtakes one of its aggregate.
- */
+/** Partitions a plain outbox under load, and drops the former table. No event may be lost between the tables or reordered. */
 @Tag("full")
 class PartitionMoveUnderLoadIT {
 

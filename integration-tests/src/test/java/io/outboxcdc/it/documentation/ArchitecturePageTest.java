@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: an architecture page that leads a maintainer to a class or method that has moved. */
+/** The classes and methods that the architecture page names exist. */
 class ArchitecturePageTest {
 
     private static final Path PLUGIN = Path.of("../smt-outbox-router/src/main/java/io/outboxcdc/router");

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The Java that a page shows is code that is compiled and run. What would break: a how-to that does not compile. */
+/** Each Java block in the manual comes from a source file that the build compiles and runs. */
 class DocumentedCodeTest {
 
     private static final Path HOME = Path.of("..");
@@ -29,7 +29,7 @@ class DocumentedCodeTest {
         }
     }
 
-    /** What would break: the documented builds of one module, since nothing of the project is in a repository yet. */
+    /** The project's artifacts are in no public repository, so Maven cannot download them. */
     @Test
     void whereOneModuleIsBuiltThoseThatItNeedsAreToo() throws IOException {
         assertThat(Files.readAllLines(HOME.resolve(".mvn/maven.config"))).contains("--also-make");

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a procedure that bypasses the checks of {@code outboxctl}, or works only with the default names. */
+/** Runbooks neither bypass the checks of {@code outboxctl} nor assume the default slot name. */
 class RunbookTest {
 
     private static final Pattern CONNECT_CALL =

@@ -11,7 +11,7 @@ import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What people do to a connector while events are written, and take back. What would break: the events of that time. */
+/** Misconfigures a connector under load and corrects it, without losing the events written meanwhile. */
 class ConfigurationFaultsIT extends PipelineTrials {
 
     /** As after a power cut, when all parts start at once. */

@@ -21,8 +21,8 @@ import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Two workers get another version of Debezium or of Kafka Connect, one after the other, as the how-to says. What would break: the
- * new version does not understand the position that the old one has stored and begins elsewhere, or the two do not form a group.
+ * A rolling upgrade of Debezium or Kafka Connect on two workers, as documented. The versions must form one group, and
+ * resume at each other's offsets.
  */
 @Tag("faults")
 class ConnectorUpgradeIT {

@@ -11,10 +11,7 @@ import java.nio.file.Path;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Somebody drops a partition by hand, with rows that the connector has not read. What would break: they are only in the WAL
- * then, and their table is nowhere.
- */
+/** Rows still arrive from the WAL if their partition is dropped before the connector has read them. */
 @Tag("faults")
 class DroppedPartitionIT {
 

@@ -24,8 +24,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The primary is killed, and its standby takes over by the steps of docs/how-to/fail-over.md. What would break: events that were
- * acknowledged are in no topic, or a topic has events of which the new primary knows nothing.
+ * Kills the primary and follows docs/how-to/fail-over.md. Kafka must have every acknowledged event, and none that the
+ * new primary lacks.
  */
 @Tag("faults")
 class FailoverIT {

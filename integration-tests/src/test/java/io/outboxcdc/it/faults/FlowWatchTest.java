@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a trial that takes a fault for overcome, by an event of the one before, and prints too short a time. */
+/** A trial's recovery time ignores events that belong to the previous fault. */
 class FlowWatchTest {
 
     @Test

@@ -24,10 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
-/**
- * Kafka is away, the slot holds all WAL, and the disk of the WAL becomes full under load. What would break: the database stops, or
- * the events of the slot that was let go are lost.
- */
+/** Fills the WAL disk under load during a Kafka outage, with and without a WAL limit. No event may be lost. */
 @Tag("faults")
 class FullDiskIT {
 

@@ -22,8 +22,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
- * The guard of the publication, and the steps of docs/how-to/recover-a-slot.md#after-a-dropped-publication for when somebody has got round it. What would
- * break: rows that are skipped in silence, or a slot that stands still for ever.
+ * Tests the publication guard, and the steps of docs/how-to/recover-a-slot.md#after-a-dropped-publication for when it
+ * was bypassed.
  */
 @Tag("faults")
 class PublicationLossIT {

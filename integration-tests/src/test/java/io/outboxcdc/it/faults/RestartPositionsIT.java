@@ -28,8 +28,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A connector may have to go on from any place in a stream of transactions that overlap; it is put to each. What would break: rows
- * whose position in the WAL is also that of another message are taken for delivered, or those before them for new.
+ * Resumes the connector at each position in a stream of overlapping transactions, including positions that several
+ * messages share.
  */
 class RestartPositionsIT extends PipelineTrials {
 

@@ -18,8 +18,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The server is gone, and one from a backup takes its place: without the slot, and behind the position that Kafka Connect has
- * stored. What would break: the connector seems to run, and skips what is written until the server has passed that position.
+ * Restores a backup that has no slot and ends before the stored offset. The connector must not skip the events written
+ * before the server reaches that offset.
  */
 @Tag("faults")
 class RestoreIT {

@@ -27,10 +27,7 @@ import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/**
- * The database moves to a newer major version by the steps of docs/how-to/upgrade.md, while applications try to write.
- * What would break: events of the old server are lost with its slot, or all of them come once more.
- */
+/** A major PostgreSQL upgrade by the steps of docs/how-to/upgrade.md, beside writers, loses and duplicates no event. */
 @Tag("faults")
 class UpgradeIT {
 

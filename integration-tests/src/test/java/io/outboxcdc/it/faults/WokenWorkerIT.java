@@ -17,8 +17,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A worker wakes up just when its successor has died. What would break: it keeps its task, which Kafka has fenced, while the
- * status stays the successor's RUNNING, and nothing is ever delivered again. As the former leader it also refuses to restart the connector.
+ * A frozen worker wakes just after its successor has died. Kafka has fenced its task, but the status stays RUNNING,
+ * and as the former leader it refuses to restart the connector. Delivery must still resume.
  */
 @Tag("faults")
 class WokenWorkerIT {

@@ -35,8 +35,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The how-to, statement for statement, while applications write to their older table. What would break: events that both the
- * older job and the connector send, that neither sends, or that pass earlier ones of their aggregate.
+ * Follows the guide for replacing a polling publisher while applications write. Each event must be published once and
+ * in order.
  */
 @Tag("full")
 class PollingPublisherMigrationIT {

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a README that shows something that does not happen. */
+/** Checks the README's example event, plugin archive and demo. */
 @RequiresProgram("tar")
 class ReadmeIT {
 

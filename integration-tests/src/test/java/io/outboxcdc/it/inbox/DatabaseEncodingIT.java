@@ -20,7 +20,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** An inbox in a database that is not in UTF-8. What would break: one character that it does not have stops every message. */
+/** In a database that is not UTF-8, a character outside its encoding does not stop the inbox. */
 @Tag("full")
 class DatabaseEncodingIT extends ConsumerFixture {
 

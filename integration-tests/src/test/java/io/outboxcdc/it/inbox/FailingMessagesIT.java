@@ -30,7 +30,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What would break: one bad message that stops the others, or that is lost or changed while it waits. */
+/** A failing message blocks only its own key, and is neither lost nor changed while it is retried, parked or dead-lettered. */
 @Tag("ci")
 class FailingMessagesIT extends ConsumerFixture {
 

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What would break: an effect that is missing, there twice or out of order. */
+/** Each message takes effect once and in key order, through redeliveries, outages and rebalances. */
 @Tag("ci")
 class InboxConsumerIT extends ConsumerFixture {
 
@@ -80,7 +80,7 @@ class InboxConsumerIT extends ConsumerFixture {
         assertThat(stack.keysOutOfOrder(name)).isEmpty();
     }
 
-    /** What would break: the server forgets claims and effects, and Kafka keeps the offsets behind them. */
+    /** The server could lose claims and effects whose offsets Kafka has already committed. */
     @Test
     void anAsynchronousCommitIsNotLostInACrash() throws Exception {
         // So seldom is written to the disk what nobody waits for.

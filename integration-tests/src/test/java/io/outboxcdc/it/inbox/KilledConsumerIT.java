@@ -15,10 +15,7 @@ import java.util.Random;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/**
- * From the writer's transaction to the consumer's, while processes die. What would break: the one promise that the whole
- * project is for.
- */
+/** Each committed event takes effect once and in order at the consumer, while consumers and the worker are killed. */
 @Tag("full")
 class KilledConsumerIT {
 

@@ -29,7 +29,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What would break: a message that takes more than itself down, be it a session, a thread, or the time of all others. */
+/** A handler that breaks its session, thread or transaction, or blocks, does not harm other messages. */
 @Tag("full")
 class UnrulyMessagesIT extends ConsumerFixture {
 
@@ -396,7 +396,7 @@ class UnrulyMessagesIT extends ConsumerFixture {
         assertThat(stack.keysOutOfOrder(name)).isEmpty();
     }
 
-    /** As at each restart of a service. What would break: whoever ends the process waits for minutes, or kills it. */
+    /** Otherwise, each restart of a service would wait for minutes or need a kill. */
     @Test
     void aConsumerEndsBetweenTwoMessagesWhenHandlersAreSlow() throws Exception {
         Effects effects = new Effects(name);

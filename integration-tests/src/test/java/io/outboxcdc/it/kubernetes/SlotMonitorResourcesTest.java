@@ -28,7 +28,7 @@ import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** What would break: a monitor that does not start in the cluster, or that its Service does not find. */
+/** Validates the monitor's Kubernetes resources, their selectors and the configuration that they supply. */
 class SlotMonitorResourcesTest {
 
     private static final Map<String, Class<? extends HasMetadata>> KINDS = Map.of(

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a resource that Strimzi refuses, or one that says something else than the file that it stands for. */
+/** Validates the Strimzi resources against Strimzi's schema, and compares them with the shipped configuration files. */
 class StrimziResourcesTest {
 
     private static final Path CONFIGS = Resources.HOME.resolve("connector-configs");

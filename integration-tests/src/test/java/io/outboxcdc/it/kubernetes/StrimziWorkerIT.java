@@ -21,7 +21,7 @@ import java.util.UUID;
 
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
 
-/** A worker as the resources for Strimzi make it, without Kubernetes. What would break: the first event on a cluster. */
+/** Delivers events on a worker with the settings and plugin layout of the Strimzi resources, without Kubernetes. */
 @Tag("full")
 class StrimziWorkerIT {
 

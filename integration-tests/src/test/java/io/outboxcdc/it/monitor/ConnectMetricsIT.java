@@ -32,8 +32,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The JMX exporter with our rules in a real worker, beside the slot monitor. What would break: a dashboard without data, and an
- * alert that can never fire, since a name in it is no metric's.
+ * Runs the JMX exporter in a real worker beside the monitor, and checks that every metric of the dashboards and alerts
+ * exists.
  */
 @Tag("full")
 class ConnectMetricsIT {

@@ -41,10 +41,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
-/**
- * What the monitor does by itself, and that it goes on where it was killed. What would break: a task that is dead for a
- * trifle stays dead, one that cannot live is started for ever, or a connector makes a new slot over a hole.
- */
+/** The monitor's automatic actions on a real pipeline, and its state after a kill. */
 @Tag("full")
 class MonitorActionsIT {
 
@@ -212,7 +209,7 @@ class MonitorActionsIT {
         }
     }
 
-    /** The topic has one name for all, unless somebody gives another. What would break: one of them is blamed by chance. */
+    /** Connectors share the default dead-letter topic, so none of them can be singled out. */
     @Test
     void deadLettersInASharedTopicAreReportedForEachConnector() throws Exception {
         watched.outbox().insertUnchecked(OutboxRow.of("not a topic/").key("x"));
@@ -234,7 +231,7 @@ class MonitorActionsIT {
         }
     }
 
-    /** What would break: dead letters of long ago are read anew, and somebody is called for them. */
+    /** Forgetting it would make the monitor reread old dead letters and alert on them. */
     @Test
     void aConnectorsLastStateIsKeptWhileConnectOmitsIt() throws Exception {
         ObjectNode config = watched.connectorConfig();

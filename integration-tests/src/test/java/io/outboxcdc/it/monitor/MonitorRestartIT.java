@@ -16,7 +16,7 @@ import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What would break: people are told that a fault is over, when only the monitor was started anew and cannot ask any more. */
+/** A monitor that restarts while Connect is unavailable keeps reading Kafka, and resolves no alert for lack of data. */
 @Tag("full")
 class MonitorRestartIT {
 

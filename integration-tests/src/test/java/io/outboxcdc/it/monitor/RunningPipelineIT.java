@@ -32,8 +32,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The commands that use a pipeline which runs already, as the services of a compose file do. What would break: a writer
- * or a consumer that somebody has to start again, or that counts an event twice.
+ * The demo's writer, the consumer and {@code tail} on an existing pipeline, as Compose runs them. They survive
+ * restarts and count no event twice.
  */
 @Tag("full")
 class RunningPipelineIT {

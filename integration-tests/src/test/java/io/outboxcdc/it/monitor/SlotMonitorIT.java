@@ -37,10 +37,7 @@ import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/**
- * Faults that are really there, on a real pipeline, and what the monitor makes of them. What would break: a person who is
- * called at night is sent to the wrong place, or is not called.
- */
+/** Injects faults into a real pipeline, and checks the monitor's state, cause and alerts for each. */
 @Tag("full")
 class SlotMonitorIT {
 
@@ -305,7 +302,6 @@ class SlotMonitorIT {
         }
     }
 
-    /** What would break: a page, for good, beside a connector whose publication has always had another name. */
     @Test
     void aPublicationThatOnlyTheConnectorNamesIsWell(@TempDir Path own) throws Exception {
         try (SlotMonitor monitor = usualMonitor(own, "database.shop.slot.outbox.publication=none")) {
@@ -318,7 +314,7 @@ class SlotMonitorIT {
         }
     }
 
-    /** What would break: events are passed over and confirmed, and nobody is called. */
+    /** The connector would skip events and still confirm their WAL. */
     @Test
     void aConnectorReconfiguredToReadSomethingElseIsDetected() {
         ObjectNode good = watched.connectorConfig();
@@ -402,7 +398,7 @@ class SlotMonitorIT {
         awaitTold("resolved OutboxSlotMissing");
     }
 
-    /** What would break: the alert ends and all is green, while the events that the slot had not delivered are in no topic. */
+    /** The events that the old slot had not delivered are in no topic, so the alert must stay. */
     @Test
     void aSlotCreatedInPlaceOfAMissingOneLeavesAGap() throws SQLException {
         watched.connect().stop(OutboxPipeline.CONNECTOR);
@@ -520,7 +516,7 @@ class SlotMonitorIT {
         }
     }
 
-    /** What would break: the loss is taken for over, and whoever looks is told to start the connector, which makes it final. */
+    /** Advice to start the connector would make the loss permanent. */
     @Test
     void aGapSurvivesAMonitorRestartWhileConnectIsUnavailable(@TempDir Path own) throws Exception {
         watched.connect().stop(OutboxPipeline.CONNECTOR);

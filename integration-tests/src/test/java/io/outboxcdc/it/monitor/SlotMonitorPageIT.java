@@ -245,7 +245,7 @@ class SlotMonitorPageIT {
         }
     }
 
-    /** What would break: whoever looks for the beginning of last night's trouble sees the last hour, every two seconds anew. */
+    /** The page's refresh must not reset the range. */
     @Test
     void theRangeOfTheChartsIsChosenByTheKeyboardAndStays() {
         try (BrowserContext context = browser.newContext()) {

@@ -25,10 +25,7 @@ import java.util.UUID;
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Whatever a team installs, a worker with nothing else in its plugin path routes events. What would break: an archive that
- * lacks a class, or hides one from the other.
- */
+/** Each installable artifact routes events on a worker that has nothing else in its plugin path. */
 @RequiresProgram({"curl", "tar"})
 @Tag("full")
 class ArtifactsIT {

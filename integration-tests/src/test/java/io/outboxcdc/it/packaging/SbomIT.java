@@ -22,7 +22,7 @@ import java.util.zip.ZipFile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a bill of materials that leaves out what an archive holds, and with it the faults that are known of it. */
+/** Each SBOM lists exactly the libraries of its archive or program, which vulnerability scans rely on. */
 class SbomIT {
 
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -24,7 +24,7 @@ import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** The connector reads the rows of a lost slot from a list. What would break: a skipped, duplicated or overtaken event. */
+/** The connector publishes the rows of a lost slot from a recovery list, once each and in order. */
 @Tag("full")
 class ListRecoveryIT extends OperatedPipeline {
 

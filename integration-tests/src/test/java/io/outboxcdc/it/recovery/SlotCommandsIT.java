@@ -23,8 +23,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The operator's commands on a pipeline that runs. What would break: events are given up unsaid, or a connector goes on from
- * an offset that its slot has left behind.
+ * The slot commands on a running pipeline. They report every loss, and never leave the connector with an offset before
+ * its slot.
  */
 @Tag("ci")
 class SlotCommandsIT extends OnSharedPipeline {
@@ -169,7 +169,7 @@ class SlotCommandsIT extends OnSharedPipeline {
         topics.await("outbox.event.again", waiting, SOON);
     }
 
-    /** What would break: "loses no event" of an empty slot, and upkeep removes what the slot before it had not delivered. */
+    /** An empty slot says nothing about the events that its predecessor left undelivered. */
     @Test
     void noStartTimeIsCalledLosslessWhileAReplayIsPending() throws Exception {
         connect().stop(OutboxPipeline.CONNECTOR);
@@ -189,7 +189,6 @@ class SlotCommandsIT extends OnSharedPipeline {
         topics.await("outbox.event.owed", owed, SOON);
     }
 
-    /** What would break: "loses no event", and one is lost that was committed while the command waited for it. */
     @Test
     void openTransactionsAreAwaitedBeforeTheSlotIsReplacedAndAreReplayed() throws Exception {
         stopConnector();
@@ -226,7 +225,6 @@ class SlotCommandsIT extends OnSharedPipeline {
         topics.await("outbox.event.open", open, SOON);
     }
 
-    /** What would break: one event that the rules of today refuse keeps all others of the lost slot from being sent again. */
     @Test
     void anEventThatIsRefusedByNowIsNamedAndStopsNoOther() throws Exception {
         topics.await(

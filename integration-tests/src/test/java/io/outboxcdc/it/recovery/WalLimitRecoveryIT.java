@@ -12,7 +12,7 @@ import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** An outage writes more WAL than the limit. What would break: a recovery that loses its own slot and delivers nothing. */
+/** Recovers from an outage that wrote more WAL than the limit, without losing the new slot to the same limit. */
 @Tag("ci")
 class WalLimitRecoveryIT extends WatchedRecovery {
     private static final String TOPIC = "outbox.event.order";

@@ -25,10 +25,7 @@ import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/**
- * The same rows, published by the shipped connector and then by the relay. What would break: consumers that notice which of
- * the two is at work.
- */
+/** The shipped connector and the relay publish identical records and dead letters for the same rows. */
 class RelayContractIT extends OnSharedPipeline {
 
     private static final String TRACE = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";

@@ -29,8 +29,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Instances of the relay that are killed and frozen under load, and what they need taken from them. A {@code read_committed} consumer sees each event once, in
- * the order of its aggregate: no inbox is needed for that. What would break: the promise.
+ * Kills and freezes relay instances, the broker and the database under load. A {@code read_committed} consumer sees
+ * each event once and in aggregate order, without an inbox.
  */
 @Tag("full")
 class RelayFaultsIT extends OnRelayStack {

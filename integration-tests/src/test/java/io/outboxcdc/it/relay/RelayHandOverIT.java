@@ -33,8 +33,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * The how-to, statement for statement, while events are written. What would break: events that both publish, that neither
- * publishes, or that pass earlier ones of their aggregate.
+ * Follows the guide for switching between the connector and the relay under load. Each event must be published once
+ * and in order.
  */
 @Tag("full")
 class RelayHandOverIT {

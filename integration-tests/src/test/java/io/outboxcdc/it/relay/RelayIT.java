@@ -29,7 +29,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What the relay promises for single events. What would break: an event that is skipped, or one that stops the others. */
+/** The relay skips no event, and an event that cannot be published does not stop the others. */
 @Tag("ci")
 class RelayIT extends OnRelayStack {
 
@@ -96,7 +96,7 @@ class RelayIT extends OnRelayStack {
         assertThat(stack.logs()).doesNotContain("xxxxx");
     }
 
-    /** What would break: each of them asks Kafka for its topic, and when all have, the first ask again. */
+    /** If each event waited for the topic's metadata, the retries would take all of the relay's time. */
     @Test
     void manyEventsForATopicThatIsNotThereHoldUpNoOther() throws Exception {
         stack.relay("making", Map.of());
@@ -136,7 +136,7 @@ class RelayIT extends OnRelayStack {
         topics.await("outbox.event.former", event, SOON);
     }
 
-    /** What would break: bytes as the driver writes them in text are published for the event. */
+    /** With a stale column type, the relay would publish the driver's text form of the bytes. */
     @Test
     void aColumnThatIsAlteredWhileTheRelayRunsIsReadAsWhatItIsNow() throws Exception {
         stack.relay("altered", Map.of());
@@ -183,7 +183,7 @@ class RelayIT extends OnRelayStack {
         outbox.execute("DELETE FROM outbox WHERE created_at > now()");
     }
 
-    /** What would break: the client waits for the topic for ever, and with it every event of the shard. */
+    /** The producer would wait for the topic forever, and block the whole shard. */
     @Test
     void aTopicThatIsDeletedIsRecreatedAndTheOthersFlow() throws Exception {
         stack.relay("deleted", Map.of("kafka.max.block.ms", "5000", "kafka.transaction.timeout.ms", "3000"));
@@ -232,7 +232,7 @@ class RelayIT extends OnRelayStack {
         topics.await("outbox.event.poison", withoutKey, SOON);
     }
 
-    /** What would break: leases that are prolonged while batches are marked fail, and their shards go from one to the other. */
+    /** Serialization failures would make lease renewals fail, and move shards between instances. */
     @Test
     void whereTransactionsAreSerializableThoseOfTheRelayAreNot() throws Exception {
         outbox.execute("ALTER ROLE outbox_relay SET default_transaction_isolation = 'serializable'");

@@ -84,7 +84,7 @@ class RelayToolsIT extends OnRelayStack {
         assertThat(run.ids("on_the_way")).containsExactly(waiting.toString());
     }
 
-    /** What would break: a run before the commit cannot see the row, and the next one leaves it out. */
+    /** A run before the commit cannot see the row, so the next window must include it. */
     @Test
     void aRowThatWasBegunBeforeAWindowAndMarkedWithinItBelongsToIt() throws Exception {
         publish("long");
@@ -95,7 +95,7 @@ class RelayToolsIT extends OnRelayStack {
         assertThat(verify("long", "--since", "1h").ids("lost")).containsExactly(lost.toString());
     }
 
-    /** What would break: advice to apply scripts that refuse such an outbox. */
+    /** They must not advise scripts that refuse such an outbox. */
     @Test
     void maintenanceAndALocalPipelineDetectThatTheRelayPublishes() throws Exception {
         String url = jdbcUrl();
@@ -138,7 +138,7 @@ class RelayToolsIT extends OnRelayStack {
         return TestStacks.jdbcUrl(database) + "?user=" + database.user() + "&password=" + database.password();
     }
 
-    /** What would break: a relay says that events are late, and where none is left nobody does. */
+    /** Only a running relay reports its own lag. */
     @Test
     void theMonitorReportsWaitingEventsWhenNoRelayRuns() throws Exception {
         publish("late");

@@ -23,8 +23,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * {@code slot recreate} asks Kafka what need not be sent again. What would break: an event is left out that no consumer has got, or an old
- * one has the last word in its topic.
+ * {@code slot recreate} compares the outbox with Kafka. It replays every missing event, and leaves no older event as
+ * the last of its aggregate.
  */
 @Tag("ci")
 class SendingAgainIT extends OnSharedPipeline {

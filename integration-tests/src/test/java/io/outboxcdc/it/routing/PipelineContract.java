@@ -45,10 +45,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/**
- * The promise, shown on a real PostgreSQL, broker and worker with the configuration that is shipped. What would break:
- * everything.
- */
+/** The delivery guarantees, with the shipped configuration on a real PostgreSQL server, broker and worker. */
 @TestInstance(Lifecycle.PER_CLASS)
 abstract class PipelineContract {
 

@@ -25,8 +25,8 @@ import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Ten thousand rows, one in ten of them poison of every kind that the supplied table's types let in once its checks are
- * gone, through the shipped pipeline. What would break: one row that is in no topic, in two, or that stops the rest.
+ * Sends ten thousand rows through the shipped pipeline. One in ten is invalid, in every way that the table allows
+ * without its checks. Each row must reach exactly one topic.
  */
 @TestInstance(Lifecycle.PER_CLASS)
 abstract class PoisonInTheStreamContract {

@@ -130,7 +130,7 @@ class RouterOnAWorkerIT extends OnSharedPipeline {
         }
     }
 
-    /** What would break: a test that watches a task start or stop fails when it meets a bean that is half made. */
+    /** A test that watches a task start or stop can meet a partly registered MBean. */
     @Test
     void aMetricThatIsNotThereIsAbsentWithOrWithoutItsBean() throws Exception {
         try (WorkerMetrics metrics = WorkerMetrics.of(pipeline.stack().connectProcess())) {

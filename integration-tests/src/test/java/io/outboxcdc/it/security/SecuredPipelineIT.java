@@ -45,7 +45,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** What would break: a page on security that leaves out a right, or a program that cannot enter a cluster that it secures. */
+/** Runs every program on a cluster with TLS, logins and only the privileges that the security guide lists. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @RequiresProgram("openssl")
 @Tag("full")

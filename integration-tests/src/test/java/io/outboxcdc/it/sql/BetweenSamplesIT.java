@@ -30,8 +30,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * What has become of a server and its slot from one sample to the next, as the monitor sees it with pg_monitor alone. What would break:
- * events are skipped, and nobody is told; or somebody is called after each restart.
+ * With only {@code pg_monitor}, the monitor distinguishes a restart between two samples from a lagging failover, a
+ * restore or a replaced slot.
  */
 @Tag("full")
 class BetweenSamplesIT {

@@ -15,7 +15,7 @@ import java.time.Duration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: by chance a newcomer who was promised orders sees none. */
+/** Even a short demo places an order, whatever its random choices are. */
 @Tag("ci")
 class DemoOrdersIT {
 

@@ -26,7 +26,7 @@ import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The monitor with nothing but a URL. What would break: a page for a healthy server, or none for a lost outbox slot. */
+/** Given only a URL, the monitor stays quiet on a healthy server, and pages for a lost outbox slot. */
 @Tag("full")
 class EverySlotIT extends WatchedDatabase {
 

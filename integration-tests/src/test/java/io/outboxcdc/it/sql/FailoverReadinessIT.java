@@ -30,10 +30,7 @@ import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/**
- * Whether a slot would survive a failover, asked of a primary and its real standby. What would break: the standby is
- * promoted, the slot is not there, and nobody was told before.
- */
+/** Determines on a primary and a real standby whether a slot would survive a failover. */
 @Tag("full")
 class FailoverReadinessIT {
 
@@ -101,7 +98,7 @@ class FailoverReadinessIT {
         }
     }
 
-    /** After a switchover a name may lead to the old primary for a moment more. What would break: the monitor stays there. */
+    /** After a switchover, a host name can briefly still lead to the old primary. */
     @Test
     void theConnectionToAStandbyIsNotKept() throws Exception {
         Path data = folder.resolve("server");

@@ -41,8 +41,8 @@ import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A small volume, a slot that nobody reads, a steady load: when will the disk be full, and what keeps the database up? What
- * would break: PostgreSQL stops when the disk is full, and does not start again.
+ * Fills a small volume through an unread slot under steady load, and checks the forecast and the limit that keeps the
+ * database running.
  */
 @Tag("full")
 class ForecastIT {

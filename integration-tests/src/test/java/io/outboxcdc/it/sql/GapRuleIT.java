@@ -35,7 +35,7 @@ import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** One table of cases for the task, the tools and the SQL that guards retention. What would break: they disagree about a gap. */
+/** One table of cases checks that the task, the tools and the retention SQL agree about what is a gap. */
 class GapRuleIT extends EachPostgresVersion {
 
     /** A cluster with one partition. The receipts say that cluster A acknowledged it up to offset 10. */

@@ -24,7 +24,7 @@ import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** What an operator may do to a slot, on every server. What would break: events are given up that nobody knew of. */
+/** The slot operations on each PostgreSQL version: what they refuse, and how they count lost events. */
 @Tag("ci")
 class OperatorSlotIT extends EachPostgresVersion {
 
@@ -155,7 +155,7 @@ class OperatorSlotIT extends EachPostgresVersion {
         assertThat(database.one("SELECT public.outbox_slots_behind(NULL)")).isEqualTo("null");
     }
 
-    /** What would break: upkeep takes what was given up for delivered, and nobody can send it again. */
+    /** Skipped events must stay available for a replay. */
     @Test
     void retentionKeepsEventsSkippedByAnAdvanceEvenIfAnotherSlotHasThem() throws SQLException {
         database.run(
@@ -170,7 +170,7 @@ class OperatorSlotIT extends EachPostgresVersion {
         assertThat(database.one("SELECT public.outbox_slots_behind(NULL)")).isEqualTo(OWES);
     }
 
-    /** What would break: upkeep goes by a slot that has never seen what the former one had not delivered. */
+    /** The new slot has never seen the events that the old one left undelivered. */
     @Test
     void maintenanceRemembersASlotThatWasMissing() throws SQLException {
         database.run("SELECT pg_drop_replication_slot('outbox')");

@@ -253,7 +253,7 @@ class OutboxWriterIT extends EachPostgresVersion {
                 .endsWith("{\"path\":\"C:\\\\temp\"}");
     }
 
-    /** What would break: of two backslashes one is stored, and the event is no JSON any more. */
+    /** Parsing the text as a bytea literal would halve its backslashes, and corrupt the JSON. */
     @Test
     void textIsItsBytesAlsoWhenTheColumnIsAlteredWhileTheApplicationRuns() throws SQLException {
         database.run(

@@ -116,10 +116,7 @@ class PartitionLifeIT extends EachPostgresVersion {
         assertThat(upkeep.round()).singleElement().hasToString("kept " + old + ": the retention is not over");
     }
 
-    /**
-     * Writes, rounds of upkeep and a connector that stops for long, in any order. What would break: an event whose only copy
-     * was dropped before it was read.
-     */
+    /** Interleaves writes, maintenance rounds and long connector outages. */
     @Test
     @Tag("smoke")
     void nothingIsDroppedThatTheConnectorHasNotRead() throws Exception {

@@ -9,7 +9,7 @@ import java.util.List;
 import static io.outboxcdc.it.sql.Upkeep.objects;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a time for which there is no partition. Then no event can be written. */
+/** Partitions cover all times without a gap, in which no event could be written. */
 @Tag("ci")
 class PartitionRangesIT extends EachPostgresVersion {
 

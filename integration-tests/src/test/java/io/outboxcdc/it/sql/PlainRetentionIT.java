@@ -83,7 +83,7 @@ class PlainRetentionIT extends EachPostgresVersion {
         assertThat(upkeep.round()).singleElement().hasToString("deleted outbox: 950 rows");
     }
 
-    /** What would break: a test's upkeep takes its slot for replaced, because of what the test before it has read. */
+    /** Statistics from the previous test would make maintenance treat the slot as replaced. */
     @Test
     void anEmptiedDatabaseHandsNoCountOnToItsNextSlot() throws Exception {
         database.run(Events.INSERT);
@@ -150,7 +150,7 @@ class PlainRetentionIT extends EachPostgresVersion {
         assertThat(rows()).isEqualTo(1);
     }
 
-    /** What would break: a script that resets a connector gives events up, and upkeep removes the last copy of them. */
+    /** A script that resets a connector skips events, whose last copy is then in the outbox. */
     @Test
     void aSlotThatWasReplacedBetweenTwoRoundsKeepsAllRows() throws Exception {
         database.run(Events.INSERT);
@@ -170,7 +170,7 @@ class PlainRetentionIT extends EachPostgresVersion {
         assertThat(rows()).isEqualTo(2);
     }
 
-    /** What would break: the connector is dead, the disk fills, and whoever moves the slot on by SQL loses the last copies too. */
+    /** An operator may advance a slot by SQL to save the disk, without delivering its events. */
     @Test
     void aSlotThatIsMovedByHandKeepsAllRows() throws Exception {
         assumeThat(version.isAtLeast(15)).as("14 tells its counts late").isTrue();
@@ -186,7 +186,7 @@ class PlainRetentionIT extends EachPostgresVersion {
         assertThat(rows()).isEqualTo(1);
     }
 
-    /** What would break: upkeep takes such a row, whose number is higher than its own, for one of ages ago. */
+    /** Its transaction id is higher than that of the maintenance, and must not be mistaken for a very old one. */
     @Test
     void anOldRowThatIsCommittedWhileMaintenanceRunsStays() throws Exception {
         upkeep.round();
@@ -206,7 +206,7 @@ class PlainRetentionIT extends EachPostgresVersion {
         assertThat(rows()).isEqualTo(1);
     }
 
-    /** What would break: nobody has had the events, and upkeep removes them when the slot has confirmed what came later. */
+    /** The slot confirms later WAL without having delivered these rows. */
     @Test
     void rowsWrittenWithoutAPublicationAreKept() throws Exception {
         upkeep.round();

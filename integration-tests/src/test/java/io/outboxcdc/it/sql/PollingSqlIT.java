@@ -125,7 +125,7 @@ class PollingSqlIT extends EachPostgresVersion {
                 .startsWith("0: the polling relay publishes");
     }
 
-    /** What would break: events that wait when the relay comes are published out of order, or keep it from coming. */
+    /** Events that predate the relay must keep their order, and must not block its installation. */
     @Test
     void rowsThatAreThereAlreadyAreNumberedAsTheyWereWrittenThoughLaterOnesFillGaps() throws SQLException {
         database.apply();

@@ -149,7 +149,7 @@ class PublicationIT extends EachPostgresVersion {
         assertThatThrownBy(() -> database.run("DROP PUBLICATION outbox")).hasMessageContaining(REFUSED);
     }
 
-    /** What would break: whoever owns the function has a superuser run what they like. */
+    /** The function's owner could otherwise make a superuser run any code. */
     @Test
     void anotherRolesFunctionWithTheGuardsNameDoesNotKeepItsOwner() throws SQLException {
         applyAndHandToInstaller();

@@ -25,7 +25,7 @@ import static io.outboxcdc.it.sql.Recovery.recoverByHand;
 import static io.outboxcdc.it.sql.Recovery.sent;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Events that a lost slot had not delivered. What would break: one is never sent, or overtakes another. */
+/** Replays the undelivered events of a lost slot, completely and in order. */
 @Tag("ci")
 class RedeliveryIT extends EachPostgresVersion {
 
@@ -162,7 +162,7 @@ class RedeliveryIT extends EachPostgresVersion {
         assertThat(recover(shop, since)).isEqualTo(1);
     }
 
-    /** What would break: pg_restore fills several tables at once, and the order in which it ends them becomes that of the events. */
+    /** pg_restore fills tables in parallel, so its commit order says nothing about the events. */
     @Test
     void thoseOfADumpKeepTheirOrderWhicheverPartitionWasRestoredFirst() throws Exception {
         TestDatabase shop = withCommitTimes("on");
@@ -179,7 +179,7 @@ class RedeliveryIT extends EachPostgresVersion {
                 .containsExactly("1", "2", "3");
     }
 
-    /** What would break: the slot was empty when it was looked at, and what was committed since then is in no slot. */
+    /** Events that commit after the old slot was inspected are in neither slot. */
     @Test
     void eventsOfATransactionThatWasOpenAreReplayedWhateverTimeIsGiven() throws Exception {
         database.apply();

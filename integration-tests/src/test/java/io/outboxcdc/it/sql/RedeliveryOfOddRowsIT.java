@@ -18,10 +18,7 @@ import static io.outboxcdc.it.sql.Recovery.sent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/**
- * Rows that share an id, and rows of a partition that was taken off before the outbox was altered. What would break: the way back from
- * a lost slot fails each time, or leaves a row out.
- */
+/** Replays rows that share an id, and rows of a partition that was detached before the outbox was altered. */
 @Tag("ci")
 class RedeliveryOfOddRowsIT extends EachPostgresVersion {
 

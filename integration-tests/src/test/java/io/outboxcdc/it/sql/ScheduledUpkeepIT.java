@@ -27,7 +27,7 @@ import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Upkeep that the monitor runs by itself. What would break: no event can be written, and nobody was told in time. */
+/** The maintenance that the monitor schedules, and its alerts before missing partitions block writers. */
 @Tag("ci")
 class ScheduledUpkeepIT extends EachPostgresVersion {
 

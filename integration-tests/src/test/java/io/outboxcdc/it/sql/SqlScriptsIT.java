@@ -55,8 +55,8 @@ class SqlScriptsIT extends EachPostgresVersion {
     }
 
     /**
-     * Until PostgreSQL 15 everybody may make objects in public. What would break: a function of somebody's own that fits an
-     * argument better than PostgreSQL's is called in its place, with the rights of whoever applies the scripts or writes.
+     * Before PostgreSQL 15, any role may create objects in public. A function there that matches its arguments better than
+     * the built-in one would run with the privileges of the installer or a writer.
      */
     @Test
     void functionsAndOperatorsOfOthersAreNotCalled() throws SQLException {

@@ -17,7 +17,10 @@ import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The first step of docs/how-to/upgrade.md#postgresql. What would break: an event that is written after the last look at the slot. */
+/**
+ * The first step of docs/how-to/upgrade.md#postgresql must find every session that could write an event after the last
+ * check of the slot.
+ */
 @Tag("ci")
 class UpgradeStepsIT extends EachPostgresVersion {
 

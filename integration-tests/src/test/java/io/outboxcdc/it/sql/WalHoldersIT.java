@@ -21,7 +21,7 @@ import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** WAL that others than the outbox's slot hold fills the disk too. What would break: the connector is blamed, or nobody is. */
+/** Attributes retained WAL to the archiver, a standby or another slot instead of the connector. */
 class WalHoldersIT {
 
     private static final int SEGMENTS = 5;
@@ -53,7 +53,6 @@ class WalHoldersIT {
         assertThat(standby.describe()).startsWith("physical slot berlin (").endsWith(", inactive)");
     }
 
-    /** What would break: the slot of a connector that was taken down long ago is taken for the one that is watched. */
     @Test
     void theWatchedSlotIsDistinguishedFromOtherWalHolders() throws Exception {
         TestDatabase database = databases.create(PostgresVersion.PG17);

@@ -40,10 +40,7 @@ import static io.outboxcdc.it.fixture.VerifyRun.PASSWORD;
 import static io.outboxcdc.it.fixture.VerifyRun.UNDECIDED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * The check of a running pipeline, on pipelines that are sound and on such as were made to lose events. What would break:
- * trust in a check that sees nothing.
- */
+/** Runs {@code verify} on healthy pipelines, and on pipelines that were made to lose, duplicate or reorder events. */
 @Tag("ci")
 class VerifyIT extends VerifiedPipeline {
 
@@ -68,7 +65,7 @@ class VerifyIT extends VerifiedPipeline {
         assertThat(byCounter.count("order_not_judged")).isZero();
     }
 
-    /** What would break: somebody sends events again that are in a topic which was not read. */
+    /** An operator might otherwise replay events that are in an unread topic. */
     @Test
     void theReportNotesThatLossesDependOnTheSelectedTopics() throws Exception {
         insertAndAwait(OutboxRow.of("named"));
@@ -256,7 +253,7 @@ class VerifyIT extends VerifiedPipeline {
         assertThat(run.errorLines()).singleElement().asString().contains("bootstrap.controllers");
     }
 
-    /** What would break: events that wait for the slot of their own database are called lost. */
+    /** By that slot's position, pending events would count as lost. */
     @Test
     void aSlotOfAnotherDatabaseIsRefused() throws Exception {
         outbox.execute("CREATE DATABASE billing");
@@ -276,7 +273,7 @@ class VerifyIT extends VerifiedPipeline {
         assertThat(refused.errors()).contains("slot outbox belongs to database " + given.database(), "--slot");
     }
 
-    /** What would break: a script reads yesterday's verdict. */
+    /** A script would otherwise read a stale verdict. */
     @Test
     void aRunThatFailsLeavesNoEarlierReport() throws Exception {
         Path report = Files.writeString(folder.resolve("earlier.json"), "{\"verdict\":\"clean\"}");
@@ -287,7 +284,6 @@ class VerifyIT extends VerifiedPipeline {
         assertThat(report).isEmptyFile();
     }
 
-    /** What would break: the script goes on, and the report is nowhere. */
     @Test
     @EnabledOnOs(OS.LINUX)
     void aReportThatTheStandardOutputDoesNotTakeIsAFailure() throws Exception {
@@ -326,7 +322,6 @@ class VerifyIT extends VerifiedPipeline {
         assertThat(run.errors()).contains(advice);
     }
 
-    /** What would break: partitions that wait for a slot go unseen, or an error quotes a payload. */
     @Test
     void aHiddenListOfPartitionsAndAPayloadThatIsNotJsonAreNamedWithoutItsText() throws Exception {
         try (TestServer server = TestServer.start(PostgresVersion.PG14, folder.resolve("server"))) {

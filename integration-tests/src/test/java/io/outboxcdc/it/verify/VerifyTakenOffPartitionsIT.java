@@ -15,11 +15,11 @@ import static io.outboxcdc.it.fixture.VerifyRun.UNDECIDED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The check while upkeep takes partitions off the outbox. What would break: rows that nobody compared pass for delivered. */
+/** Runs {@code verify} while maintenance detaches partitions. Rows that were not compared must not count as delivered. */
 @Tag("full")
 class VerifyTakenOffPartitionsIT extends VerifiedPipeline {
 
-    /** What would break: the rows that were never delivered are in no query of the outbox any more, and all is said to be clean. */
+    /** A query of the outbox no longer returns their undelivered rows. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -45,7 +45,6 @@ class VerifyTakenOffPartitionsIT extends VerifiedPipeline {
         }
     }
 
-    /** What would break: between the beginning of the detaching and the seal, its rows are nowhere and nobody says so. */
     @Test
     void aPartitionThatIsOffAndNotSealedYetLeavesTheResultUndecided() throws Exception {
         insertAndAwait(OutboxRow.of("leaving"));
@@ -59,7 +58,7 @@ class VerifyTakenOffPartitionsIT extends VerifiedPipeline {
         }
     }
 
-    /** What would break: a slot that was moved over the partition's events seems to have confirmed them. */
+    /** A slot that was advanced past the partition's events appears to have confirmed them. */
     @Test
     void aSealedPartitionWithAPendingReplayLeavesTheResultUndecided() throws Exception {
         insertAndAwait(OutboxRow.of("owed"));
@@ -77,7 +76,7 @@ class VerifyTakenOffPartitionsIT extends VerifiedPipeline {
         }
     }
 
-    /** What would break: a partition whose detaching waits for a reader still counts as attached, and no new query has its rows. */
+    /** Such a partition still counts as attached, but new queries omit its rows. */
     @Test
     void aPartitionWhoseDetachingWaitsLeavesTheResultUndecided() throws Exception {
         insertAndAwait(OutboxRow.of("pending"));

@@ -36,11 +36,11 @@ import static io.outboxcdc.it.fixture.VerifyRun.UNDECIDED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The check where not all can be known yet. What would break: a guess that passes for a verdict. */
+/** With incomplete evidence, {@code verify} reports neither a clean pipeline nor a loss. */
 @Tag("full")
 class VerifyUndecidedIT extends VerifiedPipeline {
 
-    /** What would break: a script stays green for ever, and the type that it misspells was never looked at. */
+    /** A script with a misspelled type would otherwise pass forever. */
     @Test
     void anAggregateTypeWithoutRowsIsNotCleanBesideOneThatHasSome() throws Exception {
         insertAndAwait(OutboxRow.of("spelt"));
@@ -52,7 +52,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
         assertThat(run.process().output()).contains("No selected row has aggregate type missspelt");
     }
 
-    /** What would break: two events have changed places, and are clean by an order that cannot tell them apart. */
+    /** Such an order cannot reveal swapped events. */
     @ParameterizedTest
     @CsvSource({
         "constant, 1, seq, order_tied",
@@ -76,7 +76,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
         assertThat(run.count(count)).isEqualTo(1);
     }
 
-    /** What would break: a delivered event is called lost, and sent again, because retention struck during the run. */
+    /** Kafka's retention can delete a delivered record while the command runs. */
     @Test
     void aRecordThatIsDroppedDuringTheRunIsNotCalledLost() throws Exception {
         String id = UUID.randomUUID().toString();
@@ -104,7 +104,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
         assertThat(run.output()).contains("has dropped its oldest records");
     }
 
-    /** What would break: events are sent again that are in Kafka, behind somebody else's transaction. */
+    /** They are in Kafka, but another producer's transaction hides them. */
     @Test
     void recordsAfterAnOpenTransactionArePending() throws Exception {
         insertAndAwait(OutboxRow.of("behind").key("b1"));
@@ -121,7 +121,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
         assertThat(verify("--aggregate-type", "behind").exitCode()).isEqualTo(CLEAN);
     }
 
-    /** What would break: all is called clean, and a repeat lies where nothing can be read yet. */
+    /** The unreadable part could contain a duplicate. */
     @Test
     void aTopicThatCannotBeReadToItsEndIsNotClean() throws Exception {
         String id = insertAndAwait(OutboxRow.of("hidden").key("1")).toString();
@@ -136,7 +136,6 @@ class VerifyUndecidedIT extends VerifiedPipeline {
         assertThat(verify("--aggregate-type", "hidden").ids("duplicated")).containsExactly(id);
     }
 
-    /** What would break: an event is called lost, and sent again, that is in a topic which was not there at first. */
     @Test
     void anOpenTransactionIsWaitedForAlsoInATopicThatIsCreatedMeanwhile() throws Exception {
         insertAndAwait(OutboxRow.of("earlier"));
@@ -170,7 +169,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
                 .isEqualTo(CLEAN);
     }
 
-    /** What would break: events that only wait for the connector are called lost, and sent again. */
+    /** Its rows may only be waiting for the connector. */
     @Test
     void aStandbyWithoutTheSlotCannotDetermineLosses() throws Exception {
         insertAndAwait(OutboxRow.of("standby"));
@@ -195,7 +194,6 @@ class VerifyUndecidedIT extends VerifiedPipeline {
         }
     }
 
-    /** What would break: a script stays green for ever, and no order was ever looked at. */
     @Test
     void anOrderThatPlacesNoRowIsNotClean() throws Exception {
         insertAndAwait(OutboxRow.of("unplaced"));
@@ -206,7 +204,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
         assertThat(run.process().output()).contains("created_at gives no position");
     }
 
-    /** What would break: events are sent again that only wait for the relay, because a slot has gone past them. */
+    /** They wait for the relay, even though a slot has passed them. */
     @ParameterizedTest
     @CsvSource({"to_the_relay, timestamptz", "to_the_connector, timestamptz DEFAULT now()"})
     void rowsWithoutAMarkAreOnTheWayDuringAHandOver(String table, String mark) throws Exception {
@@ -222,7 +220,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
         assertThat(run.process().output()).contains("wait for the polling relay");
     }
 
-    /** What would break: a sound pipeline with at least once is out of order whenever retention cuts through a repeated batch. */
+    /** With at-least-once delivery, retention can cut through a duplicated batch. */
     @Test
     void aDuplicateWhoseFirstRecordWasDroppedIsNotCalledLate() throws Exception {
         createTable("cut", "seq bigint");

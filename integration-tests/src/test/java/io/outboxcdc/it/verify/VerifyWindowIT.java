@@ -18,7 +18,7 @@ import java.util.UUID;
 import static io.outboxcdc.it.fixture.VerifyRun.NOT_CLEAN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The check of a span of time. What would break: a fault that belongs to no window. */
+/** Runs {@code verify} on time windows. Every fault must belong to some window. */
 @Tag("full")
 class VerifyWindowIT extends VerifiedPipeline {
 
@@ -35,7 +35,7 @@ class VerifyWindowIT extends VerifiedPipeline {
         assertThat(run.ids("lost")).containsExactly(rows.get(1));
     }
 
-    /** What would break: a run before the commit cannot see the row, and the next one leaves it out. */
+    /** A run before the commit cannot see the row, so the next window must include it. */
     @Test
     void aRowOfALongTransactionBelongsToTheTimeOfItsCommit() throws Exception {
         Instant since;
@@ -56,7 +56,6 @@ class VerifyWindowIT extends VerifiedPipeline {
         }
     }
 
-    /** What would break: the windows before and after an edge are both clean, and an event has overtaken another. */
     @Test
     void anEventThatIsOvertakenAcrossAnEdgeShowsOnBothSides() throws Exception {
         List<String> rows = insertBehindTheSlot("edge", 2);
@@ -73,7 +72,7 @@ class VerifyWindowIT extends VerifiedPipeline {
         }
     }
 
-    /** What would break: an old fault makes every later window fail. */
+    /** An old fault must not fail every later window. */
     @Test
     void faultsAmongRowsOutsideAWindowAreNotItsOwn() throws Exception {
         List<String> rows = insertBehindTheSlot("bygone", 4);
@@ -100,7 +99,7 @@ class VerifyWindowIT extends VerifiedPipeline {
         assertThat(quick.json().path("read_since").isTextual()).isTrue();
     }
 
-    /** What would break: after a restart with at least once, a sound pipeline is said to be out of order. */
+    /** A restart with at-least-once delivery must not look like reordering. */
     @Test
     void aDuplicateWhoseFirstRecordLiesBeforeTheLookBackIsNotLate() throws Exception {
         List<String> rows = insertBehindTheSlot("resent", 2);
@@ -113,7 +112,7 @@ class VerifyWindowIT extends VerifiedPipeline {
         run.assertClean();
     }
 
-    /** What would break: the record of the old row passes for that of the new one, which was never sent. */
+    /** The old row's record must not count for the new row. */
     @ParameterizedTest
     @CsvSource({"reused, P3D", "reused_sent_late, PT0S"})
     void aLookBackHidesNoLossOfAnIdThatWasUsedBeforeAndMakesNoDuplicateOfIt(String table, Duration ageOfOldRecord)
@@ -135,7 +134,6 @@ class VerifyWindowIT extends VerifiedPipeline {
         verify(window).assertClean();
     }
 
-    /** What would break: the record of another type's row passes for that of a lost one, or for a repeat. */
     @Test
     void aChoiceOfTypesHidesNoLossOfAnIdThatAnotherTypeHasTooAndMakesNoDuplicateOfIt() throws Exception {
         String id = UUID.randomUUID().toString();
@@ -155,7 +153,6 @@ class VerifyWindowIT extends VerifiedPipeline {
         verify(ships).assertClean();
     }
 
-    /** What would break: one old row that is no JSON keeps every window from being checked. */
     @Test
     void aPayloadThatIsNotJsonHasNoPlaceInTheOrderAndStopsNothing() throws Exception {
         String id = UUID.randomUUID().toString();

@@ -8,7 +8,7 @@ import java.time.Instant;
 import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: the database refuses one note, the connector goes on, and the gap is forgotten. */
+/** Retries recording a pending replay, so that a failed write does not lose track of a gap. */
 class PendingReplayQueueTest {
 
     private final Observation gap =

@@ -21,7 +21,7 @@ class AlertDispatcherTest {
     private final CountDownLatch answer = new CountDownLatch(1);
     private final List<String> told = new CopyOnWriteArrayList<>();
 
-    /** What would break: the webhook hangs in the very outage that fills the disk, and nobody looks at the slots. */
+    /** The outage that fills the disk can also make the webhook hang. */
     @Test
     void aHungReceiverDelaysNoSampleAndLaterReceivesAllAlerts() throws Exception {
         AtomicInteger remembered = new AtomicInteger();

@@ -71,7 +71,6 @@ class AlertEngineTest {
                 .satisfies(alert -> assertThat(alert.resolved()).isPresent());
     }
 
-    /** What would break: an all-clear in the middle of a disaster, and the same alert again when the database is back. */
     @Test
     void anUnreadableSourceDoesNotResolveAnAlert() {
         at(0, state(SlotState.LOST));
@@ -82,7 +81,6 @@ class AlertEngineTest {
         assertThat(at(665, state(SlotState.OK)).get(0).resolved()).isPresent();
     }
 
-    /** What would break: a slot that nobody reads is lost, and nobody was told but of its publication. */
     @Test
     void aBrokenPublicationHidesNeitherAnInactiveSlotNorItsImminentLoss() {
         List<Measurement> sample = new ArrayList<>(state(SlotState.PUBLICATION_BROKEN));
@@ -123,7 +121,6 @@ class AlertEngineTest {
         assertThat(at(165, failedTasks(1, 0)).get(0).resolved()).isPresent();
     }
 
-    /** What would break: a monitor that is started anew says that the disk has room, when nobody can know. */
     @Test
     void aFullDiskIsNotResolvedWhileTheDatabaseIsUnreadableEvenAfterARestart() {
         at(0, disk(1, 600));
@@ -144,7 +141,6 @@ class AlertEngineTest {
                         .satisfies(alert -> assertThat(alert.resolved()).isEmpty()));
     }
 
-    /** What would break: the page gives an order that has been carried out, or says that it is over when nobody can know. */
     @Test
     void anAlertIsMarkedAsClearingOnlyWhileItClears() {
         at(0, state(SlotState.LOST));
@@ -167,7 +163,7 @@ class AlertEngineTest {
                         .endsWith("previously: Delivery lag is high. It ended at 2026-03-01T12:05:10Z. now"));
     }
 
-    /** What would break: told as begun, it would not be told when it comes again. */
+    /** If it stayed open, its next occurrence would not be sent. */
     @Test
     void anAlertAboutWhatIsNotALongerMeasuredEnds() {
         at(0, lag(100));
@@ -242,7 +238,7 @@ class AlertEngineTest {
                 .get(0);
     }
 
-    /** What would break: a page for a moment before a long stop of the monitor, and another one after it. */
+    /** Two brief occurrences around a long stop of the monitor must not page. */
     @Test
     void timeBetweenTwoRunsDoesNotCountTowardTheDuration() {
         at(0, lag(100));

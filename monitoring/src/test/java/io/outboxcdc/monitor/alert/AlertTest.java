@@ -14,7 +14,6 @@ class AlertTest {
 
     private static final String STATE = "INACTIVE, the connector is stopped. It holds 2 GB of WAL.";
 
-    /** What would break: five alerts of one fault are a wall of text, and nobody reads the one sentence that differs. */
     @Test
     void alertsAboutOneSlotDoNotRepeatDetails() {
         List<Alert> alerts = List.of(

@@ -83,7 +83,7 @@ class DeliveryTest {
                 .isEqualTo("resolved");
     }
 
-    /** What would break: Kafka is back, the connector was stopped meanwhile, and people are told no more than "Kafka". */
+    /** For example, Kafka is available again, but the connector has been stopped meanwhile. */
     @Test
     void anAlertIsResentWhenItsReasonChanges() {
         Delivery delivery = webhook();

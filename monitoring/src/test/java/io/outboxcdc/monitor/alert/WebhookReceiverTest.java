@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 class WebhookReceiverTest {
 
-    /** What would break: a chat gateway that is slow and has taken the message gets the same alert again and again. */
+    /** A timeout would resend an alert that the receiver has already accepted. */
     @Test
     @Tag("ci")
     void aSlowWebhookThatSpeaksOnlyHttp11ReceivesTheAlert() throws IOException {

@@ -68,7 +68,7 @@ class ConfigurationReaderTest {
                 .satisfies(database -> assertThat(database.slots()).isEmpty());
     }
 
-    /** What would break: alerts about the slot outbox speak of the slot ***. */
+    /** Masking an ordinary value such as "outbox" would also mask the slot's name in alerts. */
     @Test
     void onlySecretKafkaSettingsAreHidden() throws ConfigurationException {
         Configuration configuration = read(Map.of(
@@ -168,7 +168,7 @@ class ConfigurationReaderTest {
                 .hasMessageNotContaining("database.shop.slots");
     }
 
-    /** What would break: with a misspelt folder no forecast is made, and the first news is a database that has stopped. */
+    /** A misspelled folder would silently disable the disk forecast. */
     @Test
     void aFolderForTheWalThatIsNotThereIsRefused() {
         assertThatThrownBy(() -> read(Map.of("database.shop.wal.path", "/no/such/folder")))
@@ -191,7 +191,7 @@ class ConfigurationReaderTest {
                 .hasMessageNotContaining("hush");
     }
 
-    /** What would break: a misspelt setting of the monitor looks like an outage of Kafka, and somebody is called. */
+    /** The mistake would otherwise look like a Kafka outage. */
     @Test
     void kafkaWithoutAnAddressIsRefused() throws ConfigurationException {
         read(Map.of(

@@ -12,7 +12,7 @@ import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: the night in which the disk was nearly full looks like any other, or the page gets slow after a week. */
+/** Downsamples the history for the charts to a bounded number of points, and keeps its peaks. */
 class HistoriesTest {
 
     private static final long STEP = Duration.ofSeconds(5).toMillis();
@@ -49,7 +49,6 @@ class HistoriesTest {
         assertThat(line(range).retained()).extracting(Point::value).contains(PEAK);
     }
 
-    /** What would break: nobody sees after a night how near the end was. */
     @ParameterizedTest
     @EnumSource(names = "HOUR", mode = EnumSource.Mode.EXCLUDE)
     void aPeakOfOneSampleIsStillThereAfterHours(ChartRange range) {

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a bookmark or an old alert that links to the manual of a released monitor. */
+/** The manual that the monitor serves keeps the links of earlier releases working, for bookmarks and old alerts. */
 class ManualTest {
 
     private static final Pattern REDIRECT = Pattern.compile("http-equiv=\"refresh\" content=\"0; url=([^\"]+)\"");

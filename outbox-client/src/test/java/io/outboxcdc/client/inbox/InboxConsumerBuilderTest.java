@@ -9,7 +9,7 @@ import javax.sql.DataSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** What would break: a setting that makes the promise void and shows only after a crash. */
+/** Validates a consumer's settings, including those that would void its guarantees only at a crash. */
 class InboxConsumerBuilderTest {
 
     /** Never asked: building connects nothing. */

@@ -31,7 +31,7 @@ class PartitionsTest {
         }
     }
 
-    /** What would break: the consumer ends, though only a partition has gone to another one. */
+    /** A rebalance must not stop the consumer. */
     @Test
     void aPartitionRevokedWhilePausedIsOmitted() {
         try (LosingConsumer kafka = new LosingConsumer()) {

@@ -12,11 +12,9 @@ import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What would break: a check of a large table that ends with no memory left. Half of all events belong to one aggregate,
- * since that is what hash partitions would not bear.
- *
- * <p>By default a million events in 32 MiB, where holding them would take more than 200; ten million with {@code
- * -Dledger.events=10000000}.
+ * Evaluates more events than fit in memory. Half belong to one aggregate, which hash partitioning could not handle.
+ * The default is a million events in 32 MiB, which would take over 200 MiB to hold; pass {@code
+ * -Dledger.events=10000000} for ten million.
  */
 class BoundedMemoryTest {
 

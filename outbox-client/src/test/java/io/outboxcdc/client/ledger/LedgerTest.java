@@ -7,7 +7,7 @@ import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** What would break: a demo or a fault test that calls a lossy pipeline clean. */
+/** The ledger detects lost, duplicated, reordered and phantom events. The demo and the fault tests rely on its verdict. */
 class LedgerTest {
 
     private static final Aggregate ORDER_1 = new Aggregate("order", "1");

@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a verdict that depends on how much fits into memory, or on the order in which things were read. */
+/** The verdict matches a naive implementation, regardless of the available memory and the order of reading. */
 class ReconciliationPropertyTest {
 
     private static final Path FOLDER = Path.of(System.getProperty("java.io.tmpdir"));
@@ -85,7 +85,6 @@ class ReconciliationPropertyTest {
         }
     }
 
-    /** What would break: each span of time is clean, and the pipeline is not. */
     @Property
     void twoWindowsTogetherFindWhatTheWholeDoes(
             @ForAll("rows") List<Row> rows,

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** What would break: a verdict on rows that went astray on the disk. */
+/** Sorts items through temporary files without losing any, and leaves no file behind. */
 class SpillingSortTest {
 
     @Test

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** What would break: a mistake that only shows in the dead-letter topic, far from who made it. */
+/** The writer rejects an event that would become a dead letter, so that the caller sees the mistake. */
 class EventChecksTest {
 
     private static final OutboxEvent GOOD = OutboxEvent.of("order", "42").withPayloadText("{}");
@@ -99,7 +99,7 @@ class EventChecksTest {
         assertThat(bad.toString()).doesNotContain("secret");
     }
 
-    /** What would break: a NullPointerException that names neither event nor field, or a tombstone that nobody meant. */
+    /** A null must cause neither a bare NullPointerException nor an unintended tombstone. */
     @Test
     @SuppressWarnings("NullAway") // what callers without a null checker do
     void allThatIsNullIsNamedAtOnce() {

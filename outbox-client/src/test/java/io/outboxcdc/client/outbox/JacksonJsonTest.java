@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class JacksonJsonTest {
 
-    /** What would break: an application that has the module for it, and an {@code Instant} in its payload. */
+    /** For example, an {@code Instant} in a payload needs Jackson's time module. */
     @Test
     void modulesOnTheClassPathAreUsed() throws Exception {
         assertThat(new JacksonJson().write(Map.of("at", Instant.EPOCH))).isEqualTo("{\"at\":\"1970-01-01T00:00:00Z\"}");

@@ -14,7 +14,7 @@ import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** What would break: an application that has neither Jackson nor OpenTelemetry. */
+/** The writer works in an application that has neither Jackson nor OpenTelemetry. */
 class OptionalDependenciesTest {
 
     private static final List<String> ABSENT =

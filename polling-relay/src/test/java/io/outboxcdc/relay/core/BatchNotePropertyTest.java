@@ -17,7 +17,7 @@ import java.util.stream.LongStream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a takeover that marks events which were never published, or publishes some twice. */
+/** Encodes a batch's rows in offset metadata, from which the shard's next owner learns exactly what was published. */
 class BatchNotePropertyTest {
 
     @Provide

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class RefusalsTest {
 
-    /** What would break: aggregates wait, for as long as they are read together with an event of a forbidden topic. */
+    /** Other aggregates in the same batch must not wait. */
     @Test
     void aForbiddenTopicIsHeldAgainstItsOwnRecordsOnly() {
         TopicAuthorizationException denied = new TopicAuthorizationException(Set.of("forbidden"));

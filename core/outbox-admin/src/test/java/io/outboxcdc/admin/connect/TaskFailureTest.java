@@ -15,7 +15,6 @@ class TaskFailureTest {
 
     private static final String FRAME = "\n\tat org.example.Some.method(Some.java:1)\n";
 
-    /** What would break: it is started again and again, and nobody knows what to do. */
     @Test
     void aTopicThatCannotBeCreatedSaysWhatToDo() {
         TaskFailure failure = TaskFailure.of(
@@ -71,7 +70,7 @@ class TaskFailureTest {
         assertThat(failure.cause()).startsWith("DataException: TOPIC_ILLEGAL: row 42 ");
     }
 
-    /** What would break: a column was renamed, everything stands still, and the alert says DataException. */
+    /** A bare DataException would not tell the operator that a column was renamed. */
     @Test
     void aMissingColumnIsReported() {
         String found = "Table public.outbox cannot be read as an outbox: there is no column aggregateid or aggregate_id"

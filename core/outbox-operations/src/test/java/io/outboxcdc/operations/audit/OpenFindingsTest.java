@@ -8,7 +8,7 @@ import java.util.Iterator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a script that reads the JSON of {@code audit list}. */
+/** Pins the JSON keys of {@code audit list}, which scripts read. */
 class OpenFindingsTest {
 
     @Test

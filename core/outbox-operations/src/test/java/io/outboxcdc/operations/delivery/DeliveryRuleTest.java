@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a guess that pages, or that releases a row. */
+/** The outcome for each combination of facts. Uncertain evidence must neither page nor release a row. */
 class DeliveryRuleTest {
 
     @ParameterizedTest

@@ -14,7 +14,7 @@ import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a consumer's copy passes for a delivery, or an event in an unread topic for a loss. */
+/** Which topics count as an event's destination. A consumer's copy in another topic is not a delivery. */
 class RoutesTest {
 
     @ParameterizedTest

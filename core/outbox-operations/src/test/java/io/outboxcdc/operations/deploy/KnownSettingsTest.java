@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A file that is looked at without a worker. What would break: a build that lets a misspelt setting pass. */
+/** Detects misspelled settings in a connector file without a worker. */
 class KnownSettingsTest {
 
     private static final Path SHIPPED = Path.of("../..", "connector-configs");

@@ -19,7 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** A worker with prepared answers. What would break: a failed deployment leaves a connector stopped, and nobody knows. */
+/** A failed deployment resumes the connector that it stopped, or reports that it could not. The worker is a stub. */
 class ResumeGuardTest {
 
     private final List<String> requests = new CopyOnWriteArrayList<>();

@@ -18,7 +18,7 @@ import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: by the offset of a connector that reads something else, a slot is moved past events that nobody has got. */
+/** The checks before a slot is advanced or recreated, such as that the offset belongs to this slot and server. */
 class SlotPreconditionsTest {
 
     private static final Lsn CONFIRMED = new Lsn(100);
@@ -40,7 +40,7 @@ class SlotPreconditionsTest {
         assertThat(problems("shop", new Lsn(301))).singleElement().asString().contains("it reads another server");
     }
 
-    /** What would break: upkeep takes what was given up for delivered, and removes it before anybody has sent it again. */
+    /** Retention would otherwise delete the skipped events before they can be replayed. */
     @Test
     void acceptingALossRequiresThePrivilegeToSuspendRetention() {
         Loss loss = new Loss(1, Optional.empty(), "nobody has counted them");
@@ -53,7 +53,7 @@ class SlotPreconditionsTest {
         assertThat(problems(server(false), "shop", OFFSET, Loss.NONE)).isEmpty();
     }
 
-    /** What would break: the former slot is gone, and the new one waits for what nobody ends. */
+    /** Creating the new slot would hang after the old one has been dropped. */
     @Test
     void aForgottenPreparedTransactionIsNamedBeforeASlotIsRecreated() {
         SlotContext found = new SlotContext(server(true, List.of("transfer-7")), Optional.empty(), Optional.empty());

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: events without an id where a worker has another header converter. */
+/** Reads header values, such as the event id, that another header converter has written. */
 class HeaderTextTest {
 
     @ParameterizedTest

@@ -9,7 +9,7 @@ import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** What would break: an order that is judged by something else than what was asked for. */
+/** Parses the argument that tells {@code verify} how events are ordered. */
 class OrderSourceTest {
 
     @ParameterizedTest

@@ -17,7 +17,7 @@ import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.data.Offset.offset;
 
-/** What would break: a comparison that nobody can repeat. How quick anything is, no test asserts. */
+/** Checks the arguments and the report of {@code bench router}. No test asserts a speed. */
 class BenchRouterCommandTest {
 
     @TempDir

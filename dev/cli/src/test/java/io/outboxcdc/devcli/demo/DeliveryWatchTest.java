@@ -8,7 +8,7 @@ import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a demo that waits for ever without a word, or one that complains of a pipeline that works. */
+/** The demo reports a stall once, and only while events are pending. */
 class DeliveryWatchTest {
 
     private static final long PATIENCE = DeliveryWatch.PATIENCE.toNanos();

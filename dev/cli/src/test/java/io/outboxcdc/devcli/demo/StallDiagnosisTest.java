@@ -6,7 +6,7 @@ import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: somebody who looks at the worker when it is the database that is the wrong one. */
+/** The demo attributes a stall to the database, the connector or the connection to Kafka. */
 class StallDiagnosisTest {
 
     private static final StallDiagnosis.Slot FREE = new StallDiagnosis.Slot("outbox", false, "12 MB");

@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** What would break: a pipeline that ends, with its data, because two of its parts were killed at once. */
+/** Restarts the components of a local pipeline, also when several exit at once. */
 class ComponentSupervisorTest {
 
     private final Part kafka = new Part("Kafka", () -> true);

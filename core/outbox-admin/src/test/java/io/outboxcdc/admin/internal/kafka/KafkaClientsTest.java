@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class KafkaClientsTest {
 
-    /** What would break: a port of PostgreSQL or of a web server in --bootstrap-servers ends in a stack trace. */
+    /** For example, {@code --bootstrap-servers} names the port of PostgreSQL or of a web server. */
     @Test
     void aServerOfAnotherKindIsReportedAsSuch() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {

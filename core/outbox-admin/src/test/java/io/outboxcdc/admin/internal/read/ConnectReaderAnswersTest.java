@@ -85,7 +85,7 @@ class ConnectReaderAnswersTest {
         assertThat(reason()).hasValueSatisfying(why -> assertThat(why).contains("is starting"));
     }
 
-    /** What would break: its offset and its heartbeats are looked for under a name that nobody has. */
+    /** The unresolved reference matches no offset and no heartbeat topic. */
     @Test
     void aPrefixFromAConfigProviderSelectsTheHighestOffset() {
         answer(exchange -> {
@@ -107,7 +107,7 @@ class ConnectReaderAnswersTest {
                 .contains(new Lsn(500));
     }
 
-    /** What would break: a login page in front of it counts for "no connectors", alerts end, and people deploy what is there. */
+    /** A proxy's login page must not count as a worker without connectors, which would resolve alerts. */
     @ParameterizedTest
     @CsvSource({"302,''", "200,''", "200,null", "200,[]"})
     void aResponseFromAnotherServiceIsNotTreatedAsEmpty(int status, String body) {
@@ -150,7 +150,7 @@ class ConnectReaderAnswersTest {
                 .hasValueSatisfying(why -> assertThat(why).endsWith("(HTTP 409): a rebalance is under way"));
     }
 
-    /** What would break: one sample that never ends, and a monitor that is silent from then on. */
+    /** A sample that never ends would silence the monitor. */
     @Test
     @Tag("ci")
     void aWorkerThatFreezesInTheMiddleOfItsAnswerIsGivenUp() {
@@ -164,7 +164,7 @@ class ConnectReaderAnswersTest {
                 .hasValueSatisfying(why -> assertThat(why).contains("does not answer"));
     }
 
-    /** What would break: a repair that is begun while the cluster rebalances fails, though the cluster would have answered. */
+    /** A rebalancing cluster responds slowly, which must not fail a repair. */
     @Test
     void aSlowResponseIsAwaitedUntilTheTimeout() {
         answer(exchange -> {
@@ -184,7 +184,7 @@ class ConnectReaderAnswersTest {
                 .isPresent();
     }
 
-    /** What would break: with many connectors a sample takes a minute, just when Kafka is down. */
+    /** One timeout per connector would slow every sample during a Kafka outage. */
     @Test
     @Tag("ci")
     void aSilentKafkaIsWaitedForOnceAndNotForEachConnector() {
@@ -208,7 +208,7 @@ class ConnectReaderAnswersTest {
                 .allSatisfy(one -> assertThat(one.offset().reason()).isPresent());
     }
 
-    /** What would break: with many connectors a sample takes a minute, and nobody looks at the databases meanwhile. */
+    /** Reading all offsets in one sample would delay the sampling of the databases. */
     @Test
     @Tag("ci")
     void offsetsOfASlowWorkerAreReadInTurn() {

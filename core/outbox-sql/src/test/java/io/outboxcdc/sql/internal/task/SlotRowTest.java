@@ -7,7 +7,7 @@ import java.util.Optional;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a new shard overtakes the events of a former slot, or waits for it forever. */
+/** Decides when a former slot is drained, so that a new shard neither overtakes its events nor waits forever. */
 class SlotRowTest {
     private static final long CUTOVER = 100;
     private static final Optional<Long> LOST = Optional.empty();

@@ -17,7 +17,7 @@ import static io.outboxcdc.health.internal.state.SampleBuilder.NOW;
 import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: somebody is called for heartbeats that nobody has asked for, or not for those that are missing. */
+/** Tracks heartbeats and dead letters across samples and restarts, and expects heartbeats only where they are enabled. */
 class KafkaHistoryTest {
 
     private static final Instant LATER = NOW.plusSeconds(600);
@@ -49,7 +49,7 @@ class KafkaHistoryTest {
                 .isEqualTo(600);
     }
 
-    /** What would break: the alert is told as over while Kafka is still away, and again a minute later. */
+    /** The alert would otherwise resolve during the outage, and fire again a minute later. */
     @Test
     void theHeartbeatAgeSurvivesARestartWhileKafkaIsUnavailable() {
         KafkaHistory killed = new KafkaHistory();
@@ -82,7 +82,7 @@ class KafkaHistoryTest {
         return healthy().config(Map.of("heartbeat.interval.ms", "5000"));
     }
 
-    /** What would break: after a restart the alert goes on for too long, and the next dead letter is nobody's news. */
+    /** An alert that lasted longer after a restart would hide the next dead letter. */
     @Test
     void deadLettersFromBeforeTheFirstSampleAreRecentForTenMinutes() {
         KafkaHistory watch = new KafkaHistory();

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a restart makes old dead letters new, or a row that waited long is no news when it becomes one. */
+/** Dates dead letters, so that old ones are not new after a restart, and a new letter for an old row is reported. */
 class DeadLettersTest {
 
     private static final Instant CAME = Instant.parse("2026-01-01T14:17:00Z");

@@ -13,7 +13,7 @@ class HeartbeatsTest {
 
     private final Heartbeats heartbeats = new Heartbeats();
 
-    /** What would break: after a clock that ran ahead, heartbeats that no longer come are missed by nobody. */
+    /** A timestamp from a fast clock must not hide that heartbeats have stopped. */
     @Test
     void theLastRecordCountsAlsoWhenAnEarlierOneHasALaterTime() {
         add(0, "{\"ts_ms\": 7200000}");

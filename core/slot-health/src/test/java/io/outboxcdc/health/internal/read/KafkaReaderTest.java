@@ -35,7 +35,7 @@ class KafkaReaderTest {
         }
     };
 
-    /** What would break: a broker that starts again tells of its topics one by one, and old dead letters are news. */
+    /** A restarting broker reveals its topics one by one, which must not make old dead letters look new. */
     @Test
     void readingResumesAfterTheDeadLetterTopicWasUnavailable() {
         add(HEARTBEATS);
@@ -52,7 +52,7 @@ class KafkaReaderTest {
         }
     }
 
-    /** What would break: the password of a connector lies in the monitor's state file. */
+    /** The settings go to the state file, which must not contain a connector's password. */
     @Test
     void onlySettingsThatNameTopicsAreKept() {
         Map<String, String> naming = Map.of(

@@ -4,7 +4,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a reader whose clock is wrong is said to hang, or hangs and nobody sees it. */
+/** Measures the age of a replication client's reply on the monitor's clock, because the client's may be wrong. */
 class RepliesTest {
 
     private static final long SECOND = 1_000_000_000;

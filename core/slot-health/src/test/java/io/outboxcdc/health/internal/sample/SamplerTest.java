@@ -25,7 +25,7 @@ import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: one database that cannot be read blinds the monitor for all. */
+/** A source that cannot be read affects only its own part of a sample. */
 class SamplerTest {
 
     private final Driver driver = new FailingDriver();
@@ -79,7 +79,7 @@ class SamplerTest {
         }
     }
 
-    /** What would break: rules for Prometheus about what is not measured are silent. */
+    /** A Prometheus rule cannot fire on a metric that is absent. */
     @Test
     void aMissingConnectorIsKnownToHaveNothingInKafka() {
         Snapshot.ClusterStatus cluster = new Snapshot.ClusterStatus(

@@ -14,7 +14,7 @@ import static io.outboxcdc.health.internal.state.SampleBuilder.NOW;
 import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: after a failover that was meant, everybody is called again for the server that has been right for weeks. */
+/** Tracks a server's identity and timeline through failovers and restores. */
 class ServerTrackTest {
 
     @Test
@@ -33,7 +33,7 @@ class ServerTrackTest {
         assertThat(take(next, "7000")).isPresent();
     }
 
-    /** What would break: the alert goes on after a restore of a dump was mended as documented, and hides what comes later. */
+    /** The alert must resolve after the documented repair of a restored dump, or it would hide later faults. */
     @Test
     void aServerOnWhichASlotWasRegisteredSinceTheChangeIsTheOneToExpect() {
         ServerTrack server = track(Optional.empty());
@@ -64,7 +64,6 @@ class ServerTrackTest {
         assertThat(server.heads().points()).hasSize(1);
     }
 
-    /** What would break: after a failover without any loss somebody is called, or after one with a loss nobody. */
     @Test
     void aPromotionIsShownOnceAndOnlyByTheServerThatWasPromoted() {
         ServerTrack server = track(Optional.empty());
@@ -90,7 +89,7 @@ class ServerTrackTest {
                 .isEmpty();
     }
 
-    /** What would break: a copy of the disk catches up within a sample, and what it writes up to the old offset is skipped in silence. */
+    /** A restored disk can pass the old offset within one sample, and the connector would skip the WAL before it. */
     @Test
     void aRestartAtAnEarlierWalPositionIsARestore() {
         ServerTrack server = track(Optional.empty());

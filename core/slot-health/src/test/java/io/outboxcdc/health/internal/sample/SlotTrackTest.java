@@ -27,7 +27,7 @@ import static io.outboxcdc.health.internal.state.SampleBuilder.NOW;
 import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: who is called for lost events is told that it is over, when only nobody can tell. */
+/** Detects gaps between a slot and its connector's offset, and keeps them open until there is evidence of a repair. */
 class SlotTrackTest {
 
     private static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -53,7 +53,7 @@ class SlotTrackTest {
         assertThat(gap(healthy())).isZero();
     }
 
-    /** What would break: in the middle of the repair people are told to start the connector, and the events are lost for good. */
+    /** Advice to start the connector in the middle of a repair would make the loss permanent. */
     @Test
     void aGapIsNotClosedByDeletingTheOffsetThatShowsIt() {
         assertThat(gap(healthy().offsetAgainstHead(-7))).isEqualTo(7);
@@ -86,7 +86,7 @@ class SlotTrackTest {
         assertThat(ahead.measures().offsetAheadBytes()).isEqualTo(7);
     }
 
-    /** What would break: after a crash of the whole machine somebody is called for events that were all delivered. */
+    /** A crash of the whole machine must not raise an alert for delivered events. */
     @Test
     void aSlotThatMovedWhileNoMonitorLookedCanHaveBeenMovedByItsConnector() {
         assertThat(gapAfterARestart(Duration.ofMinutes(10))).isEmpty();
@@ -110,7 +110,7 @@ class SlotTrackTest {
         return slot.remember(now, found.server().value(), found.slot(), Optional.empty());
     }
 
-    /** What would break: whoever follows the advice makes the loss final. */
+    /** Following that advice would make the loss permanent. */
     @Test
     void startingAConnectorWithAGapIsNotAdvisedWhileConnectIsUnavailable() {
         take(healthy().inactive().offsetAgainstHead(-7));
@@ -142,7 +142,7 @@ class SlotTrackTest {
                 .isZero();
     }
 
-    /** What would break: the new primary writes past the old position in a moment, and nobody hears of the events before it. */
+    /** The new primary soon writes past the old position, which hides the skipped events. */
     @Test
     void walThatAPromotedServerWroteBeforeTheConnectorsPositionCountsAsSkipped() {
         storedAt(NOW, 1000);
@@ -177,7 +177,6 @@ class SlotTrackTest {
         assertThat(skipped(healthy().connectDown("refused"))).isPresent();
     }
 
-    /** What would break: the connector goes on behind events that it has never got, and all seems well. */
     @Test
     void anAdvancedOffsetSkipsTheWalWrittenSinceTheConnectorDisconnected() {
         assertThat(skipped(stopped().offsetAgainstHead(-5 * MB)))
@@ -190,7 +189,6 @@ class SlotTrackTest {
         assertThat(skipped(stopped().noOffset())).as("it was deleted").isEmpty();
     }
 
-    /** What would break: after a restore the page says "start the connector", as soon as the server has written past its old offset. */
     @Test
     void walBeforeAnOffsetThatWasAheadStaysSkippedAfterTheServerPassesIt() {
         assertThat(skipped(healthy().offsetAgainstHead(3 * MB))).contains(3 * MB);

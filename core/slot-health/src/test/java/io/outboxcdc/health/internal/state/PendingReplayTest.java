@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;
 
-/** What would break: upkeep removes events that nobody has had; or it stands still although none is missing. */
+/** Decides when the monitor records a pending replay, which suspends retention. */
 class PendingReplayTest {
 
     private static final long GAP = 3_000_000;

@@ -10,7 +10,7 @@ import static io.outboxcdc.health.internal.state.SampleBuilder.MB;
 import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** When a reader that confirms nothing only waits for the server. What would break: a start throws the server's work away. */
+/** Recognizes that a client is only waiting for the server to decode. A restart would discard that work. */
 class SlotFactsTest {
 
     private static final Optional<Lsn> NOT_KNOWN = Optional.empty();

@@ -49,7 +49,7 @@ class SlotMemoryTest {
                 .isEqualTo(LATER);
     }
 
-    /** What would break: a connector that has just come back is called stuck, and in an emergency started again. */
+    /** It would otherwise be reported as stalled, and might be restarted. */
     @Test
     void inactiveTimeDoesNotCountAgainstAReconnectedConnector() {
         Instant back = LATER.plusSeconds(60);
@@ -66,7 +66,7 @@ class SlotMemoryTest {
         assertThat(returned.progressed()).as("that a restart did not end").isEqualTo(NOW);
     }
 
-    /** What would break: a standstill would be seen only when the clock is where it was before. */
+    /** A stall would otherwise go unnoticed until the clock had caught up. */
     @Test
     void progressOfAClockThatWasSetBackIsProgressNow() {
         SlotMemory first = remember(SlotMemory.begin(LATER), LATER, healthy().unconfirmed(MB), Optional.empty());
@@ -104,7 +104,7 @@ class SlotMemoryTest {
         assertThat(past.publicationMadeAnew()).isEmpty();
     }
 
-    /** What would break: after a failover or a restore everybody is called for a publication that nobody has touched. */
+    /** A different OID there does not mean that the publication was recreated. */
     @Test
     void onAnotherServerOrAfterARestoreAPublicationHasAnotherNumber() {
         SlotMemory before = remember(SlotMemory.begin(NOW), NOW, healthy().unconfirmed(MB), Optional.empty());
@@ -154,7 +154,7 @@ class SlotMemoryTest {
         assertThat(after.mismatch().flatMap(Mismatch::gap).map(Gap::bytes)).contains(MB);
     }
 
-    /** What would break: while Kafka Connect is silent, people are told to start the connector, which makes the loss final. */
+    /** While Connect is unavailable, advice to start the connector would make the loss permanent. */
     @Test
     void aSlotThatMovesWithoutAConnectorIsBeyondItsConnectorsOffset() {
         SlotMemory idle =
@@ -186,7 +186,7 @@ class SlotMemoryTest {
         assertThat(gone.lastActive()).contains(NOW);
     }
 
-    /** What would break: a connector whose offset was deleted makes the missing slot itself, and the alert of the missing one ends. */
+    /** A connector without an offset creates the missing slot itself, which must not resolve the alert. */
     @Test
     void aSlotThatIsCreatedInPlaceOfAMissingOneLeavesAGapUntilItIsRegistered() {
         SlotMemory seen = remember(SlotMemory.begin(NOW), NOW, healthy().registered(9 * MB), Optional.empty());
@@ -222,7 +222,7 @@ class SlotMemoryTest {
         assertThat(moved.registered(14 * MB).build().mismatch().gap()).isPresent();
     }
 
-    /** What would break: a script that resets a connector takes two seconds, loses events, and nobody is told. */
+    /** A script can reset a connector in two seconds, and lose events. */
     @Test
     void aSlotThatWasReplacedBetweenTwoSamplesLeavesAGapToo() {
         SlotMemory seen = remember(

@@ -17,7 +17,7 @@ import static io.outboxcdc.health.internal.state.SampleBuilder.NOW;
 import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a person is sent to the wrong part of the pipeline, or to none. */
+/** The state, cause and advice for each combination of facts about a slot. */
 class StateDecisionTest {
 
     private static final StateDecision DECISION = new StateDecision(Thresholds.USUAL);
@@ -217,7 +217,7 @@ class StateDecisionTest {
                 madeAnew());
     }
 
-    /** What would break: a second person on call stops the connector that the first one has just got going. */
+    /** The advice must not make a second operator stop the connector that the first has just recovered. */
     @Test
     void aRecreatedSlotMayBeARecoveryInProgress() {
         assertThat(DECISION.of(madeAnew().build()).next())
@@ -230,7 +230,6 @@ class StateDecisionTest {
         return healthy().after(Optional.of(new Mismatch(Optional.of(gap), Optional.empty(), false, Optional.empty())));
     }
 
-    /** What would break: a slot is lost while people look at its publication only. */
     @Test
     void aBrokenPublicationDoesNotHideAnInactiveSlot() {
         StateFinding unread = DECISION.of(healthy()

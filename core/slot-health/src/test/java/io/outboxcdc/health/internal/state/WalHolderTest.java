@@ -14,7 +14,7 @@ import static io.outboxcdc.health.internal.state.SampleBuilder.MB;
 import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a healthy connector is mended, and the disk gets full meanwhile. */
+/** Names what retains the most WAL, so that a healthy connector is not blamed. */
 class WalHolderTest {
 
     static Stream<Arguments> holders() {

@@ -50,7 +50,6 @@ class WalRatePropertyTest {
         assertThat(WalRate.expected(heads, LONG_STALL)).isCloseTo((double) rate, within(rate * 0.001));
     }
 
-    /** What would break: a page for a disk that is not filling up. */
     @Property
     void aBulkLoadThatIsOverDoesNotGrow(
             @ForAll @IntRange(min = 5, max = 60) int seconds, @ForAll @IntRange(min = 30, max = 3000) int ago) {
@@ -63,7 +62,6 @@ class WalRatePropertyTest {
         assertThat(WalRate.expected(heads, LONG_STALL)).isLessThan(2.0 * MB);
     }
 
-    /** What would break: the forecast is gone for a moment, again and again. */
     @Property
     void samplesThatAreNotQuiteOnTimeLeaveNoGap(@ForAll @Size(60) List<@IntRange(max = 200) Integer> late) {
         TimeSeries heads = new TimeSeries(Long.MAX_VALUE / 2);
@@ -77,7 +75,6 @@ class WalRatePropertyTest {
         }
     }
 
-    /** What would break: no forecast until the clock has come up to where it was. */
     @Example
     void aClockThatIsSetBackByAnHourCostsAnHourOfSamplesAndNoMore() {
         TimeSeries heads = new TimeSeries(Long.MAX_VALUE / 2);

@@ -9,7 +9,10 @@ import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: a restart under Debezium 3.6 repeats the last row, or leaves out the rest of a COPY. */
+/**
+ * Counts the rows that share an LSN, so that a restart under Debezium 3.6 neither duplicates the last row nor skips
+ * the rest of a COPY.
+ */
 class LsnTallyTest {
 
     private static final String ROW = "outbox.public.outbox.Envelope";

@@ -12,7 +12,7 @@ import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: after a restart a record is left out that nobody has got, or one comes twice. */
+/** Derives from an offset where to resume, so that a restart neither skips nor duplicates a record. */
 class ResumePointTest {
 
     private static final long LAST_COMMIT = 500;
