@@ -24,4 +24,8 @@ enum Figure {
     Figure(String title) {
         this.title = title;
     }
+
+    boolean isPercentile() {
+        return this == P50_MS || this == P99_MS;
+    }
 }

@@ -22,7 +22,7 @@ final class Latency {
     private Latency() {}
 
     /** Measures the latency and, if {@code cluster} is given, the load on its brokers. */
-    static Map<Figure, Double> measure(
+    static Measurement measure(
             Trial trial, Scenario scenario, int seconds, ExecutorService threads, Optional<BenchCluster> cluster)
             throws SQLException, InterruptedException, ExecutionException {
         // The contender is streaming once its backlog has arrived.
@@ -34,14 +34,14 @@ final class Latency {
             return time(trial, scenario, perSecond, events, threads);
         }
         try (ClusterCost cost = new ClusterCost(cluster.get(), scenario.shape)) {
-            Map<Figure, Double> figures = new EnumMap<>(time(trial, scenario, perSecond, events, threads));
+            Measurement timed = time(trial, scenario, perSecond, events, threads);
+            Map<Figure, Double> figures = new EnumMap<>(timed.figures());
             figures.putAll(cost.after(events));
-            return figures;
+            return new Measurement(figures, timed.latencies());
         }
     }
 
-    private static Map<Figure, Double> time(
-            Trial trial, Scenario scenario, int perSecond, int events, ExecutorService threads)
+    private static Measurement time(Trial trial, Scenario scenario, int perSecond, int events, ExecutorService threads)
             throws SQLException, InterruptedException, ExecutionException {
         long[] committed = new long[events];
         long[] received = new long[events];
@@ -56,17 +56,18 @@ final class Latency {
         for (Future<Long> writer : writers) {
             elapsed = Math.max(elapsed, writer.get());
         }
-        double[] millis = IntStream.range(perSecond, events)
-                .mapToDouble(id -> Math.max(0, received[id] - committed[id]) / 1e6)
-                .sorted()
-                .toArray();
-        return Map.of(
-                Figure.P50_MS,
-                millis[millis.length / 2],
-                Figure.P99_MS,
-                millis[millis.length * 99 / 100],
-                Figure.WRITTEN_PER_SECOND,
-                events * 1e9 / elapsed);
+        List<Double> millis = IntStream.range(perSecond, events)
+                .mapToObj(id -> Math.max(0, received[id] - committed[id]) / 1e6)
+                .toList();
+        Map<Figure, Double> figures = new EnumMap<>(percentiles(millis));
+        figures.put(Figure.WRITTEN_PER_SECOND, events * 1e9 / elapsed);
+        return new Measurement(figures, millis);
+    }
+
+    static Map<Figure, Double> percentiles(List<Double> millis) {
+        List<Double> sorted = millis.stream().sorted().toList();
+        return Map.of(Figure.P50_MS, sorted.get(sorted.size() / 2), Figure.P99_MS, sorted.get((int)
+                (sorted.size() * 99L / 100)));
     }
 
     /**

@@ -173,17 +173,21 @@ public final class PipelineBenchmark {
         }
         for (int round = 0; !plan.order(scenario, round).isEmpty(); round++) {
             for (Publisher publisher : plan.order(scenario, round)) {
-                add(scenario, round, publisher.toString(), measure(scenario, publisher, plan.seconds()));
+                add(
+                        scenario,
+                        round,
+                        publisher.toString(),
+                        measure(scenario, publisher, plan.secondsOf(scenario, publisher)));
             }
         }
     }
 
-    private Map<Figure, Double> measure(Scenario scenario, Publisher publisher, int latencySeconds)
+    private Measurement measure(Scenario scenario, Publisher publisher, int latencySeconds)
             throws SQLException, InterruptedException, ExecutionException, IOException {
         try (Trial trial = testbed.start(publisher, scenario, plan.events(scenario))) {
             return switch (scenario.kind) {
-                case DRAIN -> Drain.measure(trial, testbed.cluster());
-                case MEMORY -> LiveHeap.peakOfDrain(trial, threads);
+                case DRAIN -> new Measurement(Drain.measure(trial, testbed.cluster()));
+                case MEMORY -> new Measurement(LiveHeap.peakOfDrain(trial, threads));
                 case LATENCY ->
                     Latency.measure(
                             trial,
@@ -193,8 +197,9 @@ public final class PipelineBenchmark {
                             publisher == Publisher.RELAY || publisher == Publisher.RAW_SLOT
                                     ? Optional.empty()
                                     : Optional.of(testbed.cluster()));
-                case IDLE -> Idle.measure(trial, Duration.ofSeconds(plan.shortSeconds()));
-                case HELD -> new HeldAggregate(trial, testbed.connect(), progress).measure(plan.held());
+                case IDLE -> new Measurement(Idle.measure(trial, Duration.ofSeconds(plan.shortSeconds())));
+                case HELD ->
+                    new Measurement(new HeldAggregate(trial, testbed.connect(), progress).measure(plan.held()));
                 case WRITER -> throw new IllegalArgumentException("The writer scenario has no publisher.");
             };
         }
@@ -206,20 +211,24 @@ public final class PipelineBenchmark {
         for (int round = 0; round < plan.roundsOf(Scenario.WRITER, false); round++) {
             for (Map.Entry<String, Double> table : WriterCost.measure(testbed.database(), plan.shortSeconds(), threads)
                     .entrySet()) {
-                add(Scenario.WRITER, round, table.getKey(), Map.of(Figure.INSERTS_PER_SECOND, table.getValue()));
+                add(
+                        Scenario.WRITER,
+                        round,
+                        table.getKey(),
+                        new Measurement(Map.of(Figure.INSERTS_PER_SECOND, table.getValue())));
             }
         }
     }
 
-    private void add(Scenario scenario, int round, String contender, Map<Figure, Double> figures) {
-        report.add(scenario, contender, figures);
+    private void add(Scenario scenario, int round, String contender, Measurement measured) {
+        report.add(scenario, contender, measured);
         save.accept(report);
-        show(scenario + " round " + (round + 1), contender, figures);
+        show(scenario + " round " + (round + 1), contender, measured);
     }
 
-    private void show(String step, Object contender, Map<Figure, Double> figures) {
+    private void show(String step, Object contender, Measurement measured) {
         progress.accept(step + ", " + contender + ": "
-                + new TreeMap<>(figures)
+                + new TreeMap<>(measured.figures())
                         .entrySet().stream()
                                 .map(figure -> PipelineReport.number(figure.getValue()) + " " + figure.getKey().title)
                                 .collect(Collectors.joining("; ")));

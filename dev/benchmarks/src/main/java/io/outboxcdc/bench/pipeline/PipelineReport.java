@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -23,7 +22,7 @@ public final class PipelineReport {
     private static final String ROW = "%-68s %9s %9s %9s %6s%n";
 
     private final Plan plan;
-    private final Map<Group, Map<String, List<Double>>> samples =
+    private final Map<Group, Map<String, Series>> samples =
             new TreeMap<>(Comparator.comparing(Group::scenario).thenComparing(Group::figure));
 
     private record Group(Scenario scenario, Figure figure) {
@@ -37,28 +36,30 @@ public final class PipelineReport {
         this.plan = plan;
     }
 
-    void add(Scenario scenario, String contender, Map<Figure, Double> figures) {
-        figures.forEach(
-                (figure, value) -> samples.computeIfAbsent(new Group(scenario, figure), unused -> new LinkedHashMap<>())
-                        .computeIfAbsent(contender, unused -> new ArrayList<>())
-                        .add(value));
+    void add(Scenario scenario, String contender, Measurement measured) {
+        for (Figure figure : measured.figures().keySet()) {
+            samples.computeIfAbsent(new Group(scenario, figure), unused -> new LinkedHashMap<>())
+                    .computeIfAbsent(contender, unused -> new Series(figure))
+                    .add(measured);
+        }
     }
 
     public String text() {
         StringBuilder text = new StringBuilder();
         samples.forEach((group, contenders) -> {
-            text.append(ROW.formatted(group.scenario + ": " + group.figure.title, "median", "min", "max", "ratio"));
-            contenders.forEach((contender, values) -> text.append(ROW.formatted(
+            String summary = group.figure.isPercentile() ? "pooled" : "median";
+            text.append(ROW.formatted(group.scenario + ": " + group.figure.title, summary, "min", "max", "ratio"));
+            contenders.forEach((contender, series) -> text.append(ROW.formatted(
                     "  " + contender,
-                    number(median(values)),
-                    number(Collections.min(values)),
-                    number(Collections.max(values)),
-                    ratio(values, contenders.get(group.baseline()))
+                    number(series.value()),
+                    number(Collections.min(series.rounds())),
+                    number(Collections.max(series.rounds())),
+                    ratio(series, contenders.get(group.baseline()))
                             .map(ratio -> String.format(Locale.ROOT, "%.2f", ratio))
                             .orElse("-"))));
         });
         return text
-                + "Rounds: up to %s, or %s without a target. Ratios compare medians with %s, or with %s for the writer.%n"
+                + "Rounds: up to %s, or %s without a target. Ratios compare the first column with %s, or with %s for the writer.%n"
                         .formatted(plan.rounds(), plan.otherRounds(), Publisher.STOCK_TUNED, WriterCost.BARE);
     }
 
@@ -74,16 +75,19 @@ public final class PipelineReport {
                 .put("held_events", plan.held())
                 .put("backlog_events", plan.backlog());
         ArrayNode results = report.putArray("results");
-        samples.forEach((group, contenders) -> contenders.forEach((contender, values) -> {
+        samples.forEach((group, contenders) -> contenders.forEach((contender, series) -> {
             ObjectNode result = results.addObject()
                     .put("scenario", group.scenario.toString())
                     .put("figure", group.figure.name().toLowerCase(Locale.ROOT))
                     .put("contender", contender)
-                    .put("median", median(values))
-                    .put("min", Collections.min(values))
-                    .put("max", Collections.max(values))
-                    .putPOJO("samples", values);
-            ratio(values, contenders.get(group.baseline()))
+                    .put("median", median(series.rounds()))
+                    .put("min", Collections.min(series.rounds()))
+                    .put("max", Collections.max(series.rounds()))
+                    .putPOJO("samples", series.rounds());
+            if (group.figure.isPercentile()) {
+                result.put("pooled", series.value()).put("pooled_events", series.pooledEvents());
+            }
+            ratio(series, contenders.get(group.baseline()))
                     .ifPresent(ratio -> result.put("baseline", group.baseline()).put("ratio", ratio));
         }));
         mapper.writerWithDefaultPrettyPrinter().writeValue(file.toFile(), report);
@@ -93,9 +97,9 @@ public final class PipelineReport {
         return String.format(Locale.ROOT, value < 100 ? "%.1f" : "%,.0f", value);
     }
 
-    private static Optional<Double> ratio(List<Double> values, @Nullable List<Double> baseline) {
+    private static Optional<Double> ratio(Series series, @Nullable Series baseline) {
         return Optional.ofNullable(baseline)
-                .map(base -> median(values) / median(base))
+                .map(base -> series.value() / base.value())
                 .filter(Double::isFinite);
     }
 

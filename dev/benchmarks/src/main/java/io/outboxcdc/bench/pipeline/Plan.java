@@ -13,8 +13,8 @@ import java.util.TreeSet;
  * @param otherRounds replaces {@code rounds} for figures that have no target
  * @param maxRounds limits the rounds of single scenarios
  * @param backlog events in a backlog of small payloads
- * @param seconds length of a latency trial
- * @param quick whether to shorten the warm-up and the held scenario
+ * @param seconds minimum length of a latency trial
+ * @param quick whether to shorten the warm-up, the latency trials and the held scenario
  */
 public record Plan(
         Set<Scenario> scenarios,
@@ -25,6 +25,20 @@ public record Plan(
         int backlog,
         int seconds,
         boolean quick) {
+
+    /** With fewer events, a single pause of the garbage collector decides a p99. */
+    private static final int POOLED_EVENTS = 20_000;
+
+    /** The length of a latency trial, so that a contender's rounds together measure {@link #POOLED_EVENTS}. */
+    int secondsOf(Scenario scenario, Publisher publisher) {
+        // At ten events per second, that would take half an hour for each contender.
+        if (quick || scenario == Scenario.LATENCY_10) {
+            return seconds;
+        }
+        double eventsPerRound = (double) POOLED_EVENTS / roundsOf(scenario, scenario.hasTarget(publisher));
+        int eventsPerSecond = scenario.transactionsPerSecond() * scenario.rowsPerTransaction;
+        return Math.max(seconds, (int) Math.ceil(eventsPerRound / eventsPerSecond));
+    }
 
     /** Events that wait for one dead letter. */
     int held() {

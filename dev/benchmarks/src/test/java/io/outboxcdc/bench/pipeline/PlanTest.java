@@ -63,6 +63,16 @@ class PlanTest {
     }
 
     @Test
+    void theRoundsOfEachContenderAddUpTo20000Events() {
+        Plan plan = plan(5, 1, Map.of(Scenario.LATENCY_2000, 3));
+
+        assertThat(plan.secondsOf(Scenario.LATENCY_200, Publisher.OURS)).isEqualTo(20);
+        assertThat(plan.secondsOf(Scenario.LATENCY_200, Publisher.STOCK_DEFAULT))
+                .isEqualTo(100);
+        assertThat(plan.secondsOf(Scenario.LATENCY_2000, Publisher.OURS)).isEqualTo(4);
+    }
+
+    @Test
     void aContenderOutsideItsScenariosMeasuresNothing() {
         assertThat(planOfRelay(Scenario.HELD).measuresAnything()).isFalse();
         assertThat(planOfRelay(Scenario.WRITER).measuresAnything()).isTrue();

@@ -88,7 +88,9 @@ final class BenchPipelineCommand implements Callable<Integer> {
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            description = "Length of a latency trial (default: 30, or 2 with --quick).")
+            description =
+                    "Length of a latency trial (default: 30, or 2 with --quick). Except with --quick and in latency-10,"
+                            + " trials are extended until each contender's rounds add up to 20,000 events.")
     private @Nullable Integer seconds;
 
     @Option(names = "--work-folder", paramLabel = "DIR", description = "Keep data and logs here.")
