@@ -77,6 +77,12 @@ class SupportedVersionsIT {
         theConnectorResumesInsideATransaction("3.7.2", Releases.CURRENT);
     }
 
+    @Test
+    @Tag("full")
+    void theArchiveRunsOnTheNewestConnect() throws Exception {
+        theConnectorResumesInsideATransaction("4.4.0", Releases.CURRENT);
+    }
+
     @ParameterizedTest(name = "Connect {0}, Debezium {1}")
     @Tag("full")
     @CsvSource({

@@ -52,7 +52,7 @@ class UpstreamFieldsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"3.7.2", "3.8.1", "3.9.2", "4.0.2", "4.1.1", "4.2.2", "4.3.1"})
+    @ValueSource(strings = {"3.7.2", "3.8.1", "3.9.2", "4.0.2", "4.1.1", "4.2.2", "4.3.1", "4.4.0"})
     void connectHasEveryField(String version) throws Exception {
         Set<ConnectField> fields = EnumSet.allOf(ConnectField.class);
         if (version.compareTo("4.1") < 0) {

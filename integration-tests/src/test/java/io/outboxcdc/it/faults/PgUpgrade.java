@@ -40,7 +40,8 @@ record PgUpgrade(Path oldPrograms, Path newPrograms) {
                         "PGDATANEW", newData.toString()));
     }
 
-    private static Path programs(PostgresVersion version) {
+    /** Skips the test unless this version is installed. */
+    static Path programs(PostgresVersion version) {
         Path folder = Path.of(PROGRAMS.replace("%s", version.name().substring("PG".length())));
         assumeTrue(
                 Files.isExecutable(folder.resolve("pg_upgrade")),

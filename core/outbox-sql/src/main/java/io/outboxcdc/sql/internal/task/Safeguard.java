@@ -4,10 +4,10 @@ package io.outboxcdc.sql.internal.task;
 public enum Safeguard {
     OUTPUT_GUARD(
             "an event that a converter or a later transform rejects fails the task instead of becoming a dead letter",
-            "Use Apache Kafka Connect 3.7 to 4.3, and load the connector and the router from one copy of the plugin."),
+            "Use Apache Kafka Connect 3.7 to 4.4, and load the connector and the router from one copy of the plugin."),
     OUTAGE_WAIT(
             "an outage of the schema registry or the database can fail the task instead of delaying it",
-            "Use Apache Kafka Connect 3.7 to 4.3."),
+            "Use Apache Kafka Connect 3.7 to 4.4."),
     GAP_DETECTION(
             "the task resumes at a slot that is past its offset, without reporting a gap",
             "Use Debezium 3.4 or later with lsn.flush.mode=connector and the default offset.mismatch.strategy."),
