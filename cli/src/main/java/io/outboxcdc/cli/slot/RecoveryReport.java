@@ -7,8 +7,8 @@ import io.outboxcdc.cli.console.TerminalText;
 import io.outboxcdc.cli.report.VerifyReport;
 import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.operations.checkpoint.Checkpoints;
+import io.outboxcdc.operations.internal.selection.OlderRows;
 import io.outboxcdc.operations.replay.Skipped;
-import io.outboxcdc.operations.slot.OlderRows;
 import io.outboxcdc.operations.slot.RecoveryFacts;
 import io.outboxcdc.operations.slot.RecoveryPlan;
 import io.outboxcdc.operations.slot.RecoveryPlanner;
@@ -66,6 +66,8 @@ record RecoveryReport(CommandOutput output) {
             output.put("removed", rehearsal.removed().delivered());
             output.put("possibly_removed", rehearsal.removed().uncertain());
             output.put("skipped", Skipped.counts(rehearsal.skipped()));
+            output.put("not_replayed", rehearsal.account().skipped());
+            output.put("reused_ids", rehearsal.account().reused().ranges());
             output.put("other_slots", rehearsal.otherSlots());
             output.put("possible_losses", plan.losses());
         });

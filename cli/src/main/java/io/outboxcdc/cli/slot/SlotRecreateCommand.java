@@ -4,7 +4,7 @@ import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.ProgressLog;
-import io.outboxcdc.operations.slot.RecoveryKafka;
+import io.outboxcdc.operations.internal.selection.RecoveryKafka;
 import io.outboxcdc.operations.slot.SlotOperation;
 import io.outboxcdc.operations.table.OutboxTables;
 import org.jspecify.annotations.Nullable;

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The text output of the slot commands. */
 record SlotReport(PrintWriter out, String name, boolean debeziumServer) {
@@ -101,6 +102,12 @@ record SlotReport(PrintWriter out, String name, boolean debeziumServer) {
             out.println("  " + Words.count(rehearsal.removed().uncertain(), "row")
                     + " may have been delivered and then removed from Kafka; --removed-records decides about them.");
         }
+        if (!rehearsal.account().skipped().isEmpty()) {
+            out.println(rehearsal.account().skipped().entrySet().stream()
+                    .map(reason -> reason.getKey() + " " + reason.getValue())
+                    .collect(Collectors.joining(", ", "  Compared and not replayed: ", ".")));
+        }
+        rehearsal.account().reused().message().ifPresent(message -> out.println("  " + TerminalText.line(message)));
         rehearsal.skipped().forEach(group -> out.println("  " + TerminalText.line(group.message())));
         if (!rehearsal.otherSlots().isEmpty()) {
             out.println("  " + OtherSlots.warning(rehearsal.otherSlots(), false));

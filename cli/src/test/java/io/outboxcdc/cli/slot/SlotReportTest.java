@@ -1,13 +1,14 @@
 package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.operations.internal.selection.Account;
+import io.outboxcdc.operations.internal.selection.RemovedCounts;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.SideEffects;
 import io.outboxcdc.operations.replay.Skipped;
 import io.outboxcdc.operations.replay.WalEstimate;
 import io.outboxcdc.operations.slot.Loss;
 import io.outboxcdc.operations.slot.Rehearsal;
-import io.outboxcdc.operations.slot.RemovedRecords;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotOperation;
 import org.junit.jupiter.api.Test;
@@ -62,14 +63,15 @@ class SlotReportTest {
                 1,
                 0,
                 true,
-                new RemovedRecords.Counts(1, 1),
+                new RemovedCounts(1, 1),
                 List.of(new Skipped(Skipped.Reason.HELD, 1, List.of("8"))),
                 Optional.empty(),
                 Optional.of(new Rehearsal.Reinsertion(
                         List.of(new ReplayQueue.Refusal("7", "a check")),
                         new SideEffects(List.of(), List.of()),
                         List.of(),
-                        new WalEstimate(9000, -1, 0))));
+                        new WalEstimate(9000, -1, 0))),
+                Account.empty());
 
         new SlotReport(new PrintWriter(text), "outbox")
                 .replay(one, Optional.of(List.of("orders")), Duration.ofSeconds(10));

@@ -7,7 +7,7 @@ import io.outboxcdc.health.internal.verdict.Health;
 import io.outboxcdc.operations.audit.Audit;
 import io.outboxcdc.operations.delivery.DeliveryRule;
 import io.outboxcdc.operations.delivery.Fact;
-import io.outboxcdc.operations.slot.RemovedRecords;
+import io.outboxcdc.operations.internal.selection.RemovedCounts;
 import io.outboxcdc.sql.SqlScripts;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -191,7 +191,7 @@ class AuditGuessIT extends AuditedDatabase {
         assertThat(stage().health()).isEqualTo(Health.NOT_MONITORED);
         assertThat(stage().detail()).contains("101 unverified", "outboxctl audit list");
         try (AuditedRecovery recovery = recovery()) {
-            assertThat(recovery.explainAbsences()).isEqualTo(new RemovedRecords.Counts(0, 0));
+            assertThat(recovery.explainAbsences()).isEqualTo(new RemovedCounts(0, 0));
         }
         kafka.publish("moved.order", write("order", 3));
         settle();
@@ -215,7 +215,7 @@ class AuditGuessIT extends AuditedDatabase {
 
         assertThat(stage().health()).isEqualTo(Health.HEALTHY);
         try (AuditedRecovery recovery = recovery()) {
-            assertThat(recovery.explainAbsences()).isEqualTo(new RemovedRecords.Counts(101, 0));
+            assertThat(recovery.explainAbsences()).isEqualTo(new RemovedCounts(101, 0));
         }
         expireAllRows();
         assertThat(database.query("SELECT id FROM outbox")).isEmpty();

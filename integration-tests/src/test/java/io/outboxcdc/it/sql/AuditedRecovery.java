@@ -3,26 +3,23 @@ package io.outboxcdc.it.sql;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.operations.ProgressLog;
-import io.outboxcdc.operations.slot.Incident;
+import io.outboxcdc.operations.internal.selection.AbsencePolicy;
+import io.outboxcdc.operations.internal.selection.Compared;
+import io.outboxcdc.operations.internal.selection.PriorEvidence;
+import io.outboxcdc.operations.internal.selection.RemovedCounts;
+import io.outboxcdc.operations.internal.selection.Selection;
 import io.outboxcdc.operations.slot.Loss;
-import io.outboxcdc.operations.slot.RecoveryKafka;
-import io.outboxcdc.operations.slot.RemovedRecords;
 import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.operations.slot.SlotOperation;
 import io.outboxcdc.operations.slot.SlotReplay;
 import io.outboxcdc.operations.table.OutboxTables;
-import io.outboxcdc.operations.topic.EventTopics;
 
-import java.io.PrintWriter;
-import java.io.Writer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 
 /** The steps of a recovery on an audited database, with topics in memory. */
 final class AuditedRecovery implements AutoCloseable {
@@ -32,7 +29,8 @@ final class AuditedRecovery implements AutoCloseable {
 
     private final DatabaseAddress address;
     private final Connection connection;
-    private final Incident incident;
+    private final Selection selection;
+    private final Compared compared;
     private final SlotReplay replay;
 
     /** Plans the recovery. */
@@ -42,25 +40,15 @@ final class AuditedRecovery implements AutoCloseable {
         this.address = address;
         connection = address.connect();
         replay = new SlotReplay(connection, "outbox", 0, tables, Recovery.WRITE_PAUSE);
-        incident = new Incident(
-                connection,
-                "outbox",
-                tables,
-                new RecoveryKafka(
-                        new Properties(),
-                        EventTopics.of(pipeline),
-                        new ProgressLog(new PrintWriter(Writer.nullWriter())),
-                        topics -> kafka),
-                Optional.empty(),
-                0);
-        incident.useCheckpoints("outbox");
-        replay.skip(incident);
+        selection = kafka.selection(connection, connector, PriorEvidence.CHECKPOINTS);
+        compared = selection.compare();
+        replay.limitTo(compared.missingEvents(AbsencePolicy.of(AbsencePolicy.Mode.REPLAY_ALL)));
         replay.rehearse(Instant.EPOCH);
     }
 
     /** Also skips the absent rows that were delivered. */
-    RemovedRecords.Counts explainAbsences() throws Exception {
-        replay.skip(incident.removedRecords(Optional.empty(), false, RemovedRecords.Mode.MANUAL));
+    RemovedCounts explainAbsences() throws Exception {
+        replay.limitTo(compared.missingEvents(AbsencePolicy.of(AbsencePolicy.Mode.MANUAL)));
         return replay.rehearse(Instant.EPOCH).removed();
     }
 
@@ -78,7 +66,7 @@ final class AuditedRecovery implements AutoCloseable {
     }
 
     boolean usedCheckpoint() {
-        return !incident.checkpoints().isEmpty();
+        return !selection.checkpoints().isEmpty();
     }
 
     @Override

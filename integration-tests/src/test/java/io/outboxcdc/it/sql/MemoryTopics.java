@@ -2,14 +2,32 @@ package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.admin.kafka.TopicScanner.Range;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.internal.selection.AbsencePolicy;
+import io.outboxcdc.operations.internal.selection.MissingEvents;
+import io.outboxcdc.operations.internal.selection.PriorEvidence;
+import io.outboxcdc.operations.internal.selection.RecoveryKafka;
+import io.outboxcdc.operations.internal.selection.Selection;
+import io.outboxcdc.operations.internal.selection.SelectionScope;
+import io.outboxcdc.operations.slot.Rehearsal;
+import io.outboxcdc.operations.slot.SlotReplay;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.topic.ContentDigest;
+import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.TopicLog;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.record.TimestampType;
 
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,6 +36,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
@@ -62,6 +82,48 @@ final class MemoryTopics implements TopicLog {
             record.headers().add("id", id.getBytes(StandardCharsets.UTF_8));
             topic.records.add(record);
         }
+    }
+
+    /** Publishes an event as the scanner of a comparison returns it. */
+    ConsumerRecord<byte[], byte[]> publish(String name, String id, String key, String value, Instant time) {
+        Topic topic = topic(name);
+        ContentDigest digest = new ContentDigest();
+        ConsumerRecord<byte[], byte[]> record = new ConsumerRecord<>(
+                name,
+                0,
+                topic.end++,
+                time.toEpochMilli(),
+                TimestampType.CREATE_TIME,
+                0,
+                0,
+                digest.deserialize(name, key.getBytes(StandardCharsets.UTF_8)),
+                digest.deserialize(name, value.getBytes(StandardCharsets.UTF_8)),
+                new RecordHeaders().add("id", id.getBytes(StandardCharsets.UTF_8)),
+                Optional.empty());
+        topic.records.add(record);
+        return record;
+    }
+
+    /** A selection for slot {@code outbox} that reads these topics. */
+    Selection selection(Connection connection, Map<String, String> connector, PriorEvidence prior) throws Exception {
+        Pipeline pipeline = Pipeline.of(connector);
+        return new Selection(
+                SelectionScope.of(connection, "outbox", OutboxTables.of(Optional.of(pipeline)), Optional.empty(), 0),
+                new RecoveryKafka(
+                        new Properties(),
+                        EventTopics.of(pipeline),
+                        new ProgressLog(new PrintWriter(Writer.nullWriter())),
+                        topics -> this),
+                prior);
+    }
+
+    Rehearsal rehearse(Connection connection, Map<String, String> connector, AbsencePolicy policy) throws Exception {
+        MissingEvents missing =
+                selection(connection, connector, PriorEvidence.NONE).compare().missingEvents(policy);
+        SlotReplay replay =
+                new SlotReplay(connection, "outbox", 0, missing.scope().outbox(), Recovery.WRITE_PAUSE);
+        replay.limitTo(missing);
+        return replay.rehearse(Instant.EPOCH);
     }
 
     @Override

@@ -1,23 +1,19 @@
 package io.outboxcdc.it.sql;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.it.fixture.ConnectorVariant;
-import io.outboxcdc.operations.slot.OlderRows;
+import io.outboxcdc.operations.internal.selection.AbsencePolicy;
+import io.outboxcdc.operations.internal.selection.OlderRows;
 import io.outboxcdc.operations.slot.Rehearsal;
 import io.outboxcdc.operations.slot.SlotDatabase;
-import io.outboxcdc.operations.slot.SlotReplay;
-import io.outboxcdc.operations.table.OutboxTables;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Optional;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,7 +34,7 @@ class RecoveryOfAbsentRowsIT extends EachPostgresVersion {
             outbox,other,drop | internal  | false | {"internal": "y"} | 2000
             """)
     void aRowIsAGapUnlessAFilterCertainlyDropsIt(
-            String transforms, String header, String negate, String headers, long duplicates) throws SQLException {
+            String transforms, String header, String negate, String headers, long duplicates) throws Exception {
         TestDatabase shop = databases.create(version);
         shop.apply();
         shop.run(
@@ -71,7 +67,7 @@ class RecoveryOfAbsentRowsIT extends EachPostgresVersion {
     }
 
     @Test
-    void aRowIsOlderThanTheSlotUntilARecoveryReinsertsIt() throws SQLException {
+    void aRowIsOlderThanTheSlotUntilARecoveryReinsertsIt() throws Exception {
         TestDatabase shop = databases.create(version);
         shop.apply();
         shop.run(
@@ -89,7 +85,7 @@ class RecoveryOfAbsentRowsIT extends EachPostgresVersion {
     @ParameterizedTest
     @CsvSource({"current", "not upgraded", "upgraded"})
     @Tag("smoke")
-    void aRowThatAnEarlierSlotHadToDeliverIsAGap(String schema) throws SQLException {
+    void aRowThatAnEarlierSlotHadToDeliverIsAGap(String schema) throws Exception {
         database.apply();
         if (!schema.equals("current")) {
             database.run(
@@ -115,7 +111,7 @@ class RecoveryOfAbsentRowsIT extends EachPostgresVersion {
 
     @ParameterizedTest
     @CsvSource({"outbox_1_of_2, false", "billing, true"})
-    void aNewSlotInheritsOnlyFromAShardOfItsPipeline(String earlier, boolean older) throws SQLException {
+    void aNewSlotInheritsOnlyFromAShardOfItsPipeline(String earlier, boolean older) throws Exception {
         database.apply();
         database.run(
                 INSERT + "VALUES ('order', 'a', '0', '{}')",
@@ -130,7 +126,7 @@ class RecoveryOfAbsentRowsIT extends EachPostgresVersion {
     @ParameterizedTest
     @CsvSource({"0, key-1 key-2 key-3", "90, key-2 key-1 key-3"})
     void aRowOlderThanItsTableKeepsItsCommitOrderUnlessItWasRestored(int registeredDaysAgo, String order)
-            throws SQLException {
+            throws Exception {
         TestDatabase shop = databases.create(
                 version, Map.of("wal_level", "logical", "synchronous_commit", "on", "track_commit_timestamp", "on"));
         shop.apply();
@@ -151,20 +147,13 @@ class RecoveryOfAbsentRowsIT extends EachPostgresVersion {
     }
 
     /** Kafka has the events with the payload 1. */
-    private static Rehearsal rehearse(TestDatabase shop, Map<String, String> overrides) throws SQLException {
+    private static Rehearsal rehearse(TestDatabase shop, Map<String, String> overrides) throws Exception {
         Map<String, String> settings = ConnectorVariant.shipped("outbox-connector.json");
         settings.putAll(overrides);
         try (Connection connection = shop.connect()) {
-            Sql.execute(
-                    connection,
-                    "CREATE TEMPORARY TABLE arrived AS SELECT id::text, true AS delivered, true AS in_kafka, 0 AS replays, NULL AS letter_xact FROM outbox WHERE payload = '1'");
-            return new SlotReplay(
-                            connection,
-                            "outbox",
-                            0,
-                            OutboxTables.of(Optional.of(Pipeline.of(settings))),
-                            Recovery.WRITE_PAUSE)
-                    .rehearse(Instant.EPOCH);
+            MemoryTopics kafka = new MemoryTopics();
+            kafka.publish(AuditedDatabase.ORDERS, shop.query("SELECT id FROM outbox WHERE payload = '1'"));
+            return kafka.rehearse(connection, settings, AbsencePolicy.of(AbsencePolicy.Mode.REPLAY_ALL));
         }
     }
 }

@@ -1,18 +1,15 @@
 package io.outboxcdc.it.sql;
 
-import io.outboxcdc.operations.delivery.TopicCleanup;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.operations.delivery.TopicCleanup.Compaction;
+import io.outboxcdc.operations.internal.selection.AbsencePolicy;
+import io.outboxcdc.operations.internal.selection.RemovedCounts;
 import io.outboxcdc.operations.slot.Rehearsal;
-import io.outboxcdc.operations.slot.RemovedRecords;
-import io.outboxcdc.operations.slot.SlotReplay;
-import io.outboxcdc.operations.table.OutboxTables;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +40,7 @@ class RedeliveryOfRemovedRecordsIT extends EachPostgresVersion {
             long delivered,
             long uncertain,
             long replayed)
-            throws SQLException {
+            throws Exception {
         TestDatabase shop = databases.create(
                 version,
                 Map.of("wal_level", "logical", "synchronous_commit", "on", "track_commit_timestamp", commitTimes));
@@ -53,22 +50,22 @@ class RedeliveryOfRemovedRecordsIT extends EachPostgresVersion {
         }
         // An offset whose time is too late must not vouch for the last event.
         Optional<Instant> later = Optional.of(Instant.now().plusSeconds(60));
-        try (Connection connection = shop.connect();
-                Statement statement = connection.createStatement()) {
-            statement.execute(
-                    "CREATE TEMPORARY TABLE arrived AS SELECT id::text, true AS delivered, true AS in_kafka, 0 AS replays, NULL AS letter_xact FROM outbox WHERE payload::text = '2'");
-            SlotReplay redelivery =
-                    new SlotReplay(connection, "outbox", 0, OutboxTables.of(Optional.empty()), Recovery.WRITE_PAUSE);
-            redelivery.skip(new RemovedRecords(
-                    Map.of("order", new TopicCleanup(compaction, later.filter(time -> expired))),
-                    Map.of(),
-                    later,
-                    contiguous,
-                    RemovedRecords.Mode.MANUAL));
+        MemoryTopics kafka = new MemoryTopics();
+        MemoryTopics.Topic topic = kafka.topic(AuditedDatabase.ORDERS);
+        topic.end = expired ? 2 : 0;
+        topic.expire();
+        topic.settings.clear();
+        if (compaction != Compaction.UNKNOWN) {
+            topic.settings.put("cleanup.policy", compaction == Compaction.ON ? "compact" : "delete");
+        }
+        kafka.publish(AuditedDatabase.ORDERS, shop.query("SELECT id FROM outbox WHERE payload::text = '2'"));
+        try (Connection connection = shop.connect()) {
+            Rehearsal plan = kafka.rehearse(
+                    connection,
+                    ConnectorVariant.shipped("outbox-connector.json"),
+                    new AbsencePolicy(AbsencePolicy.Mode.MANUAL, later, contiguous));
 
-            Rehearsal plan = redelivery.rehearse(Instant.EPOCH);
-
-            assertThat(plan.removed()).isEqualTo(new RemovedRecords.Counts(delivered, uncertain));
+            assertThat(plan.removed()).isEqualTo(new RemovedCounts(delivered, uncertain));
             assertThat(plan.events()).isEqualTo(replayed);
         }
     }

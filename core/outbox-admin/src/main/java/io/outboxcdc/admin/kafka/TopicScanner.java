@@ -77,6 +77,11 @@ public final class TopicScanner implements AutoCloseable {
 
     /** For whole topics: discards keys and values, and optionally includes aborted and open transactions. */
     public static TopicScanner headersOnly(Map<?, ?> client, boolean readUncommitted) {
+        return reducing(client, readUncommitted, (topic, data) -> new byte[0]);
+    }
+
+    /** Like {@link #headersOnly}, but keeps the few bytes to which {@code reducer} reduces each key and value. */
+    public static TopicScanner reducing(Map<?, ?> client, boolean readUncommitted, Deserializer<byte[]> reducer) {
         // The default fetch of 50 MiB per broker would take most of the heap.
         Map<String, String> overrides = Map.of(
                 "fetch.max.bytes",
@@ -85,7 +90,7 @@ public final class TopicScanner implements AutoCloseable {
                 "5000",
                 "isolation.level",
                 readUncommitted ? "read_uncommitted" : "read_committed");
-        return new TopicScanner(client, overrides, (topic, data) -> new byte[0], Duration.ofMinutes(1));
+        return new TopicScanner(client, overrides, reducer, Duration.ofMinutes(1));
     }
 
     /** An admin client of the same cluster. It is closed with the scanner. */

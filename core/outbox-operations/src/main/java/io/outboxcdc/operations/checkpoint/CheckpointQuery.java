@@ -6,7 +6,6 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.AuditReading;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.operations.checkpoint.Checkpoints.Stored;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.Transactions;
 
@@ -28,7 +27,7 @@ final class CheckpointQuery {
      * @param sameTables whether no table was renamed or attached since, which brings in rows of old transactions that the audit has not seen
      * @param routing the digest of the routing that the audit last saw, if that already applied to this checkpoint
      */
-    record Candidate(Stored stored, boolean hasVerified, boolean sameTables, Optional<UUID> routing) {}
+    record Candidate(StoredCheckpoint stored, boolean hasVerified, boolean sameTables, Optional<UUID> routing) {}
 
     /**
      * Omits the checkpoints that a logical restore has copied, and very old ones, because rows store only 32 bits of their transaction
@@ -80,14 +79,14 @@ final class CheckpointQuery {
      * The checkpoints whose totals describe their transactions. An incomplete one that a complete one follows does not, because the
      * backdated rows that it skipped are counted only in the later one.
      */
-    static List<Stored> countable(List<Candidate> candidates) {
-        List<Stored> all = candidates.stream()
+    static List<StoredCheckpoint> countable(List<Candidate> candidates) {
+        List<StoredCheckpoint> all = candidates.stream()
                 .filter(Candidate::sameTables)
                 .map(Candidate::stored)
                 .toList();
         long swept = all.stream()
-                .filter(Stored::complete)
-                .mapToLong(Stored::xid)
+                .filter(StoredCheckpoint::complete)
+                .mapToLong(StoredCheckpoint::xid)
                 .max()
                 .orElse(0);
         return all.stream()
@@ -115,7 +114,7 @@ final class CheckpointQuery {
     }
 
     private static Candidate candidate(ResultSet row) throws SQLException {
-        Stored stored = new Stored(
+        StoredCheckpoint stored = new StoredCheckpoint(
                 row.getLong("before_xid"),
                 row.getObject("taken_at", OffsetDateTime.class).toInstant(),
                 row.getBoolean("complete"),

@@ -37,30 +37,11 @@ import java.util.stream.Collectors;
  */
 public final class Checkpoints {
 
-    /**
-     * A row of {@code outbox_audit_mark}.
-     *
-     * @param storedBy the transaction that stored it, which began after all compared rows had been delivered
-     * @param complete false if backdated rows since the last complete checkpoint were skipped
-     * @param unproven the total of rows without a record, and of repairs
-     * @param unlisted the total of rows without a record that have no finding either
-     */
-    record Stored(
-            long xid,
-            Instant takenAt,
-            boolean complete,
-            long storedBy,
-            Instant storedAt,
-            long unproven,
-            long unlisted,
-            String starts,
-            String ends) {}
-
     public static final Checkpoints NONE = new Checkpoints(List.of());
 
-    private final List<Stored> oldestFirst;
+    private final List<StoredCheckpoint> oldestFirst;
 
-    private Checkpoints(List<Stored> oldestFirst) {
+    private Checkpoints(List<StoredCheckpoint> oldestFirst) {
         this.oldestFirst = oldestFirst;
     }
 
@@ -182,7 +163,7 @@ public final class Checkpoints {
         return new Search(range -> 0, last().takenAt(), LogPositions.parse(last().starts())::next);
     }
 
-    List<Stored> all() {
+    List<StoredCheckpoint> all() {
         return oldestFirst;
     }
 
@@ -194,7 +175,7 @@ public final class Checkpoints {
                 .collect(Collectors.toSet());
     }
 
-    Checkpoints takeWhile(Predicate<Stored> condition) {
+    Checkpoints takeWhile(Predicate<StoredCheckpoint> condition) {
         return new Checkpoints(oldestFirst.stream().takeWhile(condition).toList());
     }
 
@@ -202,7 +183,7 @@ public final class Checkpoints {
      * The offsets just after the last records that the audit read. Reading must not start later, because a truncation after those
      * records goes undetected, and new records reuse its offsets.
      */
-    static Map<TopicPartition, Long> starts(Stored checkpoint) {
+    static Map<TopicPartition, Long> starts(StoredCheckpoint checkpoint) {
         return offsets(checkpoint.starts(), entry -> entry.last() + 1);
     }
 
@@ -215,7 +196,7 @@ public final class Checkpoints {
         return offsets;
     }
 
-    private Stored last() {
+    private StoredCheckpoint last() {
         return oldestFirst.get(oldestFirst.size() - 1);
     }
 }

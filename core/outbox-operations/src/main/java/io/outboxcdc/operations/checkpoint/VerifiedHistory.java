@@ -1,7 +1,6 @@
 package io.outboxcdc.operations.checkpoint;
 
 import io.outboxcdc.admin.kafka.TopicScanner.Range;
-import io.outboxcdc.operations.checkpoint.Checkpoints.Stored;
 import io.outboxcdc.operations.table.Transactions;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.TopicLog;
@@ -53,7 +52,7 @@ public final class VerifiedHistory {
 
     /** Drops the last checkpoints if they add no verified transactions. */
     private VerifiedHistory(Checkpoints candidates) {
-        List<Stored> all = candidates.all();
+        List<StoredCheckpoint> all = candidates.all();
         long end = IntStream.range(1, all.size())
                 .filter(i -> all.get(i).unproven() == all.get(i - 1).unproven())
                 .mapToLong(i -> all.get(i).xid())
@@ -96,17 +95,17 @@ public final class VerifiedHistory {
 
     /** The unverified ranges of transactions, in the order of their records. */
     public List<Stretch> stretches() {
-        return stretches(checkpoints, Stored::unproven);
+        return stretches(checkpoints, StoredCheckpoint::unproven);
     }
 
     /** The SQL condition that the audit has compared a row, and has either found its event or stored a finding. */
     static String covers(Checkpoints checkpoints, String xact, String created) {
-        return "NOT " + anyOf(stretches(checkpoints, Stored::unlisted), xact, created);
+        return "NOT " + anyOf(stretches(checkpoints, StoredCheckpoint::unlisted), xact, created);
     }
 
     /** The stretches before, after and between the checkpoints in which {@code total} changes. */
-    private static List<Stretch> stretches(Checkpoints checkpoints, ToLongFunction<Stored> total) {
-        List<Stored> all = checkpoints.all();
+    private static List<Stretch> stretches(Checkpoints checkpoints, ToLongFunction<StoredCheckpoint> total) {
+        List<StoredCheckpoint> all = checkpoints.all();
         if (all.size() < 2) {
             return List.of(new Stretch((xact, created) -> "true", Map.of(), Optional.empty()));
         }
@@ -130,7 +129,7 @@ public final class VerifiedHistory {
     }
 
     /** Joins adjacent stretches, to keep the condition short. */
-    private static List<Stretch> changes(List<Stored> all, ToLongFunction<Stored> total) {
+    private static List<Stretch> changes(List<StoredCheckpoint> all, ToLongFunction<StoredCheckpoint> total) {
         List<Stretch> stretches = new ArrayList<>();
         int start = 0;
         for (int i = 0; i < all.size(); i++) {
@@ -144,7 +143,7 @@ public final class VerifiedHistory {
         return stretches;
     }
 
-    private static Stretch between(Stored from, Stored until) {
+    private static Stretch between(StoredCheckpoint from, StoredCheckpoint until) {
         return new Stretch(
                 (xact, created) ->
                         Transactions.since(xact, from.xid()) + " AND NOT " + Transactions.since(xact, until.xid()),
@@ -153,7 +152,7 @@ public final class VerifiedHistory {
     }
 
     /** The rows that the windows between these checkpoints have skipped. */
-    private static Stretch backdated(List<Stored> unswept) {
+    private static Stretch backdated(List<StoredCheckpoint> unswept) {
         NavigableMap<Long, Instant> windows = new TreeMap<>();
         unswept.forEach(each -> windows.put(each.xid(), each.takenAt()));
         Stretch all = between(unswept.get(0), unswept.get(unswept.size() - 1));
@@ -170,7 +169,7 @@ public final class VerifiedHistory {
                 .collect(Collectors.joining(" OR ", "(", ")"));
     }
 
-    private static Optional<Map<TopicPartition, Long>> ends(Stored checkpoint) {
+    private static Optional<Map<TopicPartition, Long>> ends(StoredCheckpoint checkpoint) {
         return Optional.of(Checkpoints.offsets(checkpoint.ends(), LogPositions.Entry::next));
     }
 }

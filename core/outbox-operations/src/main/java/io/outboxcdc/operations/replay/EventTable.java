@@ -21,7 +21,7 @@ import java.util.Set;
  * @param name the name for SQL
  * @param reduced whether retention has replaced the partition with a copy of the rows that dead letters need
  */
-record EventTable(MappedTable outbox, String name, boolean detached, boolean reduced) {
+public record EventTable(MappedTable outbox, String name, boolean detached, boolean reduced) {
     private static final Set<String> ADDED_BY_REDUCTION = Set.of("original_xmin", "original_commit");
 
     /** Partitions that maintenance has detached, or is detaching, and has not dropped yet. */
@@ -41,7 +41,7 @@ record EventTable(MappedTable outbox, String name, boolean detached, boolean red
             WHERE attrelid = ?::regclass AND attname = ?""";
 
     /** Each outbox, followed by its detached partitions. */
-    static List<EventTable> all(Connection connection, List<MappedTable> outboxes) throws SQLException {
+    public static List<EventTable> all(Connection connection, List<MappedTable> outboxes) throws SQLException {
         List<EventTable> tables = new ArrayList<>();
         for (MappedTable outbox : outboxes) {
             tables.add(new EventTable(outbox, outbox.id().sql(), false, false));
@@ -56,6 +56,21 @@ record EventTable(MappedTable outbox, String name, boolean detached, boolean red
             }
         }
         return tables;
+    }
+
+    /** The rows' order, for a query that only filters by their times. */
+    public RowOrder order(Connection connection) throws SQLException {
+        return new RowOrder(
+                outbox,
+                Sql.tracksCommitTimes(connection),
+                reduced,
+                RowOrigins.of(connection, outbox),
+                RowOrder.NO_REGISTRATIONS);
+    }
+
+    /** SQL for a row's creation time and commit time. */
+    public String times(Connection connection) throws SQLException {
+        return order(connection).times();
     }
 
     /** The columns that a replay preserves. The relay's {@code seq} is the publishing order, so it is assigned again. */

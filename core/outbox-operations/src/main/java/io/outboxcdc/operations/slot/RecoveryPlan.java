@@ -104,7 +104,7 @@ public record RecoveryPlan(
     }
 
     /**
-     * Why an unattended recovery must not republish delivered or older events. In a manual recovery, the operator sees them in
+     * Why an unattended recovery must not republish delivered or older events, or reused ids. In a manual recovery, the operator sees them in
      * the plan and confirms them.
      */
     private List<String> republishedHistory() {
@@ -115,6 +115,7 @@ public record RecoveryPlan(
         }
         List<String> reasons = new ArrayList<>();
         rehearsal.get().older().ifPresent(rows -> reasons.add(rows.message()));
+        rehearsal.get().account().reused().message().ifPresent(reasons::add);
         if (rehearsal.get().duplicates() > 0) {
             reasons.add(
                     "The replay would duplicate " + Words.count(rehearsal.get().duplicates(), "delivered event")

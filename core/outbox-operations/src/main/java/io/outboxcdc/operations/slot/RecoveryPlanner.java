@@ -9,16 +9,19 @@ import io.outboxcdc.client.ledger.Tally;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.checkpoint.Checkpoints;
+import io.outboxcdc.operations.internal.selection.Compared;
+import io.outboxcdc.operations.internal.selection.PriorEvidence;
+import io.outboxcdc.operations.internal.selection.RecoveryKafka;
+import io.outboxcdc.operations.internal.selection.Selection;
+import io.outboxcdc.operations.internal.selection.SelectionScope;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.operations.slot.RecoveryFacts.SlotStatus;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
-import io.outboxcdc.operations.table.UnfinishedList;
 import io.outboxcdc.operations.verify.FindingSink;
-import io.outboxcdc.operations.verify.Focus;
-import io.outboxcdc.operations.verify.Verification;
 import io.outboxcdc.operations.verify.VerifyOptions;
 import io.outboxcdc.operations.verify.VerifyResult;
+import io.outboxcdc.sql.internal.task.ListPosition;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
@@ -32,7 +35,7 @@ public final class RecoveryPlanner {
     /**
      * A plan with what it is based on.
      *
-     * @param topics the event topics that were read
+     * @param compared the comparison with Kafka, if the plan needed one
      * @param replay the rehearsed replay, which is valid in the planner's database session
      * @param whyNotListed why the rows are reinserted
      */
@@ -40,12 +43,17 @@ public final class RecoveryPlanner {
             SlotContext context,
             RecoveryFacts facts,
             RecoveryPlan plan,
-            List<String> topics,
+            Optional<Compared> compared,
             Optional<SlotReplay> replay,
             Optional<String> whyNotListed) {
 
         Planned(SlotContext context, RecoveryFacts facts, RecoveryPlan plan) {
-            this(context, facts, plan, List.of(), Optional.empty(), Optional.empty());
+            this(context, facts, plan, Optional.empty(), Optional.empty(), Optional.empty());
+        }
+
+        /** The event topics that were read. */
+        public List<String> topics() {
+            return compared.map(Compared::topics).orElse(List.of());
         }
     }
 
@@ -53,7 +61,7 @@ public final class RecoveryPlanner {
     private final RecoveryTarget target;
     private final RecoveryOptions options;
     private final ProgressLog progress;
-    private @Nullable Incident incident;
+    private @Nullable Selection selection;
     private Optional<VerifyResult> undecided = Optional.empty();
 
     public RecoveryPlanner(
@@ -82,7 +90,7 @@ public final class RecoveryPlanner {
 
     /** The usable checkpoints. The comparisons so far have started from the last one. */
     public Checkpoints checkpoints() {
-        return incident == null ? Checkpoints.NONE : incident.checkpoints();
+        return selection == null ? Checkpoints.NONE : selection.checkpoints();
     }
 
     /** The plan's comparison, if it found no loss but absent rows that may be one, and no option decides about them. */
@@ -108,41 +116,36 @@ public final class RecoveryPlanner {
      */
     public VerifyResult verify(FindingSink findings) throws SQLException, InterruptedException {
         try (ProgressLog.Reminder unused = progress.remind()) {
-            return verify(findings, incident().savesWork());
+            return verify(findings, selection().savesWork());
         }
     }
 
     private VerifyResult verify(FindingSink findings, boolean onlyRest) throws SQLException, InterruptedException {
-        Verification verification =
-                new Verification(target.scope(), progress, findings, !incident().trustsCheckpoints());
         // With --since, the plan has not compared the earlier rows.
-        Optional<Focus> rest = onlyRest && !options.full() && options.since().isEmpty()
-                ? incident().rest()
-                : Optional.empty();
-        return rest.isPresent() ? verification.runOnRest(connection, rest.get()) : verification.run();
+        return onlyRest && !options.full() && options.since().isEmpty()
+                ? selection().verifyAffected(target.scope(), findings)
+                : selection().verify(target.scope(), findings);
     }
 
-    private Incident incident() throws SQLException, InterruptedException {
-        if (incident == null) {
+    private Selection selection() throws SQLException, InterruptedException {
+        if (selection == null) {
             VerifyOptions scope = target.scope();
-            incident = new Incident(
-                    connection,
-                    target.slot(),
-                    scope.tables(),
-                    new RecoveryKafka(scope.client(), scope.topics(), progress),
-                    options.since(),
-                    target.database(connection).read(Optional.empty()).server().oldestOpen());
-            Optional<UnfinishedList> unfinished = target.database(connection).unfinishedList();
-            if (unfinished.isPresent()) {
-                incident.resume(
-                        unfinished.get().unpublishedIds(target.connector().listPosition()));
-            }
+            SlotDatabase database = target.database(connection);
+            long oldestOpen = database.read(Optional.empty()).server().oldestOpen();
+            OffsetHistory history = OffsetHistory.read(target);
             // A checkpoint also covers the records that Kafka has removed since.
-            if (!options.full() && !options.removed().equals(Optional.of(RecoveryOptions.Removed.REPLAY))) {
-                incident.useCheckpoints(target.slot());
-            }
+            boolean trustsPast =
+                    !options.full() && !options.removed().equals(Optional.of(RecoveryOptions.Removed.REPLAY));
+            selection = new Selection(
+                    SelectionScope.of(connection, target.slot(), scope.tables(), options.since(), oldestOpen),
+                    new RecoveryKafka(scope.client(), scope.topics(), progress),
+                    new PriorEvidence(
+                            trustsPast,
+                            database.unfinishedList(),
+                            ListPosition.of(history.offset()),
+                            history.rewind()));
         }
-        return incident;
+        return selection;
     }
 
     private Planned plan(boolean stoppedByRecovery, Optional<Planned> confirmed)
@@ -190,10 +193,14 @@ public final class RecoveryPlanner {
         List<String> blockers = risks.blockers(target.slot(), tables.selected(connection));
         RecoveryPlan plan = RecoveryPlan.of(facts, options)
                 .withRisks(blockers, risks.possibleLosses(target.slot(), tables.selected(connection)));
+        if (plan.blockers().isEmpty()) {
+            plan = plan.withRisks(List.of(), OffsetHistory.read(target).possibleLosses(connection, tables));
+        }
         if (!(options.unattended() ? plan.refusals() : plan.blockers()).isEmpty()) {
             return new Planned(found, facts, plan);
         }
-        return new ReplayPlanner(connection, target, options, incident()).plan(found, facts, plan, confirmed);
+        return new ReplayPlanner(connection, target, options, selection(), progress)
+                .plan(found, facts, plan, confirmed);
     }
 
     /**

@@ -1,10 +1,17 @@
 package io.outboxcdc.operations.slot;
 
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.operations.internal.selection.Account;
+import io.outboxcdc.operations.internal.selection.OlderRows;
+import io.outboxcdc.operations.internal.selection.RemovedCounts;
+import io.outboxcdc.operations.internal.selection.Selected;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.SideEffects;
 import io.outboxcdc.operations.replay.Skipped;
 import io.outboxcdc.operations.replay.WalEstimate;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,10 +27,23 @@ public record Rehearsal(
         long events,
         long duplicates,
         boolean byCommit,
-        RemovedRecords.Counts removed,
+        RemovedCounts removed,
         List<Skipped> skipped,
         Optional<OlderRows> older,
-        Optional<Reinsertion> reinsertion) {
+        Optional<Reinsertion> reinsertion,
+        Account account) {
+    static Rehearsal of(Connection connection, Selected selected, Optional<Reinsertion> reinsertion)
+            throws SQLException {
+        return new Rehearsal(
+                selected.rows().size(),
+                selected.duplicates(),
+                Sql.tracksCommitTimes(connection),
+                selected.removed(),
+                selected.letters(),
+                selected.older(),
+                reinsertion,
+                selected.account());
+    }
 
     /** The effects of deleting and reinserting the rows. */
     public record Reinsertion(

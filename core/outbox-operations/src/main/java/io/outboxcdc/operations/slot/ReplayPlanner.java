@@ -1,6 +1,11 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.internal.selection.AbsencePolicy;
+import io.outboxcdc.operations.internal.selection.Compared;
+import io.outboxcdc.operations.internal.selection.MissingEvents;
+import io.outboxcdc.operations.internal.selection.Selection;
 import io.outboxcdc.operations.listing.ListSupport;
 import io.outboxcdc.operations.slot.RecoveryPlanner.Planned;
 import io.outboxcdc.operations.table.OutboxTables;
@@ -9,22 +14,27 @@ import io.outboxcdc.sql.internal.task.TaskCode;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 
 /** Finds the events that a recovery replays, and chooses between listing and reinserting their rows. Changes nothing. */
-record ReplayPlanner(Connection connection, RecoveryTarget target, RecoveryOptions options, Incident incident) {
+record ReplayPlanner(
+        Connection connection,
+        RecoveryTarget target,
+        RecoveryOptions options,
+        Selection selection,
+        ProgressLog progress) {
 
     /** With a {@code confirmed} plan, it reads only the records that arrived since, unless Kafka has lost earlier ones. */
     Planned plan(SlotContext found, RecoveryFacts facts, RecoveryPlan plan, Optional<Planned> confirmed)
             throws SQLException, InterruptedException {
         OutboxTables tables = target.scope().tables();
-        Optional<Planned> valid = confirmed.isPresent() && incident.readNewRecords() ? confirmed : Optional.empty();
-        List<String> topics = valid.isPresent() ? valid.get().topics() : incident.compare();
+        Optional<Compared> earlier = confirmed.flatMap(Planned::compared);
+        Optional<Planned> valid = earlier.isPresent() && earlier.get().readNewRecords() ? confirmed : Optional.empty();
+        Compared compared = valid.isPresent() ? earlier.orElseThrow() : selection.compare();
+        MissingEvents missing = compared.missingEvents(absencePolicy(found, facts));
         SlotReplay replay =
                 new SlotReplay(connection, target.slot(), found.server().oldestOpen(), tables, options.maxWritePause());
-        replay.skipCompared(incident);
-        skipRemovedRecords(replay, found, facts);
+        replay.limitTo(missing);
 
         Optional<String> obstacle = confirmed.flatMap(Planned::whyNotListed);
         if (obstacle.isEmpty()) {
@@ -34,14 +44,15 @@ record ReplayPlanner(Connection connection, RecoveryTarget target, RecoveryOptio
         if (valid.isPresent() && valid.get().whyNotListed().equals(obstacle)) {
             rehearsal = valid.get().plan().rehearsal();
         } else if (obstacle.isEmpty()) {
-            SlotListing.Trial trial = new SlotListing(tables, replay.missing(options.start())).rehearse();
+            SlotListing.Trial trial = new SlotListing(missing, progress).rehearse();
             obstacle = trial.obstacle();
             rehearsal = obstacle.isEmpty() ? Optional.of(trial.rehearsal()) : Optional.empty();
         }
         Rehearsal result = rehearsal.isPresent()
                 ? rehearsal.get()
                 : replay.rehearse(options.start(), plan.action() == RecoveryPlan.Action.REPLAY);
-        return new Planned(found, facts, plan.withRehearsal(result), topics, Optional.of(replay), obstacle);
+        return new Planned(
+                found, facts, plan.withRehearsal(result), Optional.of(compared), Optional.of(replay), obstacle);
     }
 
     private Optional<String> listObstacle(RecoveryFacts facts, RecoveryPlan plan) throws SQLException {
@@ -70,30 +81,31 @@ record ReplayPlanner(Connection connection, RecoveryTarget target, RecoveryOptio
                 .obstacle(target.connector().client());
     }
 
-    private void skipRemovedRecords(SlotReplay replay, SlotContext found, RecoveryFacts facts)
-            throws SQLException, InterruptedException {
-        if (!options.removed().equals(Optional.of(RecoveryOptions.Removed.REPLAY))) {
-            Optional<Instant> offsetTime = found.connector()
-                    .flatMap(SlotContext.Connector::offset)
-                    .filter(offset ->
-                            offset.committed().isPresent() && offset.processed().isPresent())
-                    .flatMap(StoredOffset::time);
-            // With hold, some events are delivered after later ones, so a delivered event proves nothing about earlier
-            // ones.
-            boolean contiguous = !target.scope().tables().pipeline().holdsAggregates()
-                    && facts.deliveryWasContiguous(
-                            target.connector().stopsAtGaps(),
-                            target.database(connection).mayHavePassedGap());
-            replay.skip(incident.removedRecords(offsetTime, contiguous, skipMode()));
-        } else {
-            replay.skip(incident.absenceEvidence().acceptedRecords());
+    private AbsencePolicy absencePolicy(SlotContext found, RecoveryFacts facts) throws SQLException {
+        if (options.removed().equals(Optional.of(RecoveryOptions.Removed.REPLAY))) {
+            return AbsencePolicy.of(AbsencePolicy.Mode.REPLAY_REMOVED);
         }
+        // Our task's offset has no processed change on a quiet database, but keeps the time of the last commit.
+        Optional<Instant> offsetTime = found.connector()
+                .flatMap(SlotContext.Connector::offset)
+                .filter(offset ->
+                        offset.committed().isPresent() && offset.recovery().isEmpty())
+                .filter(offset ->
+                        offset.processed().isPresent() || offset.timeline().isPresent())
+                .flatMap(StoredOffset::time);
+        // With hold, some events are delivered after later ones, so a delivered event proves nothing about earlier
+        // ones.
+        boolean contiguous = !target.scope().tables().pipeline().holdsAggregates()
+                && facts.deliveryWasContiguous(
+                        target.connector().stopsAtGaps(),
+                        target.database(connection).mayHavePassedGap());
+        return new AbsencePolicy(skipMode(), offsetTime, contiguous);
     }
 
-    private RemovedRecords.Mode skipMode() {
+    private AbsencePolicy.Mode skipMode() {
         if (options.unattended()) {
-            return RemovedRecords.Mode.UNATTENDED;
+            return AbsencePolicy.Mode.UNATTENDED;
         }
-        return options.removed().isPresent() ? RemovedRecords.Mode.SKIP_UNCERTAIN : RemovedRecords.Mode.MANUAL;
+        return options.removed().isPresent() ? AbsencePolicy.Mode.SKIP_UNCERTAIN : AbsencePolicy.Mode.MANUAL;
     }
 }

@@ -3,6 +3,8 @@ package io.outboxcdc.operations.slot;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.operations.internal.selection.MissingEvents;
+import io.outboxcdc.operations.internal.selection.Selected;
 import io.outboxcdc.operations.replay.ReplayQueue;
 
 import java.sql.Connection;
@@ -21,13 +23,6 @@ final class ReplayTransaction {
     private static final int MAX_ROUNDS = 20;
     private static final int MAX_SLOWER_ROUNDS = 3;
     private static final Duration SHORT_ROUND = Duration.ofMillis(200);
-
-    /**
-     * The condition that a row is not queued yet. Do not use it on an empty queue, which the planner would rescan for every row
-     * while the same statement fills it.
-     */
-    private static final String NOT_QUEUED =
-            " AND NOT EXISTS (SELECT FROM %s AS queued WHERE queued.from_relid = event.tableoid AND queued.place = event.ctid)";
 
     private static final String AGGREGATE = "hashtextextended(ROW(aggregate_type, aggregate_id)::text, 0)";
 
@@ -58,7 +53,7 @@ final class ReplayTransaction {
             throws SQLException {
         this.connection = connection;
         this.missing = missing;
-        this.queue = new ReplayQueue(connection, missing.tables()).withoutSaving();
+        this.queue = new ReplayQueue(connection, missing.scope().tables()).withoutSaving();
         this.held = held;
         this.stream = stream;
         this.pause = pause;
@@ -97,14 +92,14 @@ final class ReplayTransaction {
     }
 
     private void queueBacklog() throws SQLException {
-        missing.selectCandidates(queue);
+        missing.queueCandidates(queue);
         // The tables were scanned at different times. Adding what the slot holds leaves no hole in the commit order.
-        held.readNext(stream);
-        queue.select(order -> held.condition(order.table()) + NOT_QUEUED.formatted(queue.table()));
+        held.queueNext(stream, queue);
         keepsPosition = held.exceedsQueue(queue, true);
-        PublishedIdTable.accountForSlot(connection, keepsPosition);
-        missing.keepMissing(queue);
-        duplicates = PublishedIdTable.duplicates(queue);
+        held.rows().addToEvidence(keepsPosition);
+        Selected backlog = missing.select(queue);
+        backlog.holds().apply(connection);
+        duplicates = backlog.duplicates();
         long selected = queue.size();
         if (queue.load(Optional.empty()).size() + queue.size() != selected) {
             throw new SQLException(
@@ -128,8 +123,7 @@ final class ReplayTransaction {
     }
 
     private Lsn replayNewRows() throws SQLException {
-        Lsn position = held.readNext(stream);
-        queue.select(order -> held.condition(order.table()));
+        Lsn position = held.queueNext(stream, queue);
         queue.load(Optional.empty());
         keepsPosition |= held.exceedsQueue(queue, false);
         if (keepsPosition) {

@@ -8,6 +8,12 @@ import io.outboxcdc.admin.internal.state.Gap;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.internal.selection.AbsencePolicy;
+import io.outboxcdc.operations.internal.selection.Compared;
+import io.outboxcdc.operations.internal.selection.PriorEvidence;
+import io.outboxcdc.operations.internal.selection.RecoveryKafka;
+import io.outboxcdc.operations.internal.selection.Selection;
+import io.outboxcdc.operations.internal.selection.SelectionScope;
 import io.outboxcdc.operations.slot.SlotContext.Connector;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
@@ -62,10 +68,13 @@ public record SlotChange(
             throws SQLException, InterruptedException {
         long oldestOpen = plan.found().server().oldestOpen();
         SlotReplay replay = new SlotReplay(connection, slot, oldestOpen, tables, maxWritePause);
-        Optional<List<String>> topics = kafka.isEmpty()
-                ? Optional.empty()
-                : Optional.of(replay.skip(
-                        new Incident(connection, slot, tables, kafka.get(), Optional.of(since), oldestOpen)));
+        Optional<List<String>> topics = Optional.empty();
+        if (kafka.isPresent()) {
+            SelectionScope scope = SelectionScope.of(connection, slot, tables, Optional.of(since), oldestOpen);
+            Compared compared = new Selection(scope, kafka.get(), PriorEvidence.NONE).compare();
+            replay.limitTo(compared.missingEvents(AbsencePolicy.of(AbsencePolicy.Mode.REPLAY_ALL)));
+            topics = Optional.of(compared.topics());
+        }
         return new PlannedReplay(replay, since, replay.rehearse(since), topics);
     }
 

@@ -90,13 +90,18 @@ public record SlotConnector(String name, URI url, ConnectClient client, Supplier
 
     /** The position in the recovery list that the stored offset names, if it names one. */
     Optional<ListPosition> listPosition() {
+        return ListPosition.of(offset());
+    }
+
+    /** The stored offset with all its labels; empty if there is none. */
+    Map<String, Object> offset() {
         String prefix = pipeline().topicPrefix().orElse("");
         return client.offsets(name)
                 .valueStream()
                 .filter(stored -> stored.at("/partition/server").asText().equals(prefix))
                 .findFirst()
-                .flatMap(stored -> ListPosition.of(
-                        JSON.convertValue(stored.path("offset"), new TypeReference<Map<String, Object>>() {})));
+                .map(stored -> JSON.convertValue(stored.path("offset"), new TypeReference<Map<String, Object>>() {}))
+                .orElse(Map.of());
     }
 
     /** Replaces the offsets of the stopped connector in one request, so that it is never without one. */

@@ -1,6 +1,10 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.internal.selection.MissingEvents;
+import io.outboxcdc.operations.internal.selection.NewRows;
+import io.outboxcdc.operations.internal.selection.Selected;
 import io.outboxcdc.operations.listing.ListSupport;
 import io.outboxcdc.operations.listing.ListWriter;
 import io.outboxcdc.operations.replay.ReplayQueue;
@@ -18,14 +22,15 @@ import java.util.Optional;
 final class SlotListing {
     private final Connection connection;
     private final OutboxTables outbox;
-    private final Incident incident;
+    private final ProgressLog progress;
     private final MissingEvents missing;
+    private Optional<ReplayQueue> listed = Optional.empty();
     private long duplicates;
 
-    SlotListing(OutboxTables outbox, MissingEvents missing) {
-        this.connection = missing.connection();
-        this.outbox = outbox;
-        this.incident = missing.incident().orElseThrow();
+    SlotListing(MissingEvents missing, ProgressLog progress) {
+        this.connection = missing.scope().connection();
+        this.outbox = missing.scope().outbox();
+        this.progress = progress;
         this.missing = missing;
     }
 
@@ -36,14 +41,11 @@ final class SlotListing {
     Trial rehearse() throws SQLException {
         connection.setAutoCommit(false);
         try {
-            ReplayQueue rows = incident.affected().rows();
-            Rehearsal rehearsal = missing.summarize(rows, missing.keepMissing(rows), Optional.empty());
-            Trial trial = new Trial(rehearsal, new ListSupport(connection, outbox).obstacle(rows));
-            // Without holds, only temporary tables have changed, and the selection can be kept.
-            if (!outbox.pipeline().holdsAggregates() && !HeldRows.exist(connection, missing.slot(), missing.tables())) {
-                connection.commit();
-                incident.markSelected();
-            }
+            Selected selected = missing.selectCompared();
+            Trial trial = new Trial(
+                    Rehearsal.of(connection, selected, Optional.empty()),
+                    new ListSupport(connection, outbox).obstacle(selected.rows()));
+            missing.keep(selected);
             return trial;
         } finally {
             Sql.endTransaction(connection);
@@ -54,11 +56,10 @@ final class SlotListing {
     ListWriter begin(String publication) throws SQLException {
         connection.setAutoCommit(false);
         try {
-            ListWriter list = new ListWriter(connection, outbox, missing.slot(), publication);
-            if (!incident.isSelected()) {
-                missing.keepMissing(incident.affected().rows());
-            }
-            append(list, incident.affected().rows());
+            ListWriter list = new ListWriter(connection, outbox, missing.scope().slot(), publication);
+            Selected selected = missing.selectCompared();
+            append(list, selected);
+            listed = Optional.of(selected.rows());
             connection.commit();
             return list;
         } finally {
@@ -70,15 +71,9 @@ final class SlotListing {
     ListPosition complete(ListWriter list, ExportedSlot slot) throws SQLException, InterruptedException {
         try {
             slot.importInto(connection);
-            ReplayQueue later = incident.selectNewRows();
-            list.removeListed(later, incident.affected().rows());
-            later.analyze();
-            connection.setAutoCommit(true);
-            // An updated row looks new, but Kafka may have its event.
-            incident.compareNewRows();
-            connection.setAutoCommit(false);
-            missing.keepMissing(later);
-            append(list, later);
+            NewRows later = missing.readNewRows();
+            list.removeListed(later.rows(), listed.orElseThrow());
+            append(list, later.select());
             ListPosition start = list.complete(slot.start());
             connection.commit();
             return start;
@@ -92,8 +87,9 @@ final class SlotListing {
         return duplicates;
     }
 
-    private void append(ListWriter list, ReplayQueue rows) throws SQLException {
-        duplicates += PublishedIdTable.duplicates(rows);
-        list.append(rows, incident.progress());
+    private void append(ListWriter list, Selected selected) throws SQLException {
+        duplicates += selected.duplicates();
+        selected.holds().apply(connection);
+        list.append(selected.rows(), progress);
     }
 }

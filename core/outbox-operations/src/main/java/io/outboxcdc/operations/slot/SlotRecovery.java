@@ -59,7 +59,7 @@ public final class SlotRecovery {
                 progress.accept("Setting snapshot.mode=no_data. Make the same change in the connector's file.");
                 connector.disableSnapshot();
             }
-            HeldRows.commitStoredSteps(planner.connection(), planner.target());
+            StoredHoldSteps.commit(planner.connection(), planner.target());
             try (ProgressLog.Reminder unused = planner.progress().remind()) {
                 result = Optional.of(replay(planner.replan(planned)));
             }
@@ -86,8 +86,7 @@ public final class SlotRecovery {
             throws SQLException, InterruptedException {
         String publication = planned.context().publication().orElseThrow();
         SlotListing listing = new SlotListing(
-                planner.target().scope().tables(),
-                planned.replay().orElseThrow().missing(planned.plan().options().start()));
+                planned.replay().orElseThrow().missing(planned.plan().options().start()), planner.progress());
         ExportedSlot created;
         ListPosition start;
         try (Connection replication =

@@ -7,11 +7,8 @@ import io.outboxcdc.admin.model.TableId;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * A slot's rows in the {@code <outbox>_slot} tables, by which retention decides what it may delete.
@@ -30,18 +27,6 @@ public record SlotRegistry(Connection connection, String slot, List<TableId> out
 
     private static final String MAY_NOTE_ADVANCE =
             "SELECT has_column_privilege(attrelid, attnum, 'UPDATE') FROM pg_attribute WHERE attrelid = ?::regclass AND attname = 'unread_lsn'";
-
-    /**
-     * Reads when the slot was first registered. If the schema lacks {@code first_registered_at}, it derives the value that
-     * {@code 20_outbox.sql} would store.
-     */
-    private static final String FIRST_REGISTERED = """
-            SELECT first FROM %s AS r, coalesce((to_jsonb(r) ->> 'first_registered_at')::timestamptz,
-                CASE WHEN %s THEN '-infinity' ELSE registered_at END) AS first
-            WHERE slot_name = ? AND isfinite(first)""";
-
-    private static final String RECOVERED =
-            "EXISTS (SELECT FROM %s WHERE slot_name = r.slot_name AND action IN ('recreate', 'replay') AND logged_at < registered_at)";
 
     static SlotRegistry of(Connection connection, String slot, List<TableId> outboxes) throws SQLException {
         List<TableId> tables = new ArrayList<>();
@@ -67,21 +52,6 @@ public record SlotRegistry(Connection connection, String slot, List<TableId> out
 
     boolean lostByKafka() throws SQLException {
         return read().stream().anyMatch(SlotRegistration::lostByKafka);
-    }
-
-    /** Since when the pipeline has had a slot, through all recoveries; empty if that is unknown. */
-    Optional<Instant> firstRegistered() throws SQLException {
-        List<Instant> times = new ArrayList<>();
-        for (TableId outbox : outboxes) {
-            TableId log = Sql.related(outbox, "slot_log");
-            String recovered = Sql.exists(connection, log, "to_lsn") ? RECOVERED.formatted(log.sql()) : "false";
-            times.addAll(Sql.list(
-                    connection,
-                    FIRST_REGISTERED.formatted(Sql.related(outbox, "slot").sql(), recovered),
-                    row -> row.getObject(1, OffsetDateTime.class).toInstant(),
-                    slot));
-        }
-        return times.stream().min(Instant::compareTo);
     }
 
     boolean isWritable() throws SQLException {

@@ -5,6 +5,10 @@ import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.operations.internal.selection.MissingEvents;
+import io.outboxcdc.operations.internal.selection.Selected;
+import io.outboxcdc.operations.internal.selection.Selection;
+import io.outboxcdc.operations.internal.selection.SelectionScope;
 import io.outboxcdc.operations.replay.OtherSlots;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrder;
@@ -51,8 +55,7 @@ public final class SlotReplay {
     private final List<MappedTable> tables;
     private final OutboxTables outbox;
     private final Duration maxWritePause;
-    private Optional<RemovedRecords> removed = Optional.empty();
-    private Optional<Incident> incident = Optional.empty();
+    private Optional<MissingEvents> compared = Optional.empty();
 
     /**
      * Uses a connection in auto-commit mode.
@@ -85,20 +88,9 @@ public final class SlotReplay {
         }
     }
 
-    /** Reads what Kafka has, and skips those events from now on. Returns the event topics that were read. */
-    public List<String> skip(Incident found) throws SQLException, InterruptedException {
-        incident = Optional.of(found);
-        return found.compare();
-    }
-
-    /** Like {@link #skip(Incident)}, for an incident that has been compared. */
-    void skipCompared(Incident found) {
-        incident = Optional.of(found);
-    }
-
-    /** Also skips delivered events whose records Kafka no longer shows. */
-    public void skip(RemovedRecords records) {
-        removed = Optional.of(records);
+    /** Replays only what a comparison with Kafka has selected, whose scope then replaces the time that other methods take. */
+    public void limitTo(MissingEvents missing) {
+        compared = Optional.of(missing);
     }
 
     /** Finds out what {@link #perform} would replay, fails if it could not, and changes nothing. */
@@ -111,9 +103,7 @@ public final class SlotReplay {
         connection.setAutoCommit(false);
         try {
             ReplayQueue queue = new ReplayQueue(connection, tables).withoutSaving();
-            MissingEvents missing = missing(since);
-            missing.selectCandidates(queue);
-            MissingEvents.Omitted omitted = missing.keepMissing(queue);
+            Selected selected = missing(since).selectCurrent(queue);
             WalEstimate own = WalEstimate.of(connection, queue.table());
             WalEstimate wal = keepsSlot ? own.through(connection, slot) : own;
             SideEffects effects = SideEffects.read(connection, tables);
@@ -124,8 +114,8 @@ public final class SlotReplay {
                 effects.rehearse(connection, queue, maxWritePause);
             }
             List<String> otherSlots = OtherSlots.read(connection, tables, List.of(slot));
-            return missing.summarize(
-                    queue, omitted, Optional.of(new Rehearsal.Reinsertion(refused, effects, otherSlots, wal)));
+            return Rehearsal.of(
+                    connection, selected, Optional.of(new Rehearsal.Reinsertion(refused, effects, otherSlots, wal)));
         } finally {
             Sql.endTransaction(connection);
         }
@@ -168,7 +158,7 @@ public final class SlotReplay {
         try {
             addNewRows();
             // Pruning would read the whole outbox once more while delivery is down.
-            RowOrigins.prepare(connection, outbox, incident.isEmpty(), progress);
+            RowOrigins.prepare(connection, outbox, compared.isEmpty(), progress);
             savePositions(since);
         } finally {
             Sql.endTransaction(connection);
@@ -203,8 +193,8 @@ public final class SlotReplay {
      */
     private void addNewRows() throws SQLException {
         try {
-            if (incident.isPresent()) {
-                incident.get().addNewRows();
+            if (compared.isPresent()) {
+                compared.get().addNewRows();
             }
         } catch (CannotVerifyException e) {
             throw new SQLException(e.getMessage(), e);
@@ -219,8 +209,7 @@ public final class SlotReplay {
         for (MappedTable table : tables) {
             if (RowOrder.needsCommandNumbers(connection, table)) {
                 ReplayQueue queue = new ReplayQueue(connection, tables);
-                missing(since).selectCandidates(queue);
-                missing(since).removeDelivered(queue);
+                missing(since).selectCurrent(queue);
                 queue.savePositions();
                 connection.commit();
                 return;
@@ -240,8 +229,9 @@ public final class SlotReplay {
         try (pause) {
             // Serialize the replays of different shards, which would otherwise deadlock on the table lock.
             AdvisoryLock.SLOT_REPLAY.acquireForTransaction(connection);
-            SlotContents held = new SlotContents(connection, tables, outbox.connector());
-            Result result = new ReplayTransaction(connection, missing(since), held, stream, pause, progress)
+            MissingEvents missing = missing(since);
+            Result result = new ReplayTransaction(
+                            connection, missing, new SlotContents(missing), stream, pause, progress)
                     .run(!referenced.isEmpty());
             stream.abort();
             connection.commit();
@@ -251,7 +241,10 @@ public final class SlotReplay {
         }
     }
 
-    MissingEvents missing(Instant since) {
-        return new MissingEvents(connection, slot, tables, since, oldestOpen, removed, incident, outbox.pipeline());
+    MissingEvents missing(Instant since) throws SQLException {
+        return compared.isPresent()
+                ? compared.get()
+                : Selection.withoutKafka(
+                        new SelectionScope(connection, slot, outbox, tables, Optional.of(since), oldestOpen));
     }
 }

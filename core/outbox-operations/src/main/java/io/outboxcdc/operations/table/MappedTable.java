@@ -137,6 +137,11 @@ public record MappedTable(
         return INTEGERS.contains(column(ColumnRole.ID).type());
     }
 
+    /** Whether the ids may come from a sequence, which a failover or a restore takes back. */
+    public boolean mayReuseIds() {
+        return hasIntegerIds() || (!hasUuids() && column(ColumnRole.ID).hasDefault());
+    }
+
     public String text(ColumnRole role) {
         return sql(role) + "::text";
     }

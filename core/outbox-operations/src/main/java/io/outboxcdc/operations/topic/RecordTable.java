@@ -31,6 +31,11 @@ public record RecordTable(Connection connection, String name, List<Field> fields
         }
     }
 
+    /** Chooses among the records of a batch. */
+    public interface BatchFilter {
+        List<ConsumerRecord<byte[], byte[]>> wanted(List<ConsumerRecord<byte[], byte[]>> batch) throws SQLException;
+    }
+
     private static final int BATCH_CHARACTERS = 1 << 19;
 
     /** Whether the record has an id that a row can have. PostgreSQL text cannot hold NUL. */
@@ -49,12 +54,18 @@ public record RecordTable(Connection connection, String name, List<Field> fields
     /** Adds the wanted records of ranges in different partitions. {@code progress} takes the number of records read. */
     public void load(TopicLog log, List<Range> ranges, Predicate<ConsumerRecord<?, ?>> wanted, LongConsumer progress)
             throws SQLException {
+        loadBatches(log, ranges, batch -> batch.stream().filter(wanted).toList(), progress);
+    }
+
+    /** Like {@link #load}, with a filter that may query the database. */
+    public void loadBatches(TopicLog log, List<Range> ranges, BatchFilter filter, LongConsumer progress)
+            throws SQLException {
         createIfAbsent();
         List<String[]> rows = new ArrayList<>();
         AtomicLong read = new AtomicLong();
         AtomicLong characters = new AtomicLong();
         log.read(ranges, records -> {
-            for (String[] row : records.stream().filter(wanted).map(this::row).toList()) {
+            for (String[] row : filter.wanted(records).stream().map(this::row).toList()) {
                 if (characters.get() >= BATCH_CHARACTERS) {
                     flush(rows);
                     characters.set(0);

@@ -10,6 +10,9 @@ import io.outboxcdc.client.ledger.Sighting;
 import io.outboxcdc.client.ledger.Tally;
 import io.outboxcdc.operations.checkpoint.Backdating;
 import io.outboxcdc.operations.delivery.Fact;
+import io.outboxcdc.operations.delivery.RecordMatcher;
+import io.outboxcdc.operations.delivery.ReusedIds;
+import io.outboxcdc.operations.delivery.Rewind;
 import io.outboxcdc.operations.delivery.Route;
 import io.outboxcdc.operations.delivery.Routes;
 import io.outboxcdc.operations.delivery.TopicCleanup;
@@ -48,7 +51,8 @@ final class Comparison implements AutoCloseable {
             long filtered,
             long discarded,
             long withoutId,
-            long replays) {}
+            long replays,
+            ReusedIds reused) {}
 
     /**
      * Stands in for the time of a row that has none. It is older than every other, yet counts as pending while no row is known to
@@ -67,7 +71,9 @@ final class Comparison implements AutoCloseable {
 
     private final Set<String> filters = new TreeSet<>();
 
+    private final ReusedIds reused = new ReusedIds();
     private @Nullable Withheld withheld;
+    private @Nullable RecordMatcher matcher;
     private long oldestMicros = Long.MAX_VALUE;
     private long filtered;
     private long discarded;
@@ -117,7 +123,9 @@ final class Comparison implements AutoCloseable {
      *
      * @param beforeXid the first transaction whose rows were not read
      */
-    void readWithheld(Connection connection, List<MappedTable> tables, long beforeXid) throws SQLException {
+    void readWithheld(Connection connection, List<MappedTable> tables, long beforeXid, Optional<Rewind> rewind)
+            throws SQLException {
+        matcher = new RecordMatcher(connection, options.tables(), routes, options.topics(), rewind);
         withheld = new Withheld(connection, tables, options, beforeXid);
         if (options.eventId().filter(withheld::isHeld).isPresent()) {
             sink.held();
@@ -130,9 +138,22 @@ final class Comparison implements AutoCloseable {
      * @param laterFrom the first offset that was written after the comparison began
      * @param uuids whether only a UUID can be an event id
      */
-    void addRecords(List<? extends ConsumerRecord<?, ?>> batch, long laterFrom, boolean uuids) throws SQLException {
-        withheld().read(batch.stream().filter(options.topics()::isDeadLetter).toList(), ids::key);
-        for (ConsumerRecord<?, ?> record : batch) {
+    void addRecords(List<ConsumerRecord<byte[], byte[]>> batch, long laterFrom, boolean uuids) throws SQLException {
+        List<ConsumerRecord<byte[], byte[]>> wanted = options.eventId()
+                .map(id -> batch.stream()
+                        .filter(record -> id.equalsIgnoreCase(HeaderText.id(record)))
+                        .toList())
+                .orElse(batch);
+        RecordMatcher.Match match =
+                Objects.requireNonNull(matcher, "readWithheld comes first").match(wanted);
+        match.reused().forEach(reused::add);
+        withheld()
+                .read(
+                        match.records().stream()
+                                .filter(options.topics()::isDeadLetter)
+                                .toList(),
+                        ids::key);
+        for (ConsumerRecord<?, ?> record : match.records()) {
             addRecord(record, record.offset() >= laterFrom, uuids);
         }
     }
@@ -141,7 +162,7 @@ final class Comparison implements AutoCloseable {
     Result evaluate(Settlement settlement, Set<String> untraceable, FindingSink receiver) {
         Absences absences = new Absences(logs);
         Tally tally = new Evaluation(labels, ids, withheld(), absences, settlement, untraceable, receiver).run(ledger);
-        return new Result(tally, absences, filters, filtered, discarded, withoutId, replays);
+        return new Result(tally, absences, filters, filtered, discarded, withoutId, replays, reused);
     }
 
     /** The routes of the rows so far. */

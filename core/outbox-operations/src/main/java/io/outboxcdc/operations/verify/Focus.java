@@ -2,6 +2,7 @@ package io.outboxcdc.operations.verify;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.operations.checkpoint.Checkpoints;
+import io.outboxcdc.operations.delivery.Rewind;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.topic.TopicLog;
 import org.apache.kafka.common.TopicPartition;
@@ -21,14 +22,16 @@ import java.util.stream.Collectors;
  * @param rows the condition for each table's rows
  * @param offsets where to start in each partition
  * @param recordsSince the earlier records of a row that was created before this time may be unread
+ * @param rewind what a recovery knows about a failover or restore
  */
 public record Focus(
         Function<MappedTable, String> rows,
         Map<TopicPartition, Long> offsets,
         Instant recordsSince,
-        List<String> notes) {
+        List<String> notes,
+        Optional<Rewind> rewind) {
 
-    static final Focus ALL = new Focus(table -> "true", Map.of(), Instant.MIN, List.of());
+    static final Focus ALL = new Focus(table -> "true", Map.of(), Instant.MIN, List.of(), Optional.empty());
 
     /** Starts from the last valid checkpoint before the event or time that the options ask for, if there is one. */
     static Focus fromCheckpoint(Connection connection, VerifyOptions options, TopicLog log)
@@ -53,11 +56,12 @@ public record Focus(
                                 : recentRows(table, start, options.since().orElseThrow()),
                         start.ends(),
                         start.time(),
-                        List.of(start.note()));
+                        List.of(start.note()),
+                        Optional.empty());
     }
 
     Focus withAllRecords() {
-        return new Focus(rows, Map.of(), Instant.MIN, notes);
+        return new Focus(rows, Map.of(), Instant.MIN, notes, rewind);
     }
 
     /**

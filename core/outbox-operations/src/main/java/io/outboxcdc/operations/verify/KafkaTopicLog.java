@@ -5,6 +5,7 @@ import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.topic.ContentDigest;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.TopicLog;
 import org.apache.kafka.clients.admin.Config;
@@ -47,7 +48,7 @@ public final class KafkaTopicLog implements TopicLog {
     private long records;
 
     public KafkaTopicLog(Map<String, String> client, Pipeline pipeline) {
-        this(TopicScanner.headersOnly(client, false), EventTopics.of(pipeline));
+        this(ContentDigest.scanner(client, false), EventTopics.of(pipeline));
     }
 
     /** Closing the log closes the scanner. */

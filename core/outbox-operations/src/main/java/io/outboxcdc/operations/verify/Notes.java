@@ -33,6 +33,7 @@ final class Notes {
         Absences absences = comparison.absences();
         delivery(scope, slots);
         absences(absences);
+        comparison.reused().message().ifPresent(notes::add);
         if (options.eventId().isEmpty()) {
             add(
                     absences.held() > 0,

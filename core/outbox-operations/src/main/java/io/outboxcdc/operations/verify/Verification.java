@@ -3,7 +3,6 @@ package io.outboxcdc.operations.verify;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.internal.state.Divergence;
-import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.client.ledger.Settlement;
@@ -13,6 +12,7 @@ import io.outboxcdc.operations.checkpoint.AuditEvidence;
 import io.outboxcdc.operations.delivery.Routes;
 import io.outboxcdc.operations.delivery.TopicCleanup;
 import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.topic.ContentDigest;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.TopicLog;
 import io.outboxcdc.operations.verify.OutboxDatabase.RowsRead;
@@ -76,7 +76,7 @@ public record Verification(VerifyOptions options, ProgressLog progress, FindingS
         sink.restart();
         try (OutboxDatabase database = new OutboxDatabase(options, progress, session);
                 KafkaTopicLog log = new KafkaTopicLog(
-                        TopicScanner.headersOnly(options.client(), options.readUncommitted()),
+                        ContentDigest.scanner(options.client(), options.readUncommitted()),
                         options.topics(),
                         options.grace(),
                         progress)) {
@@ -116,7 +116,7 @@ public record Verification(VerifyOptions options, ProgressLog progress, FindingS
         log.include(database.topics(focus, log.offline()));
         SlotScope scope = SlotScope.read(database.connection(), options, rows);
         DeliveryState slots = scope.await(database.connection(), rows, options.grace(), progress);
-        comparison.readWithheld(database.connection(), rows.tables(), rows.beforeXid());
+        comparison.readWithheld(database.connection(), rows.tables(), rows.beforeXid(), focus.rewind());
         Set<TopicPartition> unreadable = log.outlastingTransactions(topic -> !options.readUncommitted()
                 && (Destination.matches(options.topics().deadLetters(), topic) || !comparison.isCopy(topic)));
         Unread unread = new Unread(DetachedPartitions.read(database.connection(), rows.tables(), options), unreadable);

@@ -103,7 +103,7 @@ public final class WindowComparison implements AutoCloseable {
     public List<Range> addRecords(
             Connection connection, long beforeXid, List<Route> others, Set<String> verified, Observer observer)
             throws SQLException, InterruptedException {
-        comparison.readWithheld(connection, tables, beforeXid);
+        comparison.readWithheld(connection, tables, beforeXid, Optional.empty());
         Set<String> destinations = new HashSet<>(options.topics().deadLetters());
         Stream.concat(comparison.routes().stream(), others.stream())
                 .forEach(route -> destinations.addAll(route.topics()));

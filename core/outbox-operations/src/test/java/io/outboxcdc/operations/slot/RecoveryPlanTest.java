@@ -6,6 +6,9 @@ import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.WorkerSettings;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.operations.internal.selection.Account;
+import io.outboxcdc.operations.internal.selection.OlderRows;
+import io.outboxcdc.operations.internal.selection.RemovedCounts;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.operations.slot.RecoveryFacts.OffsetStatus;
 import io.outboxcdc.operations.slot.RecoveryFacts.SlotStatus;
@@ -151,7 +154,14 @@ class RecoveryPlanTest {
         RecoveryOptions options =
                 new RecoveryOptions(Optional.empty(), true, Optional.ofNullable(choice), PAUSE, false, false);
         Rehearsal rehearsal = new Rehearsal(
-                10, 0, true, new RemovedRecords.Counts(100, uncertain), List.of(), Optional.empty(), Optional.empty());
+                10,
+                0,
+                true,
+                new RemovedCounts(100, uncertain),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Account.empty());
 
         assertThat(RecoveryPlan.of(LOST, options).withRehearsal(rehearsal).refusals())
                 .hasSize(refusals);
@@ -180,10 +190,11 @@ class RecoveryPlanTest {
                         202,
                         duplicates,
                         true,
-                        RemovedRecords.Counts.NONE,
+                        RemovedCounts.NONE,
                         List.of(),
                         older ? Optional.of(new OlderRows(1, Instant.EPOCH)) : Optional.empty(),
-                        Optional.empty()));
+                        Optional.empty(),
+                        Account.empty()));
 
         assertThat(plan.refusals()).hasSize(refusals);
         assertThat(plan.refusalsOnceStarted()).isEmpty();

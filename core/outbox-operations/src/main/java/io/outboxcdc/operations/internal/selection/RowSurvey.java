@@ -1,8 +1,10 @@
-package io.outboxcdc.operations.replay;
+package io.outboxcdc.operations.internal.selection;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.operations.checkpoint.VerifiedHistory;
+import io.outboxcdc.operations.replay.EventTable;
+import io.outboxcdc.operations.replay.RowOrder;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.ReplayCount;
 import io.outboxcdc.operations.table.Transactions;
@@ -15,7 +17,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** The ids and times of outbox rows in a temporary table, so that a recovery need not scan the outbox at each step. Not thread-safe. */
-public final class RowSurvey {
+final class RowSurvey {
 
     private interface Step {
         void run(List<EventTable> sources) throws SQLException;
@@ -25,10 +27,10 @@ public final class RowSurvey {
      * The table's name, for queries. Rows whose column {@code own} is false are listed only because they may share an id with a
      * selected row.
      */
-    public static final String TABLE = "pg_temp.surveyed";
+    static final String TABLE = "pg_temp.surveyed";
 
     /** A query for the ids that {@link #addNewRows} has found. */
-    public static final String NEW_IDS = "SELECT id FROM pg_temp.new_ids";
+    static final String NEW_IDS = "SELECT id FROM pg_temp.new_ids";
 
     private static final String CREATE = """
             DROP TABLE IF EXISTS pg_temp.surveyed;
@@ -67,18 +69,17 @@ public final class RowSurvey {
     private long oldestOpen;
     private boolean mayOmitSharedIds;
 
-    /** Uses a connection in auto-commit mode. */
-    public RowSurvey(Connection connection, List<MappedTable> outboxes, Function<RowOrder, String> own) {
-        this.connection = connection;
-        this.outboxes = outboxes;
-        this.own = own;
+    RowSurvey(SelectionScope scope) {
+        this.connection = scope.connection();
+        this.outboxes = scope.tables();
+        this.own = scope::includes;
     }
 
     /**
      * Scans the outboxes for the rows that are not verified. That includes detached partitions, which the audit does not read. It also
      * includes replayed rows and rows that share an id, for which the audit may have accepted an older record.
      */
-    public void scan(VerifiedHistory verified) throws SQLException {
+    void scan(VerifiedHistory verified) throws SQLException {
         oldestOpen = Sql.number(connection, "SELECT pg_snapshot_xmin(pg_current_snapshot())");
         mayOmitSharedIds = !verified.checkpoints().isEmpty() && !hasUniqueIds();
         replace(
@@ -91,7 +92,7 @@ public final class RowSurvey {
     }
 
     /** Adds the rows committed since the first scan. They are found by transaction id, because writers can set any creation time. */
-    public void addNewRows() throws SQLException {
+    void addNewRows() throws SQLException {
         replace(
                 "DELETE FROM " + TABLE + " WHERE " + Transactions.since("xact", oldestOpen),
                 source -> Transactions.since("event.xmin", oldestOpen));
@@ -99,12 +100,12 @@ public final class RowSurvey {
         addSharedIds(outbox -> outbox.idAmong(NEW_IDS));
     }
 
-    public long size() throws SQLException {
+    long size() throws SQLException {
         return Sql.number(connection, "SELECT count(*) FROM " + TABLE);
     }
 
     /** Adds all rows with the ids of a query, even verified ones. */
-    public void add(String ids) throws SQLException {
+    void add(String ids) throws SQLException {
         Sql.execute(connection, CREATE_ADDED.formatted(ids));
         if (Sql.isTrue(connection, "EXISTS (" + ADDED + ")")) {
             replace(
@@ -114,7 +115,7 @@ public final class RowSurvey {
     }
 
     /** A query for the aggregate types of a table. */
-    public String types(MappedTable table) {
+    String types(MappedTable table) {
         return outboxes.contains(table)
                 ? "SELECT DISTINCT aggregate_type FROM " + TABLE + " WHERE target = " + outboxes.indexOf(table)
                 : table.types("true");
@@ -165,18 +166,13 @@ public final class RowSurvey {
         List<String> queries = new ArrayList<>();
         for (EventTable source : sources) {
             MappedTable outbox = source.outbox();
-            RowOrder order = new RowOrder(
-                    outbox,
-                    Sql.tracksCommitTimes(connection),
-                    source.reduced(),
-                    RowOrigins.of(connection, outbox),
-                    RowOrder.NO_REGISTRATIONS);
+
             queries.add("SELECT %s, event.xmin, %s, %s, %s, %s, %s, %s FROM %s AS event WHERE %s"
                     .formatted(
-                            order.times(),
+                            source.times(connection),
                             outboxes.indexOf(outbox),
                             ReplayCount.of(outbox),
-                            own.apply(order),
+                            own.apply(source.order(connection)),
                             outbox.idText(),
                             outbox.text(ColumnRole.AGGREGATE_TYPE),
                             outbox.text(ColumnRole.KEY),

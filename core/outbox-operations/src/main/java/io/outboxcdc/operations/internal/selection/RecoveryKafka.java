@@ -1,8 +1,8 @@
-package io.outboxcdc.operations.slot;
+package io.outboxcdc.operations.internal.selection;
 
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
-import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.topic.ContentDigest;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.TopicLog;
 import io.outboxcdc.operations.verify.CannotVerifyException;
@@ -30,7 +30,7 @@ public record RecoveryKafka(
                 client,
                 topics,
                 progress,
-                some -> new KafkaTopicLog(TopicScanner.headersOnly(client, false), some, OPEN_TRANSACTIONS, progress));
+                some -> new KafkaTopicLog(ContentDigest.scanner(client, false), some, OPEN_TRANSACTIONS, progress));
     }
 
     /** Throws {@link CannotVerifyException} if Kafka cannot be read, or a producer's transaction does not end. */

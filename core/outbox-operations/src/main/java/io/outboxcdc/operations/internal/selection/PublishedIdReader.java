@@ -1,12 +1,13 @@
-package io.outboxcdc.operations.slot;
+package io.outboxcdc.operations.internal.selection;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.admin.model.Destination;
-import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.checkpoint.LogPositions;
 import io.outboxcdc.operations.checkpoint.VerifiedHistory;
-import io.outboxcdc.operations.replay.RowSurvey;
+import io.outboxcdc.operations.delivery.RecordMatcher;
+import io.outboxcdc.operations.delivery.Rewind;
+import io.outboxcdc.operations.delivery.Routes;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.HeaderText;
 import io.outboxcdc.operations.topic.IdFilter;
@@ -20,32 +21,40 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
-/** Reads a pipeline's topics into {@link PublishedIdTable}, and later only their new records. It needs auto-commit mode. Not thread-safe. */
+/** Reads a pipeline's topics into {@link EvidenceTables}, and later only their new records. It needs auto-commit mode. Not thread-safe. */
 final class PublishedIdReader {
     /** The tolerated difference between the clocks of databases, workers and brokers. */
     private static final Duration CLOCK_SKEW = Duration.ofHours(1);
 
     private final Connection connection;
-    private final ProgressLog progress;
+    private final SelectionScope scope;
+    private final RecoveryKafka kafka;
+    private final Optional<Rewind> rewind;
+    private final EvidenceTables evidence;
     private final Map<TopicPartition, LogPositions.Entry> lastRead = new HashMap<>();
     private LogPositions ends = LogPositions.NONE;
     private long records;
 
-    PublishedIdReader(Connection connection, ProgressLog progress) {
-        this.connection = connection;
-        this.progress = progress;
+    PublishedIdReader(SelectionScope scope, RecoveryKafka kafka, Optional<Rewind> rewind) {
+        this.connection = scope.connection();
+        this.scope = scope;
+        this.kafka = kafka;
+        this.rewind = rewind;
+        this.evidence = new EvidenceTables(connection);
     }
 
     /** Replaces the table's contents, and returns the event topics that were read. */
-    List<String> read(
-            TopicLog log, EventTopics topics, List<VerifiedHistory.Stretch> stretches, Optional<Instant> since)
+    List<String> read(TopicLog log, EventTopics topics, List<VerifiedHistory.Stretch> stretches)
             throws SQLException, InterruptedException {
-        PublishedIdTable.drop(connection);
+        Optional<Instant> since = scope.since();
+        evidence.create();
         lastRead.clear();
         List<Range> ranges =
                 since.isPresent() ? log.since(log.ranges(), since.get().minus(CLOCK_SKEW)) : log.ranges();
@@ -102,16 +111,28 @@ final class PublishedIdReader {
         long total = ranges.stream()
                 .mapToLong(range -> Math.max(0, range.end() - range.start()))
                 .sum();
-        PublishedIdTable.table(connection, topics::isDeadLetter)
-                .load(
-                        log,
-                        ranges,
-                        record -> {
-                            records++;
-                            lastRead.put(TopicLog.partition(record), LogPositions.Entry.after(record));
-                            return wanted.test(record) && RecordTable.hasRowId(record);
-                        },
-                        count -> progress.count("records read", count, total));
+        Routes routes = new Routes(scope.outbox(), kafka.topics(), log.topics(), log::isHidden);
+        RecordMatcher matcher = new RecordMatcher(connection, scope.outbox(), routes, topics, rewind);
+        Set<String> withoutRow = new HashSet<>();
+        RecordTable.BatchFilter ownRecords = batch -> {
+            noteRead(batch);
+            RecordMatcher.Match match = matcher.match(
+                    batch.stream().filter(wanted).filter(RecordTable::hasRowId).toList());
+            evidence.addReused(match.reused());
+            withoutRow.clear();
+            withoutRow.addAll(match.withoutRow());
+            return match.records();
+        };
+        evidence.records(topics, withoutRow::contains)
+                .loadBatches(log, ranges, ownRecords, count -> kafka.progress().count("records read", count, total));
+    }
+
+    private void noteRead(List<ConsumerRecord<byte[], byte[]>> batch) {
+        records += batch.size();
+        if (!batch.isEmpty()) {
+            ConsumerRecord<?, ?> last = batch.get(batch.size() - 1);
+            lastRead.put(TopicLog.partition(last), LogPositions.Entry.after(last));
+        }
     }
 
     private IdFilter surveyedIds() throws SQLException {

@@ -1,11 +1,11 @@
-package io.outboxcdc.operations.slot;
+package io.outboxcdc.operations.internal.selection;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.operations.replay.ReplayQueue;
 
 import java.sql.SQLException;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.Optional;
 
 /**
@@ -14,18 +14,20 @@ import java.util.Optional;
  */
 public record OlderRows(long count, Instant registeredAt) {
     /**
-     * The SQL condition for such a row. A row with a recorded origin was reinserted on purpose, by a repair that may precede the
+     * Counts such rows. A row with a recorded origin was reinserted on purpose, by a repair that may precede the
      * registration.
      */
-    private static final String OLDER = "restored IS NOT TRUE AND committed < %s AND NOT EXISTS (SELECT FROM "
-            + PublishedIdTable.TABLE + " WHERE id = %s.id)";
+    private static final String OLDER = """
+            SELECT count(*) FROM queued WHERE restored IS NOT TRUE AND committed < ?
+                AND NOT EXISTS (SELECT FROM pg_temp.evidence WHERE id = queued.id)
+                AND NOT EXISTS (SELECT FROM pg_temp.pending_id WHERE id = queued.id)""";
 
-    static Optional<OlderRows> in(ReplayQueue queue, SlotRegistry registry) throws SQLException {
-        Optional<Instant> registered = registry.firstRegistered();
+    static Optional<OlderRows> inQueue(SelectionScope scope) throws SQLException {
+        Optional<Instant> registered = new Registrations(scope).firstRegistered();
         if (registered.isEmpty()) {
             return Optional.empty();
         }
-        long count = queue.count(OLDER.formatted(Sql.timestamp(registered.get()), queue.table()));
+        long count = Sql.number(scope.connection(), OLDER, registered.get().atOffset(ZoneOffset.UTC));
         return count == 0 ? Optional.empty() : Optional.of(new OlderRows(count, registered.get()));
     }
 

@@ -1,8 +1,7 @@
-package io.outboxcdc.operations.slot;
+package io.outboxcdc.operations.internal.selection;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.checkpoint.AuditEvidence;
 import io.outboxcdc.operations.checkpoint.Checkpoints;
@@ -10,8 +9,6 @@ import io.outboxcdc.operations.checkpoint.VerifiedHistory;
 import io.outboxcdc.operations.delivery.Route;
 import io.outboxcdc.operations.delivery.Routes;
 import io.outboxcdc.operations.replay.ReplayQueue;
-import io.outboxcdc.operations.replay.RowOrder;
-import io.outboxcdc.operations.replay.RowSurvey;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.topic.EventTopics;
@@ -25,94 +22,80 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 
 /**
  * Finds the rows that an incident affects, so that the other steps of a recovery reach them by id. It scans the outbox twice: for the
  * plan, and for newer rows once a slot captures all further ones. Each fallback to an earlier checkpoint adds a scan. Not thread-safe.
  */
-public final class Incident {
+final class Incident {
 
+    private final SelectionScope scope;
     private final Connection connection;
-    private final String slot;
     private final OutboxTables outbox;
     private final RecoveryKafka kafka;
-    private final Optional<Instant> since;
+    private final PriorEvidence prior;
+    private final EvidenceTables known;
+    private final boolean trustsCheckpoints;
     private final RowSurvey survey;
     private final AffectedRows affected;
     private final PublishedIdReader published;
-    private Optional<String> listedIds = Optional.empty();
+
     private VerifiedHistory verified = VerifiedHistory.NONE;
     private AuditEvidence evidence = AuditEvidence.none();
-    private boolean trustsCheckpoints;
+
     private List<Route> routes = List.of();
     private EventTopics searched;
     private Set<String> offline = Set.of();
 
     private boolean scanned;
-    private boolean selected;
+    private Optional<Selected> kept = Optional.empty();
 
-    /** Uses a connection in auto-commit mode. {@code since} and {@code oldestOpen} are those of {@link MissingEvents}. */
-    public Incident(
-            Connection connection,
-            String slot,
-            OutboxTables outbox,
-            RecoveryKafka kafka,
-            Optional<Instant> since,
-            long oldestOpen)
-            throws SQLException {
-        List<MappedTable> tables = outbox.selected(connection);
-        this.connection = connection;
-        this.slot = slot;
-        this.outbox = outbox;
+    Incident(SelectionScope scope, RecoveryKafka kafka, PriorEvidence prior) throws SQLException, InterruptedException {
+        this.scope = scope;
+        this.connection = scope.connection();
+        this.outbox = scope.outbox();
         this.kafka = kafka;
-        this.since = since;
+        this.prior = prior;
         this.searched = kafka.topics();
-        Function<RowOrder, String> own = order -> since.map(
-                        time -> MissingEvents.isCandidate(order, slot, time, oldestOpen))
-                .orElse(Shard.of(slot).filter() + " AND " + order.table().published());
-        this.survey = new RowSurvey(connection, tables, own);
-        this.affected = new AffectedRows(connection, tables, own, kafka.progress());
-        this.published = new PublishedIdReader(connection, kafka.progress());
+        this.known = new EvidenceTables(connection);
+        this.survey = new RowSurvey(scope);
+        this.affected = new AffectedRows(scope, kafka.progress());
+        this.published = new PublishedIdReader(scope, kafka, prior.rewind());
+        // A lost commit marker aborts one producer's records, even if the later record of another producer, by which a
+        // checkpoint is validated, survives.
+        this.trustsCheckpoints = prior.usesCheckpoints() && !new Registrations(scope).lostByKafka();
+        // The audit reads no payloads, so it recognizes fewer reused ids.
+        if (trustsCheckpoints && !mayHaveReusedIds() && same(kafka.topics(), EventTopics.of(outbox.pipeline()))) {
+            verified =
+                    validate(Checkpoints.ofCurrentRouting(connection, scope.tables(), scope.slot(), outbox.pipeline()));
+        }
     }
 
-    /** Takes over the unpublished events of an earlier recovery's list, whatever a checkpoint says about them. */
-    void resume(String unpublishedIds) {
-        listedIds = Optional.of(unpublishedIds);
+    SelectionScope scope() {
+        return scope;
     }
 
     ProgressLog progress() {
         return kafka.progress();
     }
 
-    /**
-     * Leaves out what the audit has verified, unless it read other topics. Call it before the first comparison.
-     *
-     * <p>No checkpoint is used once a task has found that Kafka lost data. A lost commit marker aborts one producer's records, even if
-     * the later record of another producer, by which a checkpoint is validated, survives.
-     */
-    public void useCheckpoints(String slot) throws SQLException, InterruptedException {
-        trustsCheckpoints =
-                !SlotRegistry.of(connection, slot, outbox.routed(connection)).lostByKafka();
-        Checkpoints all =
-                Checkpoints.ofCurrentRouting(connection, outbox.selected(connection), slot, outbox.pipeline());
-        if (trustsCheckpoints && !all.isEmpty() && same(kafka.topics(), EventTopics.of(outbox.pipeline()))) {
-            verified = validate(all);
-        }
+    boolean mayHaveReusedIds() {
+        return prior.rewind().isPresent() && scope.tables().stream().anyMatch(MappedTable::mayReuseIds);
     }
 
     /** The usable checkpoints. The comparison starts from the last one. */
-    public Checkpoints checkpoints() {
+    Checkpoints checkpoints() {
         return verified.checkpoints();
     }
 
     /** Reads Kafka, and the outbox unless that has been done. Returns the event topics that were read. */
     List<String> compare() throws SQLException, InterruptedException {
         List<String> topicsRead;
-        selected = false;
+        Optional<String> listedIds = prior.listedIds();
+        kept = Optional.empty();
         evidence = kafka.read(kafka.topics(), log -> {
             offline = log.offline();
-            return AuditEvidence.read(connection, outbox, List.of(slot), log, trustsCheckpoints);
+            return AuditEvidence.read(connection, outbox, List.of(scope.slot()), log, trustsCheckpoints);
         });
         do {
             if (!scanned) {
@@ -129,13 +112,13 @@ public final class Incident {
                 scanned = true;
             }
             searched = topicsOfRows();
-            topicsRead = kafka.read(searched, log -> published.read(log, searched, stretchesWithRows(), since));
+            topicsRead = kafka.read(searched, log -> published.read(log, searched, stretchesWithRows()));
             if (listedIds.isPresent()) {
-                PublishedIdTable.addListed(connection, listedIds.get());
+                known.addPending(listedIds.get());
             }
             if (!checkpoints().isEmpty()) {
                 // The audit may have accepted the dead letter of a row that was corrected or reinserted since.
-                survey.add(PublishedIdTable.LETTER_IDS);
+                survey.add(EvidenceTables.LETTER_IDS);
             }
             kafka.progress().say("comparing " + Words.count(survey.size(), "row") + " with Kafka");
             removeCopies();
@@ -150,19 +133,24 @@ public final class Incident {
             return false;
         }
         if (published.records() > known) {
-            selected = false;
+            kept = Optional.empty();
             removeCopies();
         }
         return true;
     }
 
-    void markSelected() {
-        selected = true;
+    void keep(Selected selected) {
+        kept = Optional.of(selected);
     }
 
-    /** Whether the affected rows were reduced to the missing events, and Kafka has not changed since. */
-    boolean isSelected() {
-        return selected;
+    /** The selection among the affected rows, if it was committed and Kafka has not changed since. */
+    Optional<Selected> kept() {
+        return kept;
+    }
+
+    /** Counts the surveyed rows that are not among the queued candidates. */
+    Map<SkipReason, Long> skippedBesides(ReplayQueue queue) throws SQLException {
+        return affected.countOthers(queue);
     }
 
     /** Adds the rows that were committed since the first scan. Call it once the connector has stopped and the slot exists. */
@@ -175,7 +163,7 @@ public final class Incident {
     ReplayQueue selectNewRows() throws SQLException {
         kafka.progress().say("reading the rows that were committed since the plan");
         survey.addNewRows();
-        ReplayQueue rows = ReplayQueue.ofSession(connection, outbox.selected(connection), "new_row");
+        ReplayQueue rows = ReplayQueue.ofSession(connection, scope.tables(), "new_row");
         affected.select(rows, RowSurvey.NEW_IDS);
         return rows;
     }
@@ -200,22 +188,15 @@ public final class Incident {
      * can contain them.
      */
     void accountForVerified(ReplayQueue queue) throws SQLException {
-        PublishedIdTable.addDelivered(
-                connection, queue, "NOT " + verified.lacks("row_xact", "written") + " AND " + affected.omit(queue));
+        known.addVerified(queue, "NOT " + verified.lacks("row_xact", "written") + " AND " + affected.omit(queue));
     }
 
     boolean trustsCheckpoints() {
         return trustsCheckpoints;
     }
 
-    /** What explains the absence of surveyed rows. The other arguments are those of {@link RemovedRecords}. */
-    public RemovedRecords removedRecords(Optional<Instant> offsetTime, boolean contiguous, RemovedRecords.Mode mode)
-            throws SQLException, InterruptedException {
-        return absenceEvidence().removedRecords(offsetTime, contiguous, mode);
-    }
-
-    AbsenceEvidence absenceEvidence() throws SQLException {
-        return new AbsenceEvidence(kafka, searched, outbox.selected(connection), routes, evidence);
+    AbsenceEvidence absenceEvidence() {
+        return new AbsenceEvidence(scope, kafka, searched, routes, evidence);
     }
 
     /** Whether verifying only the affected rows is less work than verifying all. */
@@ -231,10 +212,11 @@ public final class Incident {
         String note =
                 "Only rows that were missing, duplicated, dead-lettered or replayed were compared again. To check the order of all, run outboxctl verify.";
         if (!checkpoints().isEmpty()) {
-            return Optional.of(new Focus(affected::condition, checkpoints().starts(), Instant.MIN, List.of(note)));
+            return Optional.of(
+                    new Focus(affected::condition, checkpoints().starts(), Instant.MIN, List.of(note), prior.rewind()));
         }
         return hasRows("true")
-                ? Optional.of(new Focus(affected::condition, Map.of(), Instant.MIN, List.of(note)))
+                ? Optional.of(new Focus(affected::condition, Map.of(), Instant.MIN, List.of(note), prior.rewind()))
                 : Optional.empty();
     }
 
@@ -242,8 +224,8 @@ public final class Incident {
         routes = kafka.read(
                 searched,
                 log -> new Routes(outbox, kafka.topics(), log.topics(), log::isHidden)
-                        .load(connection, outbox.selected(connection), survey::types));
-        PublishedIdTable.removeCopies(connection);
+                        .load(connection, scope.tables(), survey::types));
+        known.removeCopies();
     }
 
     /**

@@ -1,4 +1,4 @@
-package io.outboxcdc.operations.slot;
+package io.outboxcdc.operations.internal.selection;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.operations.ProgressLog;
@@ -8,7 +8,6 @@ import io.outboxcdc.operations.delivery.Fact;
 import io.outboxcdc.operations.delivery.Outcome;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrder;
-import io.outboxcdc.operations.replay.RowSurvey;
 import io.outboxcdc.operations.table.MappedTable;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +34,10 @@ final class AffectedRows {
             CREATE TEMPORARY TABLE examined AS
             SELECT id, absent
             FROM (SELECT id, count(*) AS copies, max(replays) AS replays, max(xact::text) AS xact, bool_or(%s) AS recent
-                  FROM %s WHERE %s GROUP BY id HAVING bool_or(own)) AS event
-            LEFT JOIN (SELECT id, count(*) FILTER (WHERE replays = 0 OR NOT delivered) AS records, max(replays) FILTER (WHERE delivered) AS replays,
-                           max(letter_xact) FILTER (WHERE NOT delivered) AS letter_xact
-                       FROM %s WHERE delivered IS NOT NULL GROUP BY id) AS seen USING (id),
+                  FROM pg_temp.surveyed WHERE %s GROUP BY id HAVING bool_or(own)) AS event
+            LEFT JOIN (SELECT id, count(*) FILTER (WHERE replays = 0 OR kind = 'DEAD_LETTER') AS records,
+                           max(replays) FILTER (WHERE kind <> 'DEAD_LETTER') AS replays, max(letter_xact) FILTER (WHERE kind = 'DEAD_LETTER') AS letter_xact
+                       FROM pg_temp.evidence GROUP BY id) AS seen USING (id),
             LATERAL (SELECT copies > 1 OR NOT %s AS absent) AS verdict
             WHERE absent OR recent AND (records > 1 OR letter_xact IS NOT NULL);
             ANALYZE examined""";
@@ -50,16 +49,21 @@ final class AffectedRows {
     private static final String FOLLOWING = """
             DROP TABLE IF EXISTS pg_temp.following;
             CREATE TEMPORARY TABLE following AS
-            WITH delivered AS (SELECT * FROM %1$s AS event WHERE own AND id IN (SELECT id FROM %2$s WHERE delivered IS NOT NULL)
+            WITH delivered AS (SELECT * FROM pg_temp.surveyed AS event WHERE own AND id IN (SELECT id FROM pg_temp.evidence)
                 AND NOT EXISTS (SELECT FROM examined WHERE id = event.id)),
             gap AS (SELECT coalesce(aggregate_type, '') AS type, coalesce(aggregate_id, '') AS key, min(least(committed, written)) AS first
-                FROM %3$s GROUP BY 1, 2),
+                FROM %s GROUP BY 1, 2),
             event AS (SELECT delivered.*, key IS NOT NULL AND (greatest(committed, written) < first) IS NOT TRUE AS after_gap
                 FROM delivered LEFT JOIN gap ON (type, key) = (coalesce(aggregate_type, ''), coalesce(aggregate_id, '')))
             SELECT id FROM examined WHERE NOT absent
             UNION ALL SELECT id FROM event WHERE after_gap
-            UNION ALL (SELECT id FROM event WHERE NOT after_gap AND replays = 0 AND %4$s ORDER BY committed DESC NULLS LAST LIMIT 1);
+            UNION ALL (SELECT id FROM event WHERE NOT after_gap AND replays = 0 AND %s ORDER BY committed DESC NULLS LAST LIMIT 1);
             ANALYZE following""";
+
+    /** The dead letters before a checkpoint are not affected. */
+    private static final String OTHER_LETTERS = """
+            SELECT count(DISTINCT id) FROM pg_temp.surveyed JOIN pg_temp.evidence USING (id)
+            WHERE own AND kind = 'DEAD_LETTER' AND letter_xact = xact::text AND NOT EXISTS (SELECT FROM pg_temp.affected WHERE id = surveyed.id)""";
 
     private static final String ABSENT_IDS = "SELECT id FROM pg_temp.examined WHERE absent";
     private static final String FOLLOWING_IDS = "SELECT id FROM pg_temp.following";
@@ -71,12 +75,10 @@ final class AffectedRows {
     private @Nullable ReplayQueue rows;
     private boolean all;
 
-    /** {@code own} is the condition for the rows that the slot delivers. */
-    AffectedRows(
-            Connection connection, List<MappedTable> tables, Function<RowOrder, String> own, ProgressLog progress) {
-        this.connection = connection;
-        this.tables = tables;
-        this.own = own;
+    AffectedRows(SelectionScope scope, ProgressLog progress) {
+        this.connection = scope.connection();
+        this.tables = scope.tables();
+        this.own = scope::includes;
         this.progress = progress;
     }
 
@@ -112,6 +114,16 @@ final class AffectedRows {
         queue.analyze();
     }
 
+    /** Counts the surveyed rows besides the affected ones, which the queue holds. */
+    Map<SkipReason, Long> countOthers(ReplayQueue queue) throws SQLException {
+        if (all) {
+            return Map.of();
+        }
+        long others = Sql.number(connection, "SELECT count(*) FROM pg_temp.surveyed WHERE own") - queue.size();
+        long letters = others > 0 ? Sql.number(connection, OTHER_LETTERS) : 0;
+        return Map.of(SkipReason.RECORD, others - letters, SkipReason.DEAD_LETTER, letters);
+    }
+
     void add(String ids) throws SQLException {
         Sql.execute(connection, "INSERT INTO affected " + ids);
     }
@@ -136,14 +148,13 @@ final class AffectedRows {
         String delivered = DeliveryRule.is(
                 Outcome.DELIVERED,
                 Map.of(Fact.RECORD, "seen.replays >= event.replays", Fact.DEAD_LETTER, "letter_xact = xact"));
-        Sql.execute(
-                connection, EXAMINE.formatted(recent, RowSurvey.TABLE, surveyed, PublishedIdTable.TABLE, delivered));
+        Sql.execute(connection, EXAMINE.formatted(recent, surveyed, delivered));
         progress.count(
                 "compared rows lack a record; reading their order",
                 Sql.number(connection, "SELECT count(*) FROM examined WHERE absent"),
                 Sql.number(connection, "SELECT count(*) FROM " + RowSurvey.TABLE + " WHERE " + surveyed));
         select(absent, ABSENT_IDS);
-        Sql.execute(connection, FOLLOWING.formatted(RowSurvey.TABLE, PublishedIdTable.TABLE, absent.table(), recent));
+        Sql.execute(connection, FOLLOWING.formatted(absent.table(), recent));
         add(ABSENT_IDS + " UNION ALL " + FOLLOWING_IDS);
         Sql.execute(connection, "ANALYZE affected");
         String written =

@@ -1,0 +1,11 @@
+package io.outboxcdc.operations.delivery;
+
+import java.time.Instant;
+
+/**
+ * A failover or restore that followed the connector's offset, and may have taken sequences back.
+ *
+ * @param after the commit time in that offset; the connector has not knowingly delivered any later row
+ * @param keptCommitTimes false after a restore into another cluster, where every row has the commit time of the restore
+ */
+public record Rewind(Instant after, boolean keptCommitTimes) {}

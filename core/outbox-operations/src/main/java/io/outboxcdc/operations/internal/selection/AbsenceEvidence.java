@@ -1,0 +1,55 @@
+package io.outboxcdc.operations.internal.selection;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.operations.checkpoint.AuditEvidence;
+import io.outboxcdc.operations.delivery.Fact;
+import io.outboxcdc.operations.delivery.Route;
+import io.outboxcdc.operations.delivery.TopicCleanup;
+import io.outboxcdc.operations.topic.EventTopics;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What the topics' cleanup and the audit say about the surveyed rows that Kafka lacks.
+ *
+ * @param searched the topics that were read
+ */
+record AbsenceEvidence(
+        SelectionScope scope, RecoveryKafka kafka, EventTopics searched, List<Route> routes, AuditEvidence audit) {
+    RemovedRecords under(AbsencePolicy policy) throws SQLException, InterruptedException {
+        if (policy.mode() == AbsencePolicy.Mode.REPLAY_ALL) {
+            return RemovedRecords.NONE;
+        }
+        Map<Fact, String> facts = audit.about(RemovedRecords.ROW);
+        if (policy.mode() == AbsencePolicy.Mode.REPLAY_REMOVED) {
+            facts.keySet().retainAll(Set.of(Fact.ACCEPTED));
+            return new RemovedRecords(CleanupTable.EMPTY, facts, policy);
+        }
+        Map<String, TopicCleanup> byTopic = readCleanup();
+        if (audit.vouches()) {
+            List<String> retired = routes.stream()
+                    .filter(route -> route.hasNoTopicIn(byTopic.keySet()))
+                    .map(Route::type)
+                    .toList();
+            facts.put(Fact.NO_TOPIC, RemovedRecords.ROW.type() + Sql.isAnyOf(retired, "text"));
+        }
+        return new RemovedRecords(CleanupTable.of(routes, byTopic), facts, policy);
+    }
+
+    private Map<String, TopicCleanup> readCleanup() throws SQLException, InterruptedException {
+        return kafka.read(
+                searched,
+                log -> TopicCleanup.read(
+                        log,
+                        log.topics().stream()
+                                .filter(topic -> searched.contains(topic)
+                                        && !searched.deadLetters().contains(topic))
+                                .collect(Collectors.toSet()),
+                        audit.search(),
+                        scope.tables()));
+    }
+}

@@ -1,0 +1,17 @@
+package io.outboxcdc.operations.internal.selection;
+
+import io.outboxcdc.operations.delivery.ReusedIds;
+
+import java.util.Map;
+
+/**
+ * Accounts for the compared rows that are not published, and warns about those that are.
+ *
+ * @param skipped the number of rows for each reason that applies to any
+ * @param reused the ids of published events under which Kafka already has another event
+ */
+public record Account(Map<SkipReason, Long> skipped, ReusedIds reused) {
+    public static Account empty() {
+        return new Account(Map.of(), new ReusedIds());
+    }
+}

@@ -1,0 +1,34 @@
+package io.outboxcdc.operations.internal.selection;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+
+/** An outbox that has been compared with Kafka. Its methods need auto-commit mode. Not thread-safe. */
+public final class Compared {
+    private final Incident incident;
+    private final List<String> topics;
+
+    Compared(Incident incident, List<String> topics) {
+        this.incident = incident;
+        this.topics = topics;
+    }
+
+    /** The event topics that were read. */
+    public List<String> topics() {
+        return topics;
+    }
+
+    /** Reads what the connector has delivered since. Returns false if the comparison must be repeated, because Kafka lost records. */
+    public boolean readNewRecords() throws SQLException, InterruptedException {
+        return incident.readNewRecords();
+    }
+
+    /** Reads what Kafka has removed from the topics, if the policy depends on that. */
+    public MissingEvents missingEvents(AbsencePolicy policy) throws SQLException, InterruptedException {
+        return new MissingEvents(
+                incident.scope(),
+                Optional.of(incident),
+                incident.absenceEvidence().under(policy));
+    }
+}

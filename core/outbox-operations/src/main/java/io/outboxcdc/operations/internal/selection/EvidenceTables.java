@@ -1,0 +1,95 @@
+package io.outboxcdc.operations.internal.selection;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.operations.delivery.Routes;
+import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.table.ReplayCount;
+import io.outboxcdc.operations.topic.EventTopics;
+import io.outboxcdc.operations.topic.HeaderText;
+import io.outboxcdc.operations.topic.RecordTable;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** What is known about each event id, in tables of the database session: there may be more than the heap holds. */
+record EvidenceTables(Connection connection) {
+    /** A query for the ids of the dead letters, including those before a checkpoint. */
+    static final String LETTER_IDS = "SELECT id FROM pg_temp.evidence WHERE kind = 'DEAD_LETTER'";
+
+    private static final String CREATE = """
+            DROP TABLE IF EXISTS pg_temp.evidence, pg_temp.pending_id, pg_temp.reused_id CASCADE;
+            CREATE TEMPORARY TABLE evidence (
+                id text,
+                kind text,            -- RECORD, DEAD_LETTER, VERIFIED, IN_SLOT or FILTERED; none of them is a gap
+                replays int,          -- see ReplayCount
+                letter_xact text,     -- the transaction of the row of a dead letter
+                topic text,
+                without_row boolean); -- no row had the id when the record was read
+            -- The evidence that consumers get the event without a replay.
+            CREATE TEMPORARY VIEW delivery AS SELECT * FROM pg_temp.evidence WHERE kind IN ('RECORD', 'VERIFIED', 'IN_SLOT');
+            -- The events that an unfinished list or the slot had yet to deliver. Nothing excuses their absence.
+            CREATE TEMPORARY TABLE pending_id (id text);
+            CREATE TEMPORARY TABLE reused_id (id text)""";
+
+    /** The EXISTS saves reading the surveyed rows if every route accepts every record. */
+    private static final String REMOVE_COPIES = """
+            DELETE FROM pg_temp.evidence WHERE ctid = ANY (ARRAY(
+                SELECT seen.ctid FROM pg_temp.evidence AS seen JOIN pg_temp.surveyed USING (id) JOIN route USING (target, aggregate_type)
+                WHERE kind = 'RECORD'
+                  AND EXISTS (SELECT FROM (SELECT DISTINCT topic FROM pg_temp.evidence WHERE kind = 'RECORD') AS seen, route WHERE %1$s IS NOT TRUE)
+                GROUP BY seen.ctid HAVING bool_or(%1$s) IS NOT TRUE))""".formatted(Routes.accepts("seen.topic"));
+
+    /** Creates the tables, or empties them. */
+    void create() throws SQLException {
+        Sql.execute(connection, CREATE);
+    }
+
+    RecordTable records(EventTopics topics, Predicate<String> withoutRow) {
+        return new RecordTable(
+                connection,
+                "pg_temp.evidence",
+                List.of(
+                        RecordTable.Field.header("id", HeaderText.ID),
+                        RecordTable.Field.of(
+                                "kind",
+                                "text",
+                                record -> topics.isDeadLetter(record) ? SkipReason.DEAD_LETTER : SkipReason.RECORD),
+                        RecordTable.Field.of("replays", "int", ReplayCount::of),
+                        RecordTable.Field.header("letter_xact", "outbox.source.tx"),
+                        RecordTable.Field.of("topic", "text", ConsumerRecord::topic),
+                        RecordTable.Field.of(
+                                "without_row", "boolean", record -> withoutRow.test(HeaderText.id(record)))));
+    }
+
+    void addPending(String ids) throws SQLException {
+        Sql.execute(connection, "INSERT INTO pg_temp.pending_id " + ids + "; ANALYZE pg_temp.pending_id");
+    }
+
+    void addReused(Set<String> ids) throws SQLException {
+        if (!ids.isEmpty()) {
+            Sql.execute(
+                    connection,
+                    "INSERT INTO pg_temp.reused_id SELECT unnest(?::text[])",
+                    connection.createArrayOf("text", ids.toArray()));
+        }
+    }
+
+    void addVerified(ReplayQueue queue, String condition) throws SQLException {
+        Sql.execute(
+                connection,
+                "INSERT INTO pg_temp.evidence (id, kind, replays) SELECT id, 'VERIFIED', replays FROM " + queue.table()
+                        + " WHERE " + condition);
+    }
+
+    /**
+     * Removes the records that are not in the destination of any surveyed row with their id; rows of different tables can share one.
+     * The table of {@link Routes#load} must exist.
+     */
+    void removeCopies() throws SQLException {
+        Sql.execute(connection, REMOVE_COPIES);
+    }
+}

@@ -1,0 +1,100 @@
+package io.outboxcdc.operations.internal.selection;
+
+import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.operations.replay.ReplayQueue;
+
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Optional;
+
+/** Selects the rows that a slot has not delivered. Unless stated, a method runs in the caller's transaction. Not thread-safe. */
+public final class MissingEvents {
+    private final SelectionScope scope;
+    private final Optional<Incident> incident;
+    private final RemovedRecords removed;
+
+    MissingEvents(SelectionScope scope, Optional<Incident> incident, RemovedRecords removed) {
+        this.scope = scope;
+        this.incident = incident;
+        this.removed = removed;
+    }
+
+    public SelectionScope scope() {
+        return scope;
+    }
+
+    /** Selects among the rows as the comparison saw them. They can be listed, but not reinserted. */
+    public Selected selectCompared() throws SQLException {
+        Incident found = incident.orElseThrow();
+        Optional<Selected> kept = found.kept();
+        return kept.isPresent() ? kept.get() : selectAndAccount(found.affected().rows());
+    }
+
+    /**
+     * Commits the result of {@link #selectCompared}, so that the next call can return it unless Kafka has changed. It does nothing
+     * with holds, which the connector changes until it stops.
+     */
+    public void keep(Selected selected) throws SQLException {
+        if (!scope.outbox().pipeline().holdsAggregates() && !HeldRows.of(scope).exist()) {
+            scope.connection().commit();
+            incident.orElseThrow().keep(selected);
+        }
+    }
+
+    /** Selects among the rows as they are now, into an empty queue. */
+    public Selected selectCurrent(ReplayQueue queue) throws SQLException {
+        queueCandidates(queue);
+        return selectAndAccount(queue);
+    }
+
+    /** Adds the rows that may be missing. */
+    public void queueCandidates(ReplayQueue queue) throws SQLException {
+        queue.select(order -> scope.includes(order)
+                + incident.map(each -> " AND " + each.affected().condition(order.table()))
+                        .orElse(""));
+        queue.analyze();
+    }
+
+    /** Reduces a queue to the events to publish. */
+    public Selected select(ReplayQueue queue) throws SQLException {
+        return reduce(queue, Map.of());
+    }
+
+    /** Reads the rows that were committed since the comparison, in one snapshot. Call it once the slot exists. */
+    public NewRows readNewRows() throws SQLException {
+        Incident found = incident.orElseThrow();
+        return new NewRows(this, found, found.selectNewRows());
+    }
+
+    /** Makes the rows that were committed since the comparison candidates. Call it in auto-commit mode, once the slot exists. */
+    public void addNewRows() throws SQLException, InterruptedException {
+        if (incident.isPresent()) {
+            incident.get().addNewRows();
+        }
+    }
+
+    /** An empty set for the rows that a slot holds, which lasts until the transaction ends. */
+    public SlotRows slotRows() throws SQLException {
+        return new SlotRows(scope, incident.filter(Incident::mayHaveReusedIds).isPresent());
+    }
+
+    /** Includes the queued rows in the verification, since writers may have added them during a reinsertion. */
+    public void noteReplayed(ReplayQueue queue) throws SQLException {
+        if (incident.isPresent()) {
+            incident.get().affected().add("SELECT id FROM " + queue.table());
+        }
+    }
+
+    private Selected selectAndAccount(ReplayQueue queue) throws SQLException {
+        return reduce(queue, incident.isPresent() ? incident.get().skippedBesides(queue) : Map.of());
+    }
+
+    private Selected reduce(ReplayQueue queue, Map<SkipReason, Long> unqueued) throws SQLException {
+        scope.requireOwnRows();
+        if (incident.isPresent()) {
+            incident.get().progress().say("selecting the missing events among " + Words.count(queue.size(), "row"));
+            incident.get().accountForVerified(queue);
+        }
+        return new QueueReduction(scope, queue, unqueued).run(removed);
+    }
+}

@@ -1,0 +1,65 @@
+package io.outboxcdc.operations.internal.selection;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.read.SlotRegistrations;
+import io.outboxcdc.admin.internal.state.SlotRegistration;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.table.MappedTable;
+
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** What the {@code <outbox>_slot} tables say about the slot's past. An own table has none. */
+record Registrations(SelectionScope scope) {
+    /**
+     * Reads when the slot was first registered. If the schema lacks {@code first_registered_at}, it derives the value that
+     * {@code 20_outbox.sql} would store.
+     */
+    private static final String FIRST_REGISTERED = """
+            SELECT first FROM %s AS r, coalesce((to_jsonb(r) ->> 'first_registered_at')::timestamptz,
+                CASE WHEN %s THEN '-infinity' ELSE registered_at END) AS first
+            WHERE slot_name = ? AND isfinite(first)""";
+
+    private static final String RECOVERED =
+            "EXISTS (SELECT FROM %s WHERE slot_name = r.slot_name AND action IN ('recreate', 'replay') AND logged_at < registered_at)";
+
+    boolean lostByKafka() throws SQLException {
+        for (TableId outbox : registered()) {
+            if (SlotRegistrations.read(scope.connection(), outbox, scope.slot())
+                    .filter(SlotRegistration::lostByKafka)
+                    .isPresent()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Since when the pipeline has had a slot, through all recoveries; empty if that is unknown. */
+    Optional<Instant> firstRegistered() throws SQLException {
+        List<Instant> times = new ArrayList<>();
+        for (TableId outbox : registered()) {
+            TableId log = Sql.related(outbox, "slot_log");
+            String recovered = Sql.exists(scope.connection(), log, "to_lsn") ? RECOVERED.formatted(log.sql()) : "false";
+            times.addAll(Sql.list(
+                    scope.connection(),
+                    FIRST_REGISTERED.formatted(Sql.related(outbox, "slot").sql(), recovered),
+                    row -> row.getObject(1, OffsetDateTime.class).toInstant(),
+                    scope.slot()));
+        }
+        return times.stream().min(Instant::compareTo);
+    }
+
+    private List<TableId> registered() throws SQLException {
+        List<TableId> outboxes = new ArrayList<>();
+        for (TableId outbox : MappedTable.ids(scope.tables())) {
+            if (Sql.exists(scope.connection(), Sql.related(outbox, "slot"), "registered_lsn")) {
+                outboxes.add(outbox);
+            }
+        }
+        return outboxes;
+    }
+}

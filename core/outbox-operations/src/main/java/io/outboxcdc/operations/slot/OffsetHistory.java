@@ -1,0 +1,95 @@
+package io.outboxcdc.operations.slot;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.operations.delivery.RecordMatcher;
+import io.outboxcdc.operations.delivery.Rewind;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.sql.internal.task.ListPosition;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Relates the connector's offset to this server's history.
+ *
+ * @param sameTimeline whether no promotion has followed the offset, as far as the offset tells
+ * @param shared the position up to which this server has the WAL of the offset's timeline; 0 if that is unknown
+ */
+record OffsetHistory(Map<String, Object> offset, boolean sameSystem, boolean sameTimeline, long shared) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private record Server(String systemId, long timeline, long end) {}
+
+    static OffsetHistory read(RecoveryTarget target) throws SQLException {
+        Map<String, Object> offset = target.connector().offset();
+        try (Connection replication = RecoverySession.openReplication(target.address(), TIMEOUT)) {
+            Server server = Sql.first(
+                            replication,
+                            "IDENTIFY_SYSTEM",
+                            row -> new Server(
+                                    row.getString("systemid"),
+                                    row.getLong("timeline"),
+                                    Lsn.parse(row.getString("xlogpos")).position()))
+                    .orElseThrow();
+            if (offset.get(ListPosition.SYSTEM_ID) instanceof String id
+                    && !ListPosition.systemId(id).equals(server.systemId())) {
+                return new OffsetHistory(offset, false, false, 0);
+            }
+            // Debezium's class stores no timeline, so any promotion may have followed its offset.
+            long timeline = Math.max(1, number(offset, "outbox_timeline"));
+            if (timeline == server.timeline()) {
+                return new OffsetHistory(offset, true, true, server.end());
+            }
+            return new OffsetHistory(
+                    offset, true, false, timeline < server.timeline() ? fork(replication, server, timeline) : 0);
+        }
+    }
+
+    /** Any promotion counts, because an at-least-once connector delivers beyond its stored offset. */
+    Optional<Rewind> rewind() {
+        long micros = number(offset, "ts_usec");
+        return micros == 0 || (sameTimeline && number(offset, "lsn_commit") <= shared)
+                ? Optional.empty()
+                : Optional.of(new Rewind(Instant.EPOCH.plus(micros, ChronoUnit.MICROS), sameSystem));
+    }
+
+    List<String> possibleLosses(Connection connection, OutboxTables tables) throws SQLException {
+        Optional<Rewind> rewind = rewind();
+        return rewind.isEmpty()
+                ? List.of()
+                : RecordMatcher.withoutExactTime(connection, tables, rewind.get()).stream()
+                        .map(
+                                table -> "a failover or restore may have reused ids of " + table.id()
+                                        + ", which has no created_at timestamptz with a default, so a new event can be mistaken for an earlier one")
+                        .toList();
+    }
+
+    private static long fork(Connection replication, Server server, long timeline) throws SQLException {
+        try {
+            String history = Sql.first(
+                            replication, "TIMELINE_HISTORY " + server.timeline(), row -> row.getString("content"))
+                    .orElse("");
+            Matcher line = Pattern.compile("(?m)^" + timeline + "\\s+(\\S+)").matcher(history);
+            return line.find() ? Lsn.parse(line.group(1)).position() : 0;
+        } catch (SQLException e) {
+            // Managed services refuse the command, and a restored server can lack the file.
+            if (replication.isClosed()) {
+                throw e;
+            }
+            return 0;
+        }
+    }
+
+    private static long number(Map<String, Object> offset, String key) {
+        return offset.get(key) instanceof Number number ? number.longValue() : 0;
+    }
+}

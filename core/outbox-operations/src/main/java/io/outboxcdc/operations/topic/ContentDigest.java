@@ -1,0 +1,81 @@
+package io.outboxcdc.operations.topic;
+
+import io.outboxcdc.admin.kafka.RecordText;
+import io.outboxcdc.admin.kafka.TopicScanner;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.serialization.Deserializer;
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Map;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * Reduces a record's key or value to a digest of its text, which PostgreSQL can compute for a column too. The digest is empty for
+ * binary formats, and for records whose id is too long to come from a sequence. Not thread-safe.
+ */
+public final class ContentDigest implements Deserializer<byte[]> {
+    private static final byte[] NONE = new byte[0];
+    private static final int BYTES = 8;
+    private static final int UUID_LENGTH = 36;
+
+    /** Text that looks like a converter's wrapping has no digest, because {@link RecordText#unwrap} would change it. */
+    private static final String OF_COLUMN = """
+            (SELECT substr(sha256(convert_to(content, 'UTF8')), 1, %d) FROM (SELECT %s::text OFFSET 0) AS cell (content)
+             WHERE content NOT LIKE '"%%' AND content NOT LIKE '{"schema%%')""";
+
+    private final MessageDigest sha256;
+
+    public ContentDigest() {
+        try {
+            sha256 = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Every JVM must provide SHA-256", e);
+        }
+    }
+
+    /** A scanner whose records have digests in place of their keys and values. */
+    public static TopicScanner scanner(Map<?, ?> client, boolean readUncommitted) {
+        return TopicScanner.reducing(client, readUncommitted, new ContentDigest());
+    }
+
+    /** SQL for the digest of a column. */
+    public static String sql(String column) {
+        return OF_COLUMN.formatted(BYTES, column);
+    }
+
+    /** Whether both digests are known, and differ. */
+    public static boolean differ(byte @Nullable [] ofRecord, byte @Nullable [] ofColumn) {
+        return ofRecord != null && ofRecord.length > 0 && ofColumn != null && !Arrays.equals(ofRecord, ofColumn);
+    }
+
+    @Override
+    public byte[] deserialize(String topic, Headers headers, ByteBuffer data) {
+        if (HeaderText.of(headers, HeaderText.ID).orElse("").length() >= UUID_LENGTH) {
+            return NONE;
+        }
+        for (Header header : headers) {
+            // With its schema id in a header, a short Avro string can look like text.
+            if (header.key().startsWith("apicurio.") || header.key().endsWith("_schema_id")) {
+                return NONE;
+            }
+        }
+        byte[] bytes = new byte[data.remaining()];
+        data.duplicate().get(bytes);
+        return deserialize(topic, bytes);
+    }
+
+    @Override
+    public byte[] deserialize(String topic, byte[] data) {
+        String text = new String(data, UTF_8);
+        if (text.chars().anyMatch(character -> character < '\t' || character == '\uFFFD')) {
+            return NONE;
+        }
+        return Arrays.copyOf(sha256.digest(RecordText.unwrap(text).getBytes(UTF_8)), BYTES);
+    }
+}
