@@ -1,5 +1,6 @@
 package io.outboxcdc.it.routing;
 
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.ConvertedOutbox;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.StackReset;
@@ -44,6 +45,26 @@ class ConvertersIT extends OperatedPipeline {
         new ConvertedOutbox(pipeline.stack(), topics, name)
                 .start(type, settings)
                 .assertRebuildsALetter(PAYLOAD);
+    }
+
+    @ParameterizedTest
+    @Tag("ci")
+    @CsvSource({"shipped, io.outboxcdc.router.OutboxConverter", "guarded, JsonConverter"})
+    void binaryColumnsInHeadersAreWrittenAsTheirValues(String name, String converter) throws Exception {
+        ConvertedOutbox binary = new ConvertedOutbox(pipeline.stack(), topics, name);
+        ConnectorVariant connector = binary.connector("value.converter=" + converter)
+                .with(
+                        ConnectorVariant.ROUTER + "table.fields.additional.placement",
+                        "hash:header,flags:header,price:header");
+        connector.createTable(outbox, "jsonb");
+        outbox.execute("ALTER TABLE " + name
+                + " ADD hash bytea DEFAULT '\\x00ff', ADD flags bit(3) DEFAULT '101', ADD price numeric DEFAULT 19.90");
+        connector.deploy(connect());
+
+        UUID id = binary.insert("a", PAYLOAD);
+
+        assertThat(Topics.headers(binary.await(binary.events(), id)))
+                .contains("hash=\\x00ff", "flags=\\x05", "price=19.9");
     }
 
     @Test

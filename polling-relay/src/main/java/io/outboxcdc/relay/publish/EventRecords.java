@@ -7,6 +7,7 @@ import io.outboxcdc.router.OutboxConverter;
 import io.outboxcdc.router.OutboxRouter;
 import io.outboxcdc.router.internal.smt.config.Choice;
 import io.outboxcdc.router.internal.smt.config.Settings;
+import io.outboxcdc.router.internal.smt.model.BinaryText;
 import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import io.outboxcdc.router.internal.smt.model.HeaderNames;
 import io.outboxcdc.router.internal.smt.validate.SettingsReader;
@@ -84,7 +85,8 @@ public final class EventRecords {
         for (Header header : routed.headers()) {
             written.add(
                     header.key(),
-                    headers.fromConnectHeader(routed.topic(), header.key(), header.schema(), header.value()));
+                    headers.fromConnectHeader(
+                            routed.topic(), header.key(), header.schema(), BinaryText.ofHeader(header.value())));
         }
         return new ProducerRecord<>(
                 routed.topic(),

@@ -3,6 +3,7 @@ package io.outboxcdc.router.internal.connector.delivery;
 import io.outboxcdc.router.internal.connector.output.Converters;
 import io.outboxcdc.router.internal.connector.output.GuardedChain;
 import io.outboxcdc.router.internal.connector.output.Stage;
+import io.outboxcdc.router.internal.smt.model.BinaryText;
 import io.outboxcdc.router.internal.upstream.ConnectField;
 import io.outboxcdc.router.internal.upstream.PrivateMethods;
 import io.outboxcdc.sql.internal.task.Safeguard;
@@ -11,6 +12,7 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.storage.Converter;
 import org.apache.kafka.connect.storage.HeaderConverter;
+import org.apache.kafka.connect.storage.StringConverter;
 import org.apache.kafka.connect.transforms.Transformation;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +47,14 @@ final class ChainInstaller {
 
         void passBytes(Class<?> type) throws ReflectiveOperationException {
             field.set(owner, delegate(type, plugin, "fromConnect", bytes -> bytes));
+        }
+
+        /** Without the chain, StringConverter would write a Java object's name for bytes. It ignores the topic and schema. */
+        void formatBinaryHeaders() throws ReflectiveOperationException {
+            if (plugin instanceof StringConverter strings && plugin.getClass() == StringConverter.class) {
+                Call format = value -> strings.fromConnectData("", null, BinaryText.ofHeader(value));
+                field.set(owner, delegate(HeaderConverter.class, plugin, "fromConnect", format));
+            }
         }
     }
 
@@ -89,6 +99,7 @@ final class ChainInstaller {
                         .allMatch(slot -> ACCEPT_EVERYTHING.contains(
                                 slot.plugin.getClass().getName()));
         if (stages.isEmpty() || infallible) {
+            header.formatBinaryHeaders();
             return Optional.empty();
         }
         Converters converters =

@@ -55,7 +55,7 @@ record Encoder(Converters converters, Attempts attempts) {
 
     private Optional<byte[]> header(SourceRecord record, Header header) throws RejectedException {
         Object value =
-                converters.header() instanceof StringConverter ? BinaryText.ofPostgres(header.value()) : header.value();
+                converters.header() instanceof StringConverter ? BinaryText.ofHeader(header.value()) : header.value();
         return convert(
                 "header.converter",
                 converters.header(),

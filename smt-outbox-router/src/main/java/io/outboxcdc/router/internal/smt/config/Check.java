@@ -45,7 +45,7 @@ public final class Check implements ConfigDef.Validator {
     static final Check NAMES = list("a comma-separated list without empty entries", entry -> !entry.isBlank());
     static final Check PLACEMENTS = list(
             "a comma-separated list of column:placement or column:placement:alias, where placement is"
-                    + " header, envelope or partition; the header id and the envelope field payload are reserved",
+                    + " header, envelope or partition; the header id (except for the id column) and the envelope field payload are reserved",
             Placement::isValid);
 
     private final String accepted;

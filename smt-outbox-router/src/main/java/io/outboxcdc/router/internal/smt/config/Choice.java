@@ -43,6 +43,12 @@ public interface Choice {
         HOLD;
     }
 
+    /** How to handle a row whose payload is NULL. */
+    enum OnNullPayload implements Choice {
+        INVALID,
+        PUBLISH;
+    }
+
     /** The format of the tracing column. */
     enum SpanFormat implements Choice {
         PROPERTIES,

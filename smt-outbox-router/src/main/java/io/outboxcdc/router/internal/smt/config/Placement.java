@@ -34,7 +34,7 @@ public record Placement(String column, Target target, String name) {
             return false;
         }
         return target.equals(Target.PARTITION.name())
-                || (target.equals(Target.HEADER.name()) && !name.equalsIgnoreCase(HeaderNames.ID))
+                || target.equals(Target.HEADER.name())
                 || (target.equals(Target.ENVELOPE.name()) && !name.equals(PAYLOAD));
     }
 
@@ -49,5 +49,10 @@ public record Placement(String column, Target target, String name) {
 
     public boolean isHeader() {
         return target == Target.HEADER;
+    }
+
+    /** Whether it names the header that the router writes anyway. Validation allows that only for the id column. */
+    public boolean repeatsIdHeader() {
+        return isHeader() && name.equals(HeaderNames.ID);
     }
 }

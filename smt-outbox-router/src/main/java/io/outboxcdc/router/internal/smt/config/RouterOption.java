@@ -179,7 +179,16 @@ public enum RouterOption {
             OptionKind.flag(Check.ANY),
             HIGH,
             "Whether a NULL, blank or zero-length payload produces a tombstone. If false, a NULL payload"
-                    + " causes a dead letter and the others are published unchanged."),
+                    + " follows on.null.payload, and the others are published unchanged."),
+    ON_NULL_PAYLOAD(
+            "on.null.payload",
+            Group.ROUTER,
+            "NULL payloads",
+            OptionKind.text("invalid", Check.oneOf(Choice.OnNullPayload.class)),
+            MEDIUM,
+            "How to handle a NULL payload when route.tombstone.on.empty.payload is false: invalid treats the row as invalid;"
+                    + " publish produces the stock router's record. Its value is an envelope without a payload or, if there"
+                    + " is no envelope, a null that most converters write as a tombstone."),
     EVENT_TYPE_HEADER(
             "event.type.header",
             Group.EVENTS,

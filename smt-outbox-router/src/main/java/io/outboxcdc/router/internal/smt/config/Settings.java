@@ -27,6 +27,7 @@ public record Settings(
         Choice.SnapshotEvents snapshotEvents,
         Choice.OnUpdate onUpdate,
         boolean tombstoneOnEmptyPayload,
+        Choice.OnNullPayload onNullPayload,
         Optional<Expansion> expansion,
         boolean cloudEvents,
         Optional<String> cloudEventsSource,

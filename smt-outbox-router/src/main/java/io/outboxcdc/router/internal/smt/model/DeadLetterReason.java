@@ -31,7 +31,7 @@ public enum DeadLetterReason {
             "Fix the writer and insert the event with an aggregate id."),
     PAYLOAD_MISSING(
             "The payload is NULL and tombstones are disabled.",
-            "Set the payload in the INSERT (updates are ignored), or enable route.tombstone.on.empty.payload."),
+            "Set the payload in the INSERT (updates are ignored). To publish such rows, set on.null.payload=publish."),
     COLUMN_UNDECODABLE(
             "A column's enum or domain was dropped before the connector read the row, or the row predates a required or renamed column.",
             "Redrive from the outbox table. Let the connector catch up before you drop a type."),

@@ -2,6 +2,7 @@ package io.outboxcdc.router.internal.smt.route;
 
 import io.outboxcdc.router.internal.smt.config.Choice.Broker;
 import io.outboxcdc.router.internal.smt.decode.OutboxEvent;
+import io.outboxcdc.router.internal.smt.model.BinaryText;
 import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import io.outboxcdc.router.internal.smt.model.HeaderNames;
 import io.outboxcdc.router.internal.smt.model.RecordSize;
@@ -50,14 +51,16 @@ public record BrokerMessages(Broker broker) {
             } else if (!isLegal(header.key())) {
                 return unsupported(row, "a header name is invalid for " + broker.text());
             } else if (header.value() != null) {
-                headers.addString(header.key(), encoded(header.value().toString()));
+                headers.addString(header.key(), encoded(String.valueOf(BinaryText.ofHeader(header.value()))));
             }
         }
         if (broker == Broker.NATS) {
             // JetStream deduplicates on Nats-Msg-Id, here the event id and LSN. A duplicate after a restart has the
             // same LSN and is dropped. A redrive or replay has a new LSN and is kept.
             Object id = event.headers().lastWithName(HeaderNames.ID).value();
-            row.source().lsn().ifPresent(lsn -> headers.addString("Nats-Msg-Id", encoded(id + "@" + lsn)));
+            row.source()
+                    .lsn()
+                    .ifPresent(lsn -> headers.addString("Nats-Msg-Id", encoded(BinaryText.ofHeader(id) + "@" + lsn)));
         }
         if (RecordSize.of(headers) > MAX_HEADER_BYTES) {
             return unsupported(row, "the headers have " + RecordSize.of(headers) + " bytes");
@@ -89,7 +92,7 @@ public record BrokerMessages(Broker broker) {
         }
         Headers headers = new ConnectHeaders();
         for (Header header : original) {
-            String text = encoded(String.valueOf(header.value()));
+            String text = encoded(String.valueOf(BinaryText.ofHeader(header.value())));
             if (RecordSize.of(text) <= MAX_LETTER_HEADER_BYTES) {
                 headers.addString(header.key(), text);
             }

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.smt.route;
 
+import io.outboxcdc.router.internal.smt.config.Choice;
 import io.outboxcdc.router.internal.smt.config.Placement;
 import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.decode.Column;
@@ -98,7 +99,7 @@ final class EventRules {
         }
         Object payload = event.payload();
         boolean tombstone = settings.tombstoneOnEmptyPayload() && isEmpty(payload);
-        if (payload == null && !tombstone) {
+        if (payload == null && !tombstone && settings.onNullPayload() == Choice.OnNullPayload.INVALID) {
             return deadLetter(event, DeadLetterReason.PAYLOAD_MISSING, table.payload(), "the payload is NULL");
         }
         HeadersJson.Result members = HeadersColumn.read(event.headers());
@@ -126,7 +127,7 @@ final class EventRules {
         Schema valueSchema = tombstone ? null : table.payload().schema();
         Object value = tombstone ? null : payload;
         long besidePayload = 0;
-        if (value != null && (expansion != null || table.envelope().isPresent())) {
+        if (!tombstone && (expansion != null || table.envelope().isPresent())) {
             try {
                 StructuredValue structured = StructuredValue.of(event, value, type, expansion);
                 valueSchema = structured.schema();
@@ -136,8 +137,9 @@ final class EventRules {
                 return deadLetter(event, DeadLetterReason.NOT_EXPRESSIBLE, table.payload(), e.why());
             }
         }
-        Optional<Verdict> refused =
-                cloudEvent == null ? Optional.empty() : addAttributes(headers, event, cloudEvent, time, valueSchema);
+        Optional<Verdict> refused = cloudEvent == null
+                ? Optional.empty()
+                : addAttributes(headers, event, cloudEvent, time, value == null ? null : valueSchema);
         if (refused.isEmpty()) {
             refused = limits.exceededBy(key, tombstone ? null : payload, besidePayload, headers)
                     .map(why ->

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param besidePayload the estimated bytes that this adds to the payload's own size, for the size limit. They are the envelope's other
  *     columns and the expanded JSON's schema, which JsonConverter writes into every record
  */
-record StructuredValue(Schema schema, Object value, long besidePayload) {
+record StructuredValue(Schema schema, @Nullable Object value, long besidePayload) {
 
     /**
      * Expands the payload if it is text and {@code expansion} is set, then wraps it in the table's envelope, if there is one.
@@ -22,7 +22,7 @@ record StructuredValue(Schema schema, Object value, long besidePayload) {
      * @throws NotExpressibleException if the payload is to be expanded and cannot be
      */
     static StructuredValue of(
-            OutboxEvent event, Object payload, String aggregateType, @Nullable JsonExpansion expansion)
+            OutboxEvent event, @Nullable Object payload, String aggregateType, @Nullable JsonExpansion expansion)
             throws NotExpressibleException {
         StructuredValue value = new StructuredValue(event.table().payload().schema(), payload, 0);
         if (expansion != null && payload instanceof String text) {

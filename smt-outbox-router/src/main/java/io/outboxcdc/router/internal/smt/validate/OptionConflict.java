@@ -3,6 +3,7 @@ package io.outboxcdc.router.internal.smt.validate;
 import io.outboxcdc.router.internal.smt.config.Check;
 import io.outboxcdc.router.internal.smt.config.Placement;
 import io.outboxcdc.router.internal.smt.config.RouterOption;
+import io.outboxcdc.router.internal.smt.model.HeaderNames;
 import io.outboxcdc.router.internal.smt.model.TopicName;
 import io.outboxcdc.router.internal.smt.route.CloudEvents;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
@@ -145,6 +146,12 @@ record OptionConflict(Check check, Function<Map<String, Object>, Optional<String
         }
         for (Placement placement :
                 Check.entries(placements).stream().map(Placement::parse).toList()) {
+            if (placement.isHeader()
+                    && placement.name().equalsIgnoreCase(HeaderNames.ID)
+                    && !placement.column().equals(text(values, RouterOption.EVENT_ID))) {
+                return Optional.of("the header id identifies the event; accepted: another name, or "
+                        + RouterOption.EVENT_ID.key + "=" + placement.column());
+            }
             if (placement.isHeader() && !headers.add(placement.name())) {
                 return Optional.of("header '" + placement.name() + "' is named twice, here or in "
                         + RouterOption.EVENT_TYPE_HEADER.key + "; accepted: each header once");

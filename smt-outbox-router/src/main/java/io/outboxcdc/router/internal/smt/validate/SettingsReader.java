@@ -130,6 +130,7 @@ public final class SettingsReader {
                 Choice.parse(Choice.SnapshotEvents.class, required(RouterOption.SNAPSHOT_EVENTS)),
                 Choice.parse(Choice.OnUpdate.class, required(RouterOption.ON_UPDATE)),
                 (Boolean) value(RouterOption.TOMBSTONES),
+                Choice.parse(Choice.OnNullPayload.class, required(RouterOption.ON_NULL_PAYLOAD)),
                 expansion(),
                 cloudEvents,
                 text(RouterOption.CLOUDEVENTS_SOURCE),
@@ -165,7 +166,10 @@ public final class SettingsReader {
                 text(RouterOption.TIMESTAMP),
                 text(RouterOption.SCHEMA_VERSION),
                 required(RouterOption.SPAN_CONTEXT),
-                entries(RouterOption.PLACEMENTS).stream().map(Placement::parse).toList(),
+                entries(RouterOption.PLACEMENTS).stream()
+                        .map(Placement::parse)
+                        .filter(placement -> !placement.repeatsIdHeader())
+                        .toList(),
                 Choice.parse(Choice.OnMissingColumn.class, required(RouterOption.MISSING_PLACED))
                         == Choice.OnMissingColumn.IGNORE);
     }
