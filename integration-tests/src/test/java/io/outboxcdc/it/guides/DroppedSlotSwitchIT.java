@@ -28,8 +28,10 @@ class DroppedSlotSwitchIT extends OperatedPipeline {
 
     @Test
     void deployRefusesTheUpdateAndTheGuideKeepsEveryEvent(@TempDir Path folder) throws Exception {
-        Map<String, String> heartbeats = ConnectorVariant.settings(
-                "{" + DocumentedBlocks.of(PAGE, "json").get(0) + "}");
+        Map<String, String> heartbeats = ConnectorVariant.settings("{"
+                + DocumentedBlocks.in(PAGE, "Keep Debezium's connector class", "json")
+                        .get(0) + "}");
+        heartbeats.put("heartbeat.interval.ms", "1000");
         Map<String, String> settings = ConnectorVariant.shipped("outbox-connector.json");
         settings.keySet().removeAll(heartbeats.keySet());
         settings.put("connector.class", "io.debezium.connector.postgresql.PostgresConnector");

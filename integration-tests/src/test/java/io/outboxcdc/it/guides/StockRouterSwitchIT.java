@@ -27,7 +27,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** From the stock router to ours and back on a live connector, as the how-to says, while events are written. */
+/** Changes one class at a time and then both back, with exactly-once, while events are written. */
 @Tag("ci")
 class StockRouterSwitchIT {
 

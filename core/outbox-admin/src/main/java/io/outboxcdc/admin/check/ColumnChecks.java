@@ -30,9 +30,7 @@ record ColumnChecks(Pipeline pipeline, Router router, CatalogTable table, Findin
             }
         }
         for (Router.Placement placement : router.requiredPlacements()) {
-            find(Router.PLACEMENTS, List.of(placement.column()))
-                    .filter(column -> placement.target().equals("partition"))
-                    .ifPresent(column -> expect(INTEGERS.contains(column.type()), column, "an integer"));
+            find(Router.PLACEMENTS, List.of(placement.column())).ifPresent(column -> placed(placement, column));
         }
     }
 
@@ -60,6 +58,14 @@ record ColumnChecks(Pipeline pipeline, Router router, CatalogTable table, Findin
         }
         found.ifPresent(this::reachesRouter);
         return found;
+    }
+
+    private void placed(Router.Placement placement, Column column) {
+        if (placement.target().equals("partition")) {
+            expect(INTEGERS.contains(column.type()), column, "an integer");
+        } else if (placement.target().equals("header")) {
+            ConverterChecks.placedHeader(pipeline, placement.name(), column.type(), out);
+        }
     }
 
     private void check(ColumnRole role, Column column) {

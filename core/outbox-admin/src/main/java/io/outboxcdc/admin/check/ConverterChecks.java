@@ -73,6 +73,21 @@ final class ConverterChecks {
         }
     }
 
+    /** Checks a column that a placement copies into a header. */
+    static void placedHeader(Pipeline pipeline, String header, String type, Findings out) {
+        boolean bytes = type.matches("bytea(\\[])?")
+                && pipeline.settings().keyword("binary.handling.mode", "bytes").equals("bytes");
+        if ((bytes || type.matches("bit( varying)?"))
+                && pipeline.converter("header") == ConverterKind.STRING
+                && !guarded(pipeline)) {
+            out.warn(
+                    "header.converter",
+                    "header " + header + " of " + out.object() + " is " + type
+                            + ": StringConverter writes bytes as a Java object's name",
+                    "Use OutboxConnector, or org.apache.kafka.connect.storage.SimpleHeaderConverter.");
+        }
+    }
+
     /** The simple class name, also where the setting is an alias. */
     static String name(Pipeline pipeline, String part) {
         return pipeline.settings().plugin(part + ".converter").replaceFirst("(Converter)?$", "Converter");

@@ -3,6 +3,8 @@ package io.outboxcdc.admin.check;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TransformChain;
 
+import java.util.Map;
+
 /** What the other transforms do to heartbeats and dead letters. */
 final class TransformChecks {
 
@@ -22,6 +24,7 @@ final class TransformChecks {
                                 + " drops the heartbeats, and Connect stores no offset for a dropped record: an idle outbox retains all WAL",
                         "Remove the transform, or exempt the heartbeat topic with transforms." + alias
                                 + ".predicate."));
+        rejectedHeartbeats(pipeline, facts, out);
         for (String topic : chain.sharedTopics()) {
             out.errorIf(
                     !facts.isDeployedWith(
@@ -39,5 +42,26 @@ final class TransformChecks {
                             doubt + ": status and the monitor cannot count dead letters",
                             doubt.startsWith("transform") ? EXEMPT + "." : "Spell the value out."));
         }
+    }
+
+    /** A mere doubt is reported only for an update that first exposes the transform to heartbeats. */
+    private static void rejectedHeartbeats(Pipeline pipeline, Facts facts, Findings out) {
+        rejections(pipeline).forEach((alias, certain) -> {
+            boolean established = facts.isDeployedWith(
+                    deployed -> certain.equals(rejections(deployed).get(alias)));
+            if (certain || (facts.deployed().isPresent() && !established)) {
+                out.errorIf(
+                        certain && !established,
+                        "HEARTBEAT_REJECTED",
+                        "transform " + alias + (certain ? " fails" : " may fail")
+                                + " on a heartbeat, which stops the task",
+                        "Exempt the heartbeat topic with transforms." + alias
+                                + ".predicate: docs/how-to/switch-from-the-stock-router.md#exempt-heartbeats-from-a-transform");
+            }
+        });
+    }
+
+    private static Map<String, Boolean> rejections(Pipeline pipeline) {
+        return pipeline.sendsHeartbeats() ? pipeline.chain().heartbeatRejections() : Map.of();
     }
 }

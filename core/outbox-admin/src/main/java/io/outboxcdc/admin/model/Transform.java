@@ -62,6 +62,29 @@ record Transform(String alias, ConnectorSettings connector) {
         return options().plugin("type").equals("DecodeLogicalDecodingMessageContent");
     }
 
+    /** Whether it throws on a heartbeat, which has no timestamp, and one field each in its key and value. Empty for an unknown transform. */
+    Optional<Boolean> rejectsHeartbeats() {
+        String type = options().plugin("type");
+        String kind = type.replaceFirst("\\$(Key|Value)$", "");
+        String onlyField = type.endsWith("$Key") ? "serverName" : "ts_ms";
+        return switch (kind) {
+            case "HeaderFrom", "ValueToKey" ->
+                Optional.of(!options().list("fields").stream().allMatch(onlyField::equals));
+            case "ExtractField" ->
+                Optional.of(!options().text("field").orElse("").equals(onlyField));
+            case "TimestampConverter" -> Optional.of(options().text("field").isEmpty());
+            case "Cast" -> options().resolved("spec", "").map(spec -> !spec.contains(":"));
+            case "TimestampRouter" -> Optional.of(true);
+            case "DropHeaders", "Filter" -> Optional.of(false);
+            default -> NEUTRAL.contains(kind) || renames() ? Optional.of(false) : Optional.empty();
+        };
+    }
+
+    /** Whether it can give a heartbeat the fields that a later transform needs. */
+    boolean reshapes() {
+        return options().plugin("type").matches("(Insert|Hoist|Replace|Extract)Field.*|HeaderToValue|ValueToKey");
+    }
+
     boolean renames() {
         return options().plugin("type").matches("(Regex|Timestamp|ByLogicalTable|ToLogicalTopic)Router");
     }
@@ -96,7 +119,9 @@ record Transform(String alias, ConnectorSettings connector) {
 
     private boolean routesTombstones() {
         return connector.raw().keySet().stream()
-                .anyMatch(key -> key.endsWith(".route.tombstone.on.empty.payload") && connector.flag(key, true));
+                .anyMatch(key -> (key.endsWith(".route.tombstone.on.empty.payload") && connector.flag(key, true))
+                        || (key.endsWith(".on.null.payload")
+                                && !connector.keyword(key, "invalid").equals("invalid")));
     }
 
     /**

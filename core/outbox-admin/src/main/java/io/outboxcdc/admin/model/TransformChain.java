@@ -2,7 +2,9 @@ package io.outboxcdc.admin.model;
 
 import io.outboxcdc.admin.model.Transform.Input;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -80,12 +82,44 @@ public record TransformChain(Pipeline pipeline) {
 
     /** Where heartbeats go; empty when a config provider supplies part of the topic's name. */
     public Optional<Destination> heartbeats() {
+        return heartbeatTopic().map(name -> follow(all(), name, Input.HEARTBEAT));
+    }
+
+    /**
+     * The transforms on which a heartbeat can fail the task, each with whether that is certain. OutboxConnector shields
+     * heartbeats from the transforms after its router.
+     */
+    public Map<String, Boolean> heartbeatRejections() {
+        Stream<Transform> unguarded = pipeline.routers().stream()
+                .filter(router -> pipeline.usesOutboxConnector() && !router.stock())
+                .findFirst()
+                .map(this::before)
+                .orElseGet(this::all);
+        Map<String, Boolean> rejections = new LinkedHashMap<>();
+        Destination heartbeats = Destination.of(heartbeatTopic().orElse("*"));
+        boolean intact = true;
+        for (Transform transform : unguarded.toList()) {
+            Set<Boolean> applies = heartbeats.topics().stream()
+                    .flatMap(topic -> transform.applies(topic, Input.HEARTBEAT).stream())
+                    .collect(Collectors.toSet());
+            if (applies.contains(true)) {
+                Optional<Boolean> rejects = transform.rejectsHeartbeats();
+                if (rejects.orElse(true)) {
+                    rejections.put(transform.alias(), intact && rejects.isPresent() && !applies.contains(false));
+                }
+                intact &= rejects.isPresent() && !transform.reshapes();
+            }
+            heartbeats = transform.apply(heartbeats, Input.HEARTBEAT);
+        }
+        return rejections;
+    }
+
+    private Optional<String> heartbeatTopic() {
         ConnectorSettings settings = pipeline.settings();
-        Optional<String> topic = settings.text("topic.heartbeat.name").isPresent()
+        return settings.text("topic.heartbeat.name").isPresent()
                 ? settings.resolved("topic.heartbeat.name", "")
                 : settings.resolved("topic.heartbeat.prefix", "__debezium-heartbeat")
                         .flatMap(heartbeat -> pipeline.topicPrefix().map(prefix -> heartbeat + delimiter() + prefix));
-        return topic.map(name -> follow(all(), name, Input.HEARTBEAT));
     }
 
     /** The transform that drops every heartbeat. Connect stores no offset for a dropped record. */

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -54,14 +55,14 @@ final class DeliveryCheck {
     List<Finding> await(Consumer<String> status) {
         // Watch the position instead of the walsender's process id, so that a task that keeps reconnecting does not
         // look like progress.
-        Supplier<Optional<?>> position = request.database()
-                .flatMap(address ->
-                        pipeline.slot().map(slot -> TaskWait.ofSlot(address, slot, ReplicationSlot::confirmed)))
+        Supplier<Optional<?>> position = ofSlot(ReplicationSlot::confirmed)
                 .orElse(() -> Optional.of(connect.offsets(request.name())).filter(offsets -> !offsets.isEmpty()));
         Duration limit = expected ? WITH_HEARTBEAT : WITHOUT_HEARTBEAT;
         String connector = "connector " + request.name();
         status.accept("  waiting up to " + limit.toSeconds() + " s for " + connector + " to advance");
-        if (new TaskWait(connect, request.name(), limit).untilChanged(position, () -> {})) {
+        TaskWait wait = new TaskWait(connect, request.name(), limit);
+        Supplier<Optional<?>> connection = ofSlot(ReplicationSlot::activePid).orElse(() -> Optional.of("not observed"));
+        if (wait.untilProgress(position) && wait.untilSteady(connection)) {
             return List.of();
         }
         String problem = connector + " is RUNNING, but its position has not advanced in " + limit.toSeconds() + " s";
@@ -79,6 +80,11 @@ final class DeliveryCheck {
                                         + (pipeline.readsBinlog() ? "server" : "outbox without a frequent " + QUERY),
                                 "Write an event, then run outboxctl "
                                         + (pipeline.readsBinlog() ? "tail --since 5m." : "verify.")));
+    }
+
+    private Optional<Supplier<Optional<?>>> ofSlot(Function<ReplicationSlot, Optional<?>> property) {
+        return request.database()
+                .flatMap(address -> pipeline.slot().map(slot -> TaskWait.ofSlot(address, slot, property)));
     }
 
     private String suspects() {

@@ -1,5 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
+import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Facts;
@@ -119,6 +120,9 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
                 SettingsDiff.lines(existing.map(ConnectorFacts::config).orElse(Map.of()), request.settings());
         if (!changes.isEmpty()) {
             existing.ifPresent(found -> problems.addAll(ofStop(found, pipeline)));
+            existing.map(found -> new SwitchReview(found.pipeline(), pipeline, request.database()))
+                    .ifPresent(review -> problems.addAll(review.findings(
+                            facts.database().map(Catalog::tables).orElse(List.of()))));
         }
         return new Plan(true, existing, request.applyAccepted(problems), changes);
     }

@@ -3,6 +3,7 @@ package io.outboxcdc.operations.deploy;
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.connect.Poll;
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.health.CommandHints;
@@ -19,6 +20,8 @@ import java.util.function.Supplier;
 
 /** Waits for a connector's task. Connect reports RUNNING as soon as it starts a task, and for a while after one has died. */
 record TaskWait(ConnectClient connect, String name, Duration limit) {
+
+    private static final Duration STEADY = Duration.ofSeconds(2);
 
     /** Reads one property of a slot; empty if it has none. */
     static Supplier<Optional<?>> ofSlot(
@@ -45,11 +48,40 @@ record TaskWait(ConnectClient connect, String name, Duration limit) {
                 limit);
     }
 
+    /** Returns whether the running task advances the position in time. Fails if the task fails. */
+    boolean untilProgress(Supplier<Optional<?>> position) {
+        untilRunning();
+        TaskProgress progress = new TaskProgress(position, this::storedOffset);
+        return Poll.until(() -> isRunning() && progress.hasAdvanced(), limit);
+    }
+
+    /**
+     * Returns whether the task keeps running for a moment with one {@code connection}. A failing task stores its last offset and
+     * disconnects before Connect reports the failure, so progress alone does not show that it is alive.
+     */
+    boolean untilSteady(Supplier<Optional<?>> connection) {
+        return Poll.until(
+                () -> {
+                    Optional<?> first = connection.get();
+                    return !Poll.until(
+                            () -> !isRunning() || first.isEmpty() || !first.equals(connection.get()), STEADY);
+                },
+                limit);
+    }
+
     void untilRunning() {
         if (!Poll.until(this::isRunning, limit)) {
             throw new OperationException(
                     "Connector %s is not running after %d s. States of the connector and its tasks: %s."
                             .formatted(name, limit.toSeconds(), states()));
+        }
+    }
+
+    private Optional<?> storedOffset() {
+        try {
+            return Optional.of(connect.offsets(name));
+        } catch (ConnectRestException e) {
+            return Optional.empty();
         }
     }
 
