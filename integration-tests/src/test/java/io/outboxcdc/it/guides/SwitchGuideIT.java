@@ -88,6 +88,7 @@ class SwitchGuideIT {
             settings.put("transforms.outbox.on.null.payload", "publish");
             assertThat(deploy(stack, 0)).contains("shop delivers").doesNotContain("[SWITCH_");
 
+            settings.remove("transforms.outbox.on.null.payload");
             follow("Roll back");
             follow("Keep Debezium's connector class");
             assertThat(deploy(stack, 1)).contains("is not deployed", "[HEARTBEAT_REJECTED]");

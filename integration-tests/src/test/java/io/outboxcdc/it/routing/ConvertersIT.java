@@ -64,7 +64,7 @@ class ConvertersIT extends OperatedPipeline {
         UUID id = binary.insert("a", PAYLOAD);
 
         assertThat(Topics.headers(binary.await(binary.events(), id)))
-                .contains("hash=\\x00ff", "flags=\\x05", "price=19.9");
+                .contains("hash=\\x00ff", "flags=\\x05", "price=19.90");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.outboxcdc.operations.deploy;
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.state.Cadence;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.WorkerSettings;
@@ -11,8 +12,8 @@ import io.outboxcdc.admin.model.Pipeline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -55,13 +56,17 @@ final class DeliveryCheck {
     List<Finding> await(Consumer<String> status) {
         // Watch the position instead of the walsender's process id, so that a task that keeps reconnecting does not
         // look like progress.
-        Supplier<Optional<?>> position = ofSlot(ReplicationSlot::confirmed)
-                .orElse(() -> Optional.of(connect.offsets(request.name())).filter(offsets -> !offsets.isEmpty()));
+        Supplier<Optional<?>> offset =
+                () -> Optional.of(connect.offsets(request.name())).filter(offsets -> !offsets.isEmpty());
+        Supplier<Optional<?>> position = ofSlot((address, slot) -> new ConfirmedPosition(address, slot, offset))
+                .orElse(offset);
         Duration limit = expected ? WITH_HEARTBEAT : WITHOUT_HEARTBEAT;
         String connector = "connector " + request.name();
         status.accept("  waiting up to " + limit.toSeconds() + " s for " + connector + " to advance");
         TaskWait wait = new TaskWait(connect, request.name(), limit);
-        Supplier<Optional<?>> connection = ofSlot(ReplicationSlot::activePid).orElse(() -> Optional.of("not observed"));
+        Supplier<Optional<?>> connection = ofSlot(
+                        (address, slot) -> TaskWait.ofSlot(address, slot, ReplicationSlot::activePid))
+                .orElse(() -> Optional.of("not observed"));
         if (wait.untilProgress(position) && wait.untilSteady(connection)) {
             return List.of();
         }
@@ -77,14 +82,13 @@ final class DeliveryCheck {
                                 "DELIVERY_NOT_SEEN",
                                 connector,
                                 problem + ", which is normal with a long offset.flush.interval.ms, and for an idle "
-                                        + (pipeline.readsBinlog() ? "server" : "outbox without a frequent " + QUERY),
+                                        + (pipeline.readsBinlog() ? "server" : "outbox without frequent heartbeats"),
                                 "Write an event, then run outboxctl "
                                         + (pipeline.readsBinlog() ? "tail --since 5m." : "verify.")));
     }
 
-    private Optional<Supplier<Optional<?>>> ofSlot(Function<ReplicationSlot, Optional<?>> property) {
-        return request.database()
-                .flatMap(address -> pipeline.slot().map(slot -> TaskWait.ofSlot(address, slot, property)));
+    private Optional<Supplier<Optional<?>>> ofSlot(BiFunction<DatabaseAddress, String, Supplier<Optional<?>>> reader) {
+        return request.database().flatMap(address -> pipeline.slot().map(slot -> reader.apply(address, slot)));
     }
 
     private String suspects() {

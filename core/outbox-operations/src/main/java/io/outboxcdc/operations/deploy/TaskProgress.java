@@ -34,6 +34,6 @@ final class TaskProgress {
         advances++;
         Optional<?> stored = storedOffset.get();
         // Only the first advance can be to the inherited offset.
-        return stored.isEmpty() || inherited.isEmpty() ? advances > 1 : !stored.equals(inherited);
+        return (stored.isEmpty() || inherited.isEmpty()) ? advances > 1 : !stored.equals(inherited);
     }
 }
