@@ -65,7 +65,7 @@ class MinimalConnectorIT {
         }
     }
 
-    private static void restartWithDefaults(LocalStack stack) throws IOException {
+    static void restartWithDefaults(LocalStack stack) throws IOException {
         stack.connectProcess().stop();
         Path file = stack.workFolder().resolve("connect/worker.properties");
         Map<String, String> settings = SecuredPipeline.properties(Files.readString(file));

@@ -30,6 +30,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 @RequiresProgram("tar")
 class ReadmeIT {
 
+    static final UUID EVENT = UUID.fromString("8d6f8c1e-3f0a-4c9b-9a51-0c6d2a7e4b10");
+
     private static final Path README = TestHome.path().resolve("README.md");
 
     @Test
@@ -41,8 +43,7 @@ class ReadmeIT {
                 Statement statement = connection.createStatement();
                 Topics topics = new Topics(pipeline.stack())) {
             statement.execute(block("INSERT INTO outbox"));
-            UUID id = UUID.fromString("8d6f8c1e-3f0a-4c9b-9a51-0c6d2a7e4b10");
-            ConsumerRecord<byte[], byte[]> record = topics.await("outbox.event.invoice", id, Duration.ofMinutes(3));
+            ConsumerRecord<byte[], byte[]> record = topics.await("outbox.event.invoice", EVENT, Duration.ofMinutes(3));
 
             assertThat(asTheReadmeShows(record)).isEqualTo(shown);
         }

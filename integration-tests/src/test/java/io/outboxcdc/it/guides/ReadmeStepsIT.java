@@ -1,0 +1,154 @@
+package io.outboxcdc.it.guides;
+
+import com.sun.net.httpserver.HttpServer;
+import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.LoggedProcess;
+import io.outboxcdc.it.fixture.OutboxRow;
+import io.outboxcdc.it.fixture.OutboxTable;
+import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.it.fixture.ReservedPorts;
+import io.outboxcdc.it.fixture.TestHome;
+import io.outboxcdc.it.fixture.Topics;
+import io.outboxcdc.it.fixture.WalLimit;
+import io.outboxcdc.stack.LocalStack;
+import io.outboxcdc.stack.PostgresAddress;
+import io.outboxcdc.stack.StackProcess;
+import io.outboxcdc.stack.StartupProgress;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import static io.outboxcdc.it.fixture.TestStacks.SOON;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Runs the README's installation in one shell, on a default server and worker. Only ports and the superuser's password are replaced. */
+@Tag("ci")
+@RequiresProgram({"curl", "psql"})
+class ReadmeStepsIT {
+
+    private static final String TOPIC = "outbox.event.invoice";
+
+    private final List<String> alerts = new CopyOnWriteArrayList<>();
+    private HttpServer webhook;
+
+    @TempDir
+    private Path folder;
+
+    @BeforeEach
+    void startWebhook() throws IOException {
+        webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        webhook.createContext("/", exchange -> {
+            alerts.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+            exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
+        webhook.start();
+    }
+
+    @AfterEach
+    void stopWebhook() {
+        webhook.stop(0);
+    }
+
+    @Test
+    void thePipelineAlertsOnALostSlotAndRecoversUnattended() throws Exception {
+        try (LocalStack stack = LocalStack.start(TestHome.options(), StartupProgress.SILENT);
+                Topics topics = new Topics(stack)) {
+            restoreDefaults(stack);
+            OutboxTable server = new OutboxTable(stack.postgres());
+            server.execute("CREATE DATABASE shop");
+            server.execute("CREATE ROLE shop_app LOGIN PASSWORD 'app'");
+            OutboxTable application = new OutboxTable(
+                    new PostgresAddress("localhost", stack.postgres().port(), "shop", "shop_app", "app"));
+
+            try (LoggedProcess shell = followTheReadme(stack)) {
+                shell.awaitUntil(() -> server.slotIsRead("outbox"));
+                application.execute(ReadmeIT.block("INSERT INTO outbox"));
+                assertThat(ReadmeIT.asTheReadmeShows(topics.await(TOPIC, ReadmeIT.EVENT, SOON)))
+                        .isEqualTo(ReadmeIT.block("topic "));
+                assertThat(server.text("SHOW max_slot_wal_keep_size")).isEqualTo("10GB");
+                Files.createFile(folder.resolve("delivered"));
+                shell.awaitOutput("doctor passed");
+                assertThat(alerts).isEmpty();
+
+                stack.connectProcess().stop();
+                List<UUID> written = new ArrayList<>(List.of(ReadmeIT.EVENT));
+                for (int count = 0; count < 20; count++) {
+                    written.add(application.insert(OutboxRow.of("invoice").key("42")));
+                }
+                // A lower limit stands in for 10 GB of WAL.
+                try (WalLimit limit = WalLimit.of(server, 32)) {
+                    for (int segment = 0; segment < 4; segment++) {
+                        server.writeElsewhere();
+                        server.execute("SELECT pg_switch_wal()");
+                    }
+                    limit.enforce("outbox");
+                    shell.awaitUntil(() -> alerts.toString().contains("OutboxSlotLost"));
+                    stack.connectProcess().start();
+
+                    shell.awaitUntil(() -> topics.idsOf(TOPIC).containsAll(written));
+                    assertThat(topics.idsOf(TOPIC)).isEqualTo(written);
+                }
+            }
+        }
+    }
+
+    private static void restoreDefaults(LocalStack stack) throws IOException {
+        StackProcess postgres = stack.postgresProcess().orElseThrow();
+        postgres.stop();
+        Path file = stack.workFolder().resolve("postgres/data/postgresql.conf");
+        Files.writeString(file, Files.readString(file).replaceAll("(?m)^(track_commit_timestamp|max_\\w+) = .*$", ""));
+        postgres.start();
+        MinimalConnectorIT.restartWithDefaults(stack);
+    }
+
+    /** Works in a folder of links, so that the edited connector file and the monitor's state stay out of the checkout. */
+    private LoggedProcess followTheReadme(LocalStack stack) throws IOException {
+        for (String name : List.of("outboxctl", "monitoring")) {
+            Files.createSymbolicLink(folder.resolve(name), TestHome.path().resolve(name));
+        }
+        Map<String, String> connector = ConnectorVariant.settings(ReadmeIT.block("{"));
+        connector.put("database.port", String.valueOf(stack.postgres().port()));
+        Path minimal = Files.createDirectories(folder.resolve("connector-configs/minimal"));
+        Files.writeString(minimal.resolve("outbox-connector.json"), ConnectorVariant.json(connector));
+
+        String script = String.join(
+                "\n",
+                ReadmeIT.block("export JDBC_URL"),
+                ReadmeIT.block("curl -sS -X PUT"),
+                ReadmeIT.block("PGUSER=outbox_monitor"),
+                "until [ -e delivered ]; do sleep 1; done",
+                // The shell must outlive a failure, or the services would lose their parent and keep running.
+                "./outboxctl doctor && echo doctor passed",
+                "wait");
+        Map<String, String> replacements = Map.of(
+                "localhost:5432/", "localhost:" + stack.postgres().port() + "/",
+                "PGPASSWORD=...", "PGPASSWORD=" + stack.postgres().password(),
+                "http://localhost:8083", stack.connectUrl().toString(),
+                "localhost:9092", stack.bootstrapServers(),
+                "--port 8090", "--port " + ReservedPorts.next());
+        for (Map.Entry<String, String> replacement : replacements.entrySet()) {
+            assertThat(script).contains(replacement.getKey());
+            script = script.replace(replacement.getKey(), replacement.getValue());
+        }
+        Map<String, String> environment =
+                Map.of("WEBHOOK_URL", "http://127.0.0.1:" + webhook.getAddress().getPort());
+        LoggedProcess shell = LoggedProcess.isolated(folder, environment, "bash", "-eu", "-c", script);
+        shell.start();
+        return shell;
+    }
+}
