@@ -16,8 +16,6 @@ import java.util.regex.Pattern;
 /** Applies {@code sql/runtime/recovery_list.sql} for an outbox. */
 final class ListInstaller {
     private static final Pattern PLACEHOLDER = Pattern.compile(":recovery(\\w*)");
-    private static final String PUBLISHED =
-            "EXISTS (SELECT FROM pg_publication_tables WHERE schemaname = ? AND tablename = ?)";
 
     private ListInstaller() {}
 
@@ -39,15 +37,8 @@ final class ListInstaller {
             Sql.execute(connection, "ALTER FUNCTION " + tables.name(function).sql() + " OWNER TO " + owner);
         }
         for (TableId table : List.of(tables.pages(), tables.lists())) {
-            // A publication of all tables would pass their rows to every subscriber.
-            if (Sql.isTrue(connection, PUBLISHED, table.schema(), table.name())) {
-                Sql.execute(connection, "ALTER TABLE " + table.sql() + " SET UNLOGGED");
-            }
+            SideTable.keepUnpublished(connection, table, captured);
             SideTable.adopt(connection, table, tables.outbox());
-            if (captured.routed(connection).contains(table)) {
-                throw new SQLException(
-                        "the connector would route " + table + " as an outbox. Narrow its table.include.list");
-            }
         }
         // A task that has lost its offset must see that its slot has a list. Slot names are public anyway.
         Sql.execute(connection, "GRANT SELECT (slot_name) ON " + tables.lists().sql() + " TO PUBLIC");

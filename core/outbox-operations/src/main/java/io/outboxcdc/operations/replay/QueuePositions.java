@@ -23,12 +23,27 @@ final class QueuePositions {
                     OVER (PARTITION BY aggregate_type, aggregate_id ORDER BY written) AS latest FROM %1$s) AS earlier
             WHERE ctid = at AND %2$s AND written IS NOT NULL AND extract(epoch FROM committed) < latest[1]""";
 
+    /**
+     * Makes the estimated commit times of an aggregate follow its sequence. A row cannot have committed before the transaction of
+     * a row with a lower number began. Each step back in creation time adds a microsecond, so that creation times break no tie wrongly.
+     */
+    private static final String FOLLOW_SEQUENCE = """
+            WITH event AS (
+                SELECT ctid AS at, aggregate_type, aggregate_id, serial, committed,
+                    coalesce(written, 'infinity') < lag(coalesce(written, 'infinity')) OVER %3$s AS steps_back FROM %1$s WHERE %2$s),
+            stepped AS (SELECT *, count(*) FILTER (WHERE steps_back) OVER %3$s * interval '1 microsecond' AS steps FROM event),
+            raised AS (SELECT at, committed, max(committed - steps) OVER %3$s + steps AS earliest FROM stepped)
+            UPDATE %1$s SET committed = earliest FROM raised WHERE ctid = at AND raised.committed < earliest""";
+
+    private static final String BY_SEQUENCE = "(PARTITION BY aggregate_type, aggregate_id ORDER BY serial)";
+
     private final Connection connection;
     private final List<MappedTable> outboxes;
     private final String queue;
     private final boolean commitTimes;
     private final List<Optional<RowOrigins>> origins = new ArrayList<>();
     private final List<String> registrations = new ArrayList<>();
+    private final List<InsertOrder> insertOrders = new ArrayList<>();
 
     QueuePositions(Connection connection, List<MappedTable> outboxes, String queue) throws SQLException {
         this.connection = connection;
@@ -37,6 +52,7 @@ final class QueuePositions {
         this.commitTimes = Sql.tracksCommitTimes(connection);
         for (MappedTable outbox : outboxes) {
             registrations.add(RowOrder.registrations(connection, outbox));
+            insertOrders.add(InsertOrder.of(connection, outbox));
             origins.add(RowOrigins.of(connection, outbox));
         }
     }
@@ -53,12 +69,48 @@ final class QueuePositions {
     void restore() throws SQLException {
         for (int target = 0; target < outboxes.size(); target++) {
             if (origins(target).isPresent()) {
-                origins(target).get().restore(connection, queue, target, order(outboxes.get(target), false));
+                origins(target)
+                        .get()
+                        .restore(
+                                connection,
+                                queue,
+                                target,
+                                order(outboxes.get(target), false),
+                                insertOrders.get(target));
             }
         }
         if (commitTimes && Sql.isTrue(connection, "EXISTS (SELECT FROM " + queue + " WHERE " + UNRECORDED + ")")) {
             Sql.execute(connection, ESTIMATE.formatted(queue, UNRECORDED));
         }
+        for (MappedTable outbox : outboxes) {
+            if (insertOrder(outbox).basis() == InsertOrder.Basis.SEQUENCE
+                    && outbox.time().isPresent()) {
+                Sql.execute(connection, FOLLOW_SEQUENCE.formatted(queue, lacksCommitTime(outbox), BY_SEQUENCE));
+            }
+        }
+    }
+
+    InsertOrder insertOrder(MappedTable outbox) {
+        return insertOrders.get(outboxes.indexOf(outbox));
+    }
+
+    List<InsertOrder> ordersWithoutCommitTime() throws SQLException {
+        List<InsertOrder> used = new ArrayList<>();
+        for (MappedTable outbox : outboxes) {
+            // The first condition spares most rows a second lookup of their commit.
+            if (Sql.isTrue(
+                    connection,
+                    "EXISTS (SELECT FROM " + queue + " WHERE committed IS DISTINCT FROM commit_time AND "
+                            + lacksCommitTime(outbox) + ")")) {
+                used.add(insertOrder(outbox));
+            }
+        }
+        return used;
+    }
+
+    private String lacksCommitTime(MappedTable outbox) {
+        return "target = " + outboxes.indexOf(outbox) + " AND "
+                + order(outbox, false).timeOf("first_xact") + " IS NULL";
     }
 
     void save() throws SQLException {

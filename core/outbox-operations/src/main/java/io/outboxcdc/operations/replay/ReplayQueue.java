@@ -135,13 +135,18 @@ public final class ReplayQueue {
                                     ReplayCount.of(outbox),
                                     refusal.apply(outbox),
                                     savesPositions ? order.key() : order.keyIfRepaired(),
-                                    order.values(),
+                                    order.values(positions.insertOrder(outbox)),
                                     source.name(),
                                     condition.apply(order)));
         }
         // One statement reads all tables in one snapshot.
         Sql.execute(connection, SELECT.formatted(name, RowOrder.VALUES, String.join(" UNION ALL ", queries)));
         positions.restore();
+    }
+
+    /** What orders the queued rows that have no commit timestamp, for each outbox that has such rows. */
+    public List<InsertOrder> ordersWithoutCommitTime() throws SQLException {
+        return positions.ordersWithoutCommitTime();
     }
 
     /** Records the positions of the queued rows. Commit this before moving them, since a failed move damages them. */

@@ -63,7 +63,7 @@ public record RowOrder(
     }
 
     /** SQL for the columns of {@link #VALUES}, computed from the row alone, without {@link RowOrigins}. */
-    String values() {
+    String values(InsertOrder inserts) {
         // The commit of a replayed row is that of its replay.
         String first = "CASE WHEN (%s AND NOT %s OR %s > 0 AND %s IS NOT NULL) IS NOT TRUE THEN %s END"
                 .formatted(fromDump(), followsRegistration(), ReplayCount.of(table), written(), xact());
@@ -71,7 +71,9 @@ public record RowOrder(
                 ", ",
                 committed(first, written()),
                 written(),
-                serial(table.sql(ColumnRole.ID), xact(), written()),
+                inserts.basis() == InsertOrder.Basis.SEQUENCE
+                        ? TableId.quote(inserts.column())
+                        : serial(table.sql(ColumnRole.ID), xact(), written()),
                 "cmin::text::bigint, ctid, ctid",
                 first,
                 xact(),
@@ -184,7 +186,7 @@ public record RowOrder(
         return reduced ? "original_xmin" : "event.xmin";
     }
 
-    private String timeOf(String xact) {
+    String timeOf(String xact) {
         return commitTimes ? "pg_xact_commit_timestamp(" + xact + ")" : "NULL::timestamptz";
     }
 }

@@ -79,14 +79,17 @@ public record RowOrigins(TableId table) {
     }
 
     /** Gives the outbox's queued rows their original order. */
-    void restore(Connection connection, String queue, int target, RowOrder order) throws SQLException {
+    void restore(Connection connection, String queue, int target, RowOrder order, InsertOrder inserts)
+            throws SQLException {
         Sql.execute(
                 connection,
                 RESTORE.formatted(
                         queue,
                         table.sql(),
                         order.committed("xact", "event.written"),
-                        order.serial("queued.serial", "xact", "event.written"),
+                        inserts.basis() == InsertOrder.Basis.SEQUENCE
+                                ? "queued.serial"
+                                : order.serial("queued.serial", "xact", "event.written"),
                         order.predatesTable("moved_at")),
                 target);
     }
@@ -108,17 +111,7 @@ public record RowOrigins(TableId table) {
 
     private void create(Connection connection, MappedTable outbox, OutboxTables tables) throws SQLException {
         SideTable.create(connection, CREATE.replace(":table", table.sql()), table, outbox.id());
-        // A publication of all tables would pass its rows to every subscriber.
-        if (Sql.isTrue(
-                connection,
-                "SELECT count(*) > 0 FROM pg_publication_tables WHERE schemaname = ? AND tablename = ?",
-                table.schema(),
-                table.name())) {
-            Sql.execute(connection, "ALTER TABLE " + table.sql() + " SET UNLOGGED");
-        }
-        if (tables.routed(connection).contains(table)) {
-            throw new SQLException("the connector would route it as an outbox. Narrow its table.include.list.");
-        }
+        SideTable.keepUnpublished(connection, table, tables);
     }
 
     /** Deletes the entries of rows that are gone. It runs at most weekly, because it reads the whole outbox. */

@@ -2,6 +2,7 @@ package io.outboxcdc.operations.replay;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.table.OutboxTables;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -21,11 +22,26 @@ public final class SideTable {
             UNION SELECT format('ALTER TABLE %s OWNER TO %s', side, relowner::regrole), 3 FROM pg_class, given WHERE oid = outbox
             ORDER BY 2""";
 
+    private static final String PUBLISHED =
+            "EXISTS (SELECT FROM pg_publication_tables WHERE schemaname = ? AND tablename = ?)";
+
     private SideTable() {}
 
     public static void create(Connection connection, String script, TableId table, TableId outbox) throws SQLException {
         Sql.execute(connection, script);
         adopt(connection, table, outbox);
+    }
+
+    /** Takes a new table out of any publication of all tables, which would pass its rows to every subscriber. */
+    public static void keepUnpublished(Connection connection, TableId table, OutboxTables captured)
+            throws SQLException {
+        if (Sql.isTrue(connection, PUBLISHED, table.schema(), table.name())) {
+            Sql.execute(connection, "ALTER TABLE " + table.sql() + " SET UNLOGGED");
+        }
+        if (captured.routed(connection).contains(table)) {
+            throw new SQLException(
+                    "the connector would route " + table + " as an outbox. Narrow its table.include.list");
+        }
     }
 
     /** Gives a new table the outbox's owner and readers. */
