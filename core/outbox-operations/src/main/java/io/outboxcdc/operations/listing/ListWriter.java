@@ -144,7 +144,7 @@ public final class ListWriter {
                         + " SET slot_lsn = ?::pg_lsn WHERE list_id = ?::uuid RETURNING tableoid",
                 slotStart.toString(),
                 id);
-        return new ListPosition(id, table, 0, events);
+        return new ListPosition(id, table, 0, events, 0);
     }
 
     private String describe(MappedTable outbox, String publication) throws SQLException {

@@ -28,20 +28,22 @@ public final class ListPublisher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ListPublisher.class);
     private static final String UNDEFINED_COLUMN = "42703";
 
+    /** As for {@code temp_file_limit}, which the message names. Unlike a shortage of resources, it does not pass. */
+    private static final String LIMIT_EXCEEDED = "53400";
+
     private final StreamSettings settings;
-    private final StoredList list;
-    private final ListPosition end;
-    private final ListReader reader;
+    private final ListPosition first;
+    private final Optional<ListReader> reader;
     private volatile boolean ended;
 
-    private ListPublisher(StreamSettings settings, StoredList list, ListPosition end, ListReader reader) {
+    private ListPublisher(StreamSettings settings, ListPosition first, Optional<ListReader> reader) {
         this.settings = settings;
-        this.list = list;
-        this.end = end;
+        this.first = first;
         this.reader = reader;
+        ended = reader.isEmpty();
     }
 
-    /** Empty if the stored offset leaves nothing to publish. Call it before Debezium's reader starts. */
+    /** Empty if the stored offset leaves nothing to publish or report. Call it before Debezium's reader starts. */
     public static Optional<ListPublisher> start(
             StreamSettings settings,
             PostgresConnectorConfig config,
@@ -51,14 +53,17 @@ public final class ListPublisher implements AutoCloseable {
         if (position == null) {
             return Optional.empty();
         }
-        try (Session session = Session.plain(settings)) {
+        try (Session session = StoredList.connect(settings)) {
             Optional<StoredList> list = StoredList.find(session, position);
             if (position.isFinished()) {
                 // The previous task may have stopped between Kafka's commit and the database's.
                 if (list.isPresent() && !list.get().outboxes(session).isEmpty()) {
                     list.get().end(session);
                 }
-                return Optional.empty();
+                // Only the offset tells outboxctl of deleted rows, so later offsets keep their number.
+                return position.gone() == 0
+                        ? Optional.empty()
+                        : Optional.of(new ListPublisher(settings, position, Optional.empty()));
             }
             List<ListedTable> tables = list.isPresent() ? tables(list.get().outboxes(session), config) : List.of();
             if (tables.isEmpty()) {
@@ -71,7 +76,7 @@ public final class ListPublisher implements AutoCloseable {
                     position.events());
             ListReader reader = new ListReader(
                     settings, config, list.get(), new ListedChanges(tables, config, partition, start), position);
-            return Optional.of(new ListPublisher(settings, list.get(), position.at(position.events()), reader));
+            return Optional.of(new ListPublisher(settings, position, Optional.of(reader)));
         } catch (SQLException e) {
             throw failure(settings, e);
         } catch (InterruptedException e) {
@@ -82,14 +87,14 @@ public final class ListPublisher implements AutoCloseable {
 
     /** Whether the stream must wait, because listed events remain. */
     public boolean hasMore() {
-        return !reader.isFinished();
+        return !position().isFinished();
     }
 
     public List<SourceRecord> poll() throws InterruptedException {
         try {
-            List<SourceRecord> records = reader.poll();
-            if (reader.isFinished()) {
-                reader.close();
+            List<SourceRecord> records = reader.orElseThrow().poll();
+            if (!hasMore()) {
+                close();
             }
             return records;
         } catch (SQLException e) {
@@ -99,16 +104,16 @@ public final class ListPublisher implements AutoCloseable {
 
     /** Adds the position in the list to the {@code labelled} form of a record's offset. A streamed record follows the whole list. */
     public Map<String, ?> positioned(Map<String, ?> offset, Map<String, ?> labelled) {
-        return new ListedOffset(labelled, offset instanceof ListedOffset listed ? listed.position() : end);
+        return new ListedOffset(labelled, offset instanceof ListedOffset listed ? listed.position() : position());
     }
 
     /** Ends the list in the database once Kafka has committed all of it. Call it before the offset is confirmed to the slot. */
     public void committed(Map<String, ?> offset) {
         // With at-least-once, the offset can be that of an earlier stream, whose part of the list this one still
         // repeats.
-        if (!ended && !hasMore() && ListPosition.of(offset).equals(Optional.of(end))) {
-            try (Session session = Session.plain(settings)) {
-                list.end(session);
+        if (!ended && !hasMore() && ListPosition.of(offset).equals(Optional.of(position()))) {
+            try (Session session = StoredList.connect(settings)) {
+                reader.orElseThrow().list().end(session);
             } catch (SQLException e) {
                 throw new ConnectException("Cannot record that the recovery list is published.", e);
             }
@@ -119,7 +124,11 @@ public final class ListPublisher implements AutoCloseable {
 
     @Override
     public void close() {
-        reader.close();
+        reader.ifPresent(ListReader::close);
+    }
+
+    private ListPosition position() {
+        return reader.map(ListReader::position).orElse(first);
     }
 
     /** Empty unless the connector captures them all. */
@@ -133,7 +142,7 @@ public final class ListPublisher implements AutoCloseable {
     }
 
     private static RuntimeException failure(StreamSettings settings, SQLException error) {
-        if (StreamErrors.isOutage(error)) {
+        if (StreamErrors.isOutage(error) && !LIMIT_EXCEEDED.equals(error.getSQLState())) {
             return new RetriableException("Cannot read the recovery list.", error);
         }
         // After a gap, the next recovery lists the rows again. After an unreadable list, it reinserts them.

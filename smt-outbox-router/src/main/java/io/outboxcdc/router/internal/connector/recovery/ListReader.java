@@ -14,6 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -33,20 +34,24 @@ final class ListReader implements AutoCloseable {
     private static final long MAX_WAIT_MILLIS = 250;
 
     private record Batch(ListPosition start, List<StoredList.Row> rows) {
+        long gone() {
+            return rows.stream().filter(StoredList.Row::isGone).count();
+        }
+
         ListPosition end() {
-            return start.at(start.published() + rows.size());
+            return start.after(rows.size(), gone());
         }
     }
 
     private final StreamSettings settings;
     private final StoredList list;
     private final ListedChanges changes;
-    private final int maxRows;
+    private final BatchSize size;
     private final long maxBytes;
     private final Session session;
     private final ExecutorService executor;
     private Future<Batch> next;
-    private volatile boolean finished;
+    private volatile ListPosition position;
 
     ListReader(
             StreamSettings settings,
@@ -58,18 +63,24 @@ final class ListReader implements AutoCloseable {
         this.settings = settings;
         this.list = list;
         this.changes = changes;
-        maxRows = config.getMaxBatchSize();
+        position = start;
+        size = new BatchSize(config.getMaxBatchSize());
         maxBytes = config.getMaxQueueSizeInBytes() > 0
                 ? Math.min(config.getMaxQueueSizeInBytes(), MAX_BATCH_BYTES)
                 : MAX_BATCH_BYTES;
-        session = Session.plain(settings);
+        session = StoredList.connect(settings);
         executor = Executors.newSingleThreadExecutor(
                 ThreadUtils.createThreadFactory("outbox-list-" + settings.slot(), true));
         next = executor.submit(() -> read(start));
     }
 
-    boolean isFinished() {
-        return finished;
+    StoredList list() {
+        return list;
+    }
+
+    /** The position after the last batch that {@link #poll} has returned. */
+    ListPosition position() {
+        return position;
     }
 
     /** The next batch, or nothing if it is not ready. */
@@ -92,7 +103,7 @@ final class ListReader implements AutoCloseable {
         Future<Batch> following = end.isFinished() ? next : executor.submit(() -> read(end));
         List<SourceRecord> records = convert(batch);
         next = following;
-        finished = end.isFinished();
+        position = end;
         return records;
     }
 
@@ -104,11 +115,14 @@ final class ListReader implements AutoCloseable {
     }
 
     private Batch read(ListPosition start) throws SQLException {
-        List<StoredList.Row> rows = list.rowsAfter(session, start.published(), maxRows, maxBytes);
+        long begin = System.nanoTime();
+        List<StoredList.Row> rows = list.rowsAfter(session, start.published(), size.rows(), maxBytes);
+        size.took(Duration.ofNanos(System.nanoTime() - begin));
         if (rows.isEmpty()) {
             throw ContinuityGuard.gap(settings, ListPublisher.OUTDATED);
         }
-        long gone = rows.stream().filter(row -> row.fields().isEmpty()).count();
+        Batch batch = new Batch(start, rows);
+        long gone = batch.gone();
         if (gone > 0) {
             // A row may only have got another key or partition, where the next recovery finds it.
             ContinuityGuard.markReplayPending(session, settings);
@@ -117,17 +131,17 @@ final class ListReader implements AutoCloseable {
                     gone,
                     settings.connector());
         }
-        return new Batch(start, rows);
+        return batch;
     }
 
     private List<SourceRecord> convert(Batch batch) throws SQLException {
         BaseConnection connection = session.jdbc().unwrap(BaseConnection.class);
         List<SourceRecord> records = new ArrayList<>(batch.rows().size());
-        long position = batch.start().published();
+        ListPosition reached = batch.start();
         for (StoredList.Row row : batch.rows()) {
-            position++;
-            if (!row.fields().isEmpty()) {
-                records.add(changes.of(row, batch.start().at(position), connection));
+            reached = reached.after(1, row.isGone() ? 1 : 0);
+            if (!row.isGone()) {
+                records.add(changes.of(row, reached, connection));
             }
         }
         return records;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.router.internal.connector.continuity.Session;
+import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
 import io.outboxcdc.sql.internal.task.ListPosition;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,12 @@ record StoredList(String id, String openFunction, String rowsFunction, String en
      * @param target its outbox's index in {@link #outboxes}
      * @param fields the published columns as text; empty if the row was deleted after it was listed
      */
-    record Row(int target, long transaction, long commitMicros, List<@Nullable String> fields) {}
+    record Row(int target, long transaction, long commitMicros, List<@Nullable String> fields) {
+
+        boolean isGone() {
+            return fields.isEmpty();
+        }
+    }
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -33,6 +39,27 @@ record StoredList(String id, String openFunction, String rowsFunction, String en
                 format('%I.%I', nspname, relname || '_rows') AS rows_function,
                 format('%I.%I', nspname, relname || '_end') AS end_function
             FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid = ?::bigint::oid""";
+
+    /**
+     * {@link BatchSize} keeps the queries short, so a timeout of the role or the server could only prevent progress. A wait for a lock
+     * is ended and retried, because its backend would outlive a client that gives up.
+     */
+    private static final String TIMEOUTS = """
+            SELECT set_config(name, value, false) FROM pg_settings JOIN (VALUES
+                ('transaction_timeout', '0'), ('idle_session_timeout', '0'), ('lock_timeout', '20s')) AS wanted (name, value) USING (name)""";
+
+    /** Opens a session for the other methods. */
+    static Session connect(StreamSettings settings) throws SQLException {
+        Session session = Session.plain(settings);
+        try {
+            session.execute("SET statement_timeout = 0");
+            session.execute(TIMEOUTS);
+            return session;
+        } catch (SQLException e) {
+            session.close();
+            throw e;
+        }
+    }
 
     /** Empty if the list's table is gone. */
     static Optional<StoredList> find(Session session, ListPosition position) throws SQLException {
