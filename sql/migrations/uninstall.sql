@@ -25,7 +25,7 @@ DECLARE
         'outbox_waiting', 'outbox_held', 'outbox_hold_schema', 'outbox_hold_reader', 'outbox_hold_decision',
         'outbox_shard', (parse_ident('public.outbox_relay'))[2],
         'outbox_audit_state', 'outbox_audit_mark', 'outbox_audit_event',
-        'outbox_dead_letter', 'outbox_origin', 'outbox_recovery', 'outbox_recovery_page', 'outbox_server_offset'];
+        'outbox_dead_letter', 'outbox_origin', 'outbox_recovery', 'outbox_recovery_page', 'outbox_recovery_stop', 'outbox_server_offset'];
     routines constant text[] := ARRAY[
         'public.outbox_adopt', 'public.outbox_refuse', 'public.outbox_event_is_legal', 'public.outbox_lock',
         'public.outbox_read_settings', 'public.outbox_installed_settings', 'public.outbox_record_script',

@@ -257,8 +257,8 @@ public final class InitCommand implements Callable<Integer> {
                 Rows inserted into %4$s will be published to %5$s<aggregate_type>.
 
                 Next steps, in that folder:
-                1. Export %8$sDB_HOST, %8$sDB_PORT and %8$sDB_NAME, and three new passwords:
-                     %8$sDB_PASSWORD, %8$sMONITOR_PASSWORD, %8$sMAINTENANCE_PASSWORD
+                1. Export %8$sDB_HOST, %8$sDB_PORT and %8$sDB_NAME, and four new passwords:
+                     %8$sDB_PASSWORD, %8$sMONITOR_PASSWORD, %8$sMAINTENANCE_PASSWORD, %8$sRECOVERY_PASSWORD
                    To see event ids on the monitor's page, also export a random %8$sMONITOR_TOKEN.
                 2. Ask your DBA to compare %6$s with the server's settings, and to create the roles with those passwords:
                      psql -d DATABASE -f dba.sql%10$s
@@ -268,8 +268,12 @@ public final class InitCommand implements Callable<Integer> {
                    the plugin and %11$s.
                 5. Export CONNECT_URL and KAFKA_BOOTSTRAP_SERVERS, and deploy the connector:
                      outboxctl deploy %1$s --jdbc-url "$JDBC_URL"
-                6. Start the monitor, which also runs retention, and check the pipeline:
+                6. Start the monitor, which also runs retention:
                      slot-monitor %2$s
+                7. Start the service that recovers a lost slot:
+                     PGPASSWORD="$%8$sRECOVERY_PASSWORD" outboxctl slot recover --watch --connector %9$s \\
+                       --jdbc-url "postgresql://%12$s@$%8$sDB_HOST:$%8$sDB_PORT/$%8$sDB_NAME"
+                8. Check the pipeline:
                      outboxctl doctor --connector %9$s --jdbc-url "$JDBC_URL"
                 For details, see docs/how-to/install-the-router.md.
 
@@ -288,6 +292,7 @@ public final class InitCommand implements Callable<Integer> {
                         secure == null ? "" : SecuredFiles.NEXT_STEP,
                         passwordFile()
                                 .map(file -> file.workerInputs(pipeline.variablePrefix()))
-                                .orElse("the four " + pipeline.variablePrefix() + "DB_* variables"));
+                                .orElse("the four " + pipeline.variablePrefix() + "DB_* variables"),
+                        names.role("recovery"));
     }
 }

@@ -54,7 +54,7 @@ record PipelineFiles(
             files.putAll(new DebeziumServerFiles(names, broker).render(connector(home, shards().get(0))));
         }
         files.put(MONITOR, monitor());
-        files.put(ServerFiles.DBA, ServerFiles.dba(names));
+        files.put(ServerFiles.DBA, ServerFiles.dba(names, broker));
         files.put(SchemaFile.NAME, new SchemaFile(names, sqlSettings()).text());
 
         files.put(ServerFiles.POSTGRES, ServerFiles.postgres(shards().size()));

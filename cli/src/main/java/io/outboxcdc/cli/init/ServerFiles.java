@@ -75,7 +75,7 @@ final class ServerFiles {
                 """.formatted(slots, 8 + 2 * slots);
     }
 
-    static String dba(PipelineNames names) throws IOException {
+    static String dba(PipelineNames names, Broker broker) throws IOException {
         Map<String, String> values = new HashMap<>(Map.of(
                 "name",
                 names.name(),
@@ -85,8 +85,10 @@ final class ServerFiles {
                 names.outbox().schema(),
                 "inbox_schema",
                 names.inbox().schema()));
-        List.of("owner", "writer", "cdc", "monitor", "maintenance").forEach(kind -> values.put(kind, names.role(kind)));
+        List.of("owner", "writer", "cdc", "monitor", "maintenance", "recovery")
+                .forEach(kind -> values.put(kind, names.role(kind)));
         List.of("owner", "consumer").forEach(kind -> values.put("inbox_" + kind, names.inboxRole(kind)));
+        values.put("on_connect", String.valueOf(broker == Broker.KAFKA));
         return template(DBA, values);
     }
 

@@ -43,7 +43,8 @@ final class SchemaApplyCommand extends DatabaseCommand {
 
     @Option(
             names = "--set-passwords",
-            description = "Create the maintenance login, and set the passwords from the variables that init lists.")
+            description =
+                    "Create the maintenance and recovery logins, and set the passwords from the variables that init lists.")
     private boolean setPasswords;
 
     @Option(names = "--writer", paramLabel = "ROLE", description = "Let this role write events; repeatable.")

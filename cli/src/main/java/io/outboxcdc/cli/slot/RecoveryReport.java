@@ -9,6 +9,7 @@ import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.operations.checkpoint.Checkpoints;
 import io.outboxcdc.operations.internal.selection.OlderRows;
 import io.outboxcdc.operations.replay.Skipped;
+import io.outboxcdc.operations.slot.ListOutcome;
 import io.outboxcdc.operations.slot.RecoveryFacts;
 import io.outboxcdc.operations.slot.RecoveryPlan;
 import io.outboxcdc.operations.slot.RecoveryPlanner;
@@ -109,17 +110,35 @@ record RecoveryReport(CommandOutput output) {
 
     /** Prints the result of the verification that follows a recovery, and returns the exit code. */
     int verified(
-            RecoveryTarget target, Optional<SlotReplay.Result> replay, VerifyResult result, VerifyReport findings) {
+            RecoveryTarget target,
+            Optional<SlotReplay.Result> replay,
+            Optional<ListOutcome> list,
+            VerifyResult compared,
+            VerifyReport findings) {
+        list.ifPresent(outcome -> {
+            output.say(outcome.summary());
+            output.put("rows_gone", outcome.gone());
+        });
+        VerifyResult result = list.map(outcome -> outcome.addTo(compared)).orElse(compared);
         boolean atLeastOnce = !target.scope().tables().pipeline().requiresExactlyOnce()
                 || replay.filter(each ->
                                 each.duplicates() > 0 || each.advancedTo().isEmpty())
                         .isPresent();
         findings.print(output.text(), result, atLeastOnce);
-        return finish(replay, result.verdict(atLeastOnce), result.tally().count(Kind.LOST));
+        long replayed = list.map(ListOutcome::delivered)
+                .or(() -> replay.map(SlotReplay.Result::events))
+                .orElse(0L);
+        return finish(replayed, result.verdict(atLeastOnce), result.tally().count(Kind.LOST));
     }
 
-    int undecided(Optional<SlotReplay.Result> replay) {
-        return finish(replay, VerifyResult.Verdict.UNDECIDED, 0);
+    /** Reports a list that an interrupted command wrote, and that has lost rows. */
+    int incomplete(ListOutcome list) {
+        output.put("rows_gone", list.gone());
+        return finish(list.delivered(), VerifyResult.Verdict.NOT_CLEAN, list.gone());
+    }
+
+    int undecided(long replayed) {
+        return finish(replayed, VerifyResult.Verdict.UNDECIDED, 0);
     }
 
     /** One line of the service's log. */
@@ -136,8 +155,8 @@ record RecoveryReport(CommandOutput output) {
         }
     }
 
-    private int finish(Optional<SlotReplay.Result> replay, VerifyResult.Verdict verdict, long lost) {
-        output.put("replayed", replay.map(SlotReplay.Result::events).orElse(0L));
+    private int finish(long replayed, VerifyResult.Verdict verdict, long lost) {
+        output.put("replayed", replayed);
         output.put("verdict", verdict.text());
         output.put("lost", lost);
         return output.finish("recovered", verdict.exitCode());

@@ -14,6 +14,7 @@ import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.report.VerifyReport;
 import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.slot.ListOutcome;
 import io.outboxcdc.operations.slot.RecoveryOptions;
 import io.outboxcdc.operations.slot.RecoveryPlan;
 import io.outboxcdc.operations.slot.RecoveryPlanner;
@@ -52,7 +53,7 @@ import java.util.function.Function;
         name = "recover",
         description = {
             "Recovers from a lost, missing or advanced slot, a restore or a failover: stops the connector, compares the outbox with Kafka,"
-                    + " replays the missing events in order, resumes the connector and verifies. A usable slot is never dropped.",
+                    + " replays the missing events in order, resumes the connector and verifies. A slot that may hold events which the outbox lacks is kept if it is usable.",
             "Safe to interrupt and rerun. Needs REPLICATION and the privileges of the outbox's owner."
         },
         footer = {"Example:", "  outboxctl slot recover --connector billing --yes"},
@@ -61,7 +62,7 @@ import java.util.function.Function;
             "0:recovered and clean, or nothing to do",
             "1:failed or refused",
             "2:invalid arguments",
-            "3:recovered, but verify is not clean",
+            "3:recovered, but verify is not clean, or listed rows were deleted",
             "4:verify is undecided"
         })
 final class SlotRecoverCommand extends PipelineCommand {
@@ -147,7 +148,8 @@ final class SlotRecoverCommand extends PipelineCommand {
         RecoveryTarget target = target(address, client, connector.slotReader());
         try (Connection connection = RecoverySession.open(address, Duration.ZERO)) {
             target.lock().acquire(connection);
-            return recover(new RecoveryPlanner(connection, target, options, new ProgressLog(output.text())));
+            return recover(
+                    connection, new RecoveryPlanner(connection, target, options, new ProgressLog(output.text())));
         } catch (SQLException | CannotVerifyException e) {
             String cause = e instanceof SQLException sql
                     ? SqlErrors.firstLine(sql) + MissingGrant.of(address, sql, false)
@@ -156,15 +158,27 @@ final class SlotRecoverCommand extends PipelineCommand {
         }
     }
 
-    private int recover(RecoveryPlanner planner) throws SQLException, InterruptedException {
+    private int recover(Connection connection, RecoveryPlanner planner) throws SQLException, InterruptedException {
+        ResumedTask task = new ResumedTask(planner);
+        boolean continuesList = task.hasUnfinishedList();
         RecoveryPlanner.Planned planned = planner.plan(false);
         RecoveryPlan plan = planned.plan();
         RecoveryReport report = new RecoveryReport(output);
         SlotChange.refuse(planner.target().slot(), plan.blockers());
         report.plan(planner.target(), planned, planner.undecided().isPresent());
+        if (plan.action().replays() && planner.target().mayDeleteRows(connection)) {
+            output.say("  Pause every job that deletes outbox rows until the recovery has finished.");
+        }
         report.rowFilters(planner.tables());
         report.checkpoint(planner.checkpoints());
         if (plan.action() == RecoveryPlan.Action.NONE) {
+            ListOutcome earlier = task.listOutcome(0);
+            if (earlier.gone() > 0) {
+                output.say("The previous recovery was incomplete. " + earlier.summary());
+                if (continuesList) {
+                    return report.incomplete(earlier);
+                }
+            }
             return planner.undecided().map(report::undecidedPlan).orElseGet(() -> output.finish("nothing-to-do", 0));
         }
         if (confirmation.isDryRun()) {
@@ -178,17 +192,16 @@ final class SlotRecoverCommand extends PipelineCommand {
                 .forEach(loss ->
                         output.say("warning: the verification does not cover this accepted loss: " + loss + "."));
         report.openFindings(planner.audit());
-        ResumedTask task = new ResumedTask(planner);
+        long events = replay.map(SlotReplay.Result::events).orElse(0L);
+        boolean lists = plan.lists() || (continuesList && replay.isEmpty());
         if (!task.awaitStart()) {
             output.say(
                     task.undoneResume()
                             .orElse(
                                     "The task is not reading the slot yet, so delivery cannot be verified. Run outboxctl doctor."));
-            return report.undecided(replay);
+            return report.undecided(lists ? task.listOutcome(events).delivered() : events);
         }
-        if (task.awaitList() && plan.lists()) {
-            replay.ifPresent(result -> output.say(result.summary()));
-        }
+        task.awaitList();
         output.say("Verifying.");
         VerifyReport findings = new VerifyReport();
         VerifyResult result = planner.verify(findings);
@@ -196,7 +209,8 @@ final class SlotRecoverCommand extends PipelineCommand {
             report.checkpoint(planner.checkpoints());
         }
         task.undoneResume().ifPresent(output::say);
-        return report.verified(planner.target(), replay, result, findings);
+        Optional<ListOutcome> list = lists ? Optional.of(task.listOutcome(events)) : Optional.empty();
+        return report.verified(planner.target(), replay, list, result, findings);
     }
 
     private int watch(RecoveryOptions options, Function<String, RecoveryTarget> targets) throws InterruptedException {

@@ -3,7 +3,7 @@
 --
 --   psql -d DATABASE -f dba.sql
 --
--- It prompts for three passwords, and is safe to run again. To prepare another role than the owner, add -v owner=ROLE.
+-- It prompts for the logins' passwords, and is safe to run again. To prepare another role than the owner, add -v owner=ROLE.
 
 \set ON_ERROR_STOP on
 \if :{?owner}
@@ -46,6 +46,16 @@ COMMIT;
 \password @monitor@
 \echo The password for retention, @variable@MAINTENANCE_PASSWORD:
 \password @maintenance@
+
+-- The login of outboxctl slot recover --watch, which needs Kafka Connect.
+\if @on_connect@
+SELECT 'CREATE ROLE @recovery@ LOGIN' WHERE to_regrole('@recovery@') IS NULL \gexec
+SELECT CASE WHEN to_regrole('rds_replication') IS NULL THEN 'ALTER ROLE @recovery@ REPLICATION' ELSE 'GRANT rds_replication TO @recovery@' END \gexec
+GRANT @owner@ TO @recovery@;
+GRANT CONNECT, TEMPORARY ON DATABASE :"DBNAME" TO @recovery@;
+\echo The password for slot recovery, @variable@RECOVERY_PASSWORD:
+\password @recovery@
+\endif
 
 DO $$ BEGIN
     IF current_setting('wal_level') <> 'logical' THEN

@@ -24,7 +24,10 @@ import static org.awaitility.Awaitility.await;
 /** Deploys a pipeline, and compares each tool's result with what Kafka holds: after one event, and after one without a key. */
 final class ToolTour implements Callable<SoftAssertions> {
 
-    private static final List<String> OF_THE_STACK = List.of("max_slot_wal_keep_size", "KAFKA_20734");
+    /** The stack's WAL limit turns the notes about recovery into warnings. */
+    private static final List<String> OF_THE_STACK =
+            List.of("max_slot_wal_keep_size", "KAFKA_20734", "RECOVERY_NEEDS_OPERATOR", "RECOVERY_REINSERTS");
+
     private static final Pattern SUGGESTION =
             Pattern.compile("outboxctl (deadletters .*?)(?:, |\\.?$)", Pattern.MULTILINE);
 

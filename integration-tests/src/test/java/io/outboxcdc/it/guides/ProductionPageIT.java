@@ -1,5 +1,6 @@
 package io.outboxcdc.it.guides;
 
+import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.InstalledArchive;
@@ -18,11 +19,13 @@ import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.StackSize;
 import io.outboxcdc.stack.StartupProgress;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -33,9 +36,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 /** Runs the installation page's commands from the archive, on a worker with Kafka's defaults, PostgreSQL 15 with TLS and without a superuser, and Kafka with SASL and ACLs. */
@@ -94,12 +99,18 @@ class ProductionPageIT {
 
                 try (LoggedProcess monitor = shell("exec " + start)) {
                     deliverAndExpire(stack, monitor);
+
                     assertThat(runNext("outboxctl doctor"))
-                            .doesNotContain("SCHEMA_VERSION", "NOT_CHECKED", "KAFKA_ACL");
+                            .doesNotContain("SCHEMA_VERSION", "NOT_CHECKED", "KAFKA_ACL", "RECOVERY_");
+                    String watch = next("slot recover --watch");
                     assertThat(blocks).isEmpty();
                     assertThat(shell("outboxctl status").awaitExit(0)).containsPattern("Audit +HEALTHY");
                     lifecycle.rotatePasswords();
-                    recover(stack);
+                    recover(
+                            stack,
+                            3,
+                            () -> shell("outboxctl slot recover --yes").awaitExit(0));
+                    recover(stack, 4, () -> recoverUnattended(watch));
                     upgrade(stack);
                 }
                 lifecycle.removePipeline();
@@ -128,7 +139,15 @@ class ProductionPageIT {
         Files.writeString(folder.resolve("exports"), lines[1], StandardOpenOption.APPEND);
     }
 
-    private void recover(LocalStack stack) throws Exception {
+    private void recoverUnattended(String command) throws Exception {
+        // The task starts without its slot, and fails.
+        new ConnectClient(URI.create(connect), Optional.empty(), Optional.empty(), TIMEOUT).resume("billing");
+        try (LoggedProcess service = shell(command.replace("outboxctl", "exec outboxctl"))) {
+            service.awaitOutput(" RECOVERED ");
+        }
+    }
+
+    private void recover(LocalStack stack, int records, ThrowingCallable recovery) throws Exception {
         assertThat(shell("outboxctl stop").awaitExit(0)).contains("billing_outbox", "max_slot_wal_keep_size");
         UUID missed = UUID.randomUUID();
         try (Topics topics = consumer(stack);
@@ -140,10 +159,9 @@ class ProductionPageIT {
                     owner,
                     "INSERT INTO outbox (id, aggregate_type, aggregate_id, payload) VALUES (?, 'invoice', 'missed', '{}')",
                     missed);
+            assertThatCode(recovery).doesNotThrowAnyException();
 
-            shell("outboxctl slot recover --yes").awaitExit(0);
-
-            assertThat(topics.idsOf("billing.event.invoice")).hasSize(3).contains(missed);
+            assertThat(topics.idsOf("billing.event.invoice")).hasSize(records).contains(missed);
         }
     }
 

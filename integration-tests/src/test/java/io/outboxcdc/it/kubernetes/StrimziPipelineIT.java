@@ -66,8 +66,6 @@ class StrimziPipelineIT {
                         "-euc",
                         KubernetesPage.blocks("Prepare").get(1))
                 .awaitExit(0);
-        outbox.execute(DocumentedBlocks.of(KubernetesPage.PATH, "sql").get(0));
-        outbox.execute("ALTER ROLE billing_outbox_recovery PASSWORD '" + KubernetesPage.password("recovery") + "'");
         worker.awaitUntil(stack.connect()::isReady);
         String check = KubernetesPage.blocks("Apply").get(1).lines().toList().get(1);
         assertThat(pods.inRecoveryPod(check).awaitExit(0))

@@ -104,7 +104,9 @@ class SchemaCommandIT extends EachPostgresVersion {
                 "OUTBOX_MONITOR_PASSWORD",
                 "secret2",
                 "OUTBOX_MAINTENANCE_PASSWORD",
-                "secret3");
+                "secret3",
+                "OUTBOX_RECOVERY_PASSWORD",
+                "secret4");
 
         for (String expected : List.of("CREATE ROLE outbox_owner", "\\password outbox_cdc")) {
             String messages = SchemaRun.of(environment, new StringWriter(), "apply", "--set-passwords", "--writer=app")
@@ -118,6 +120,9 @@ class SchemaCommandIT extends EachPostgresVersion {
 
         SchemaRun.of(database, "status").exits(0);
         database.runAs("outbox_maintenance", "CALL outbox_maintain()");
+        database.replicate("outbox_recovery").close();
+        assertThat(RecoveryReadinessIT.findings(database, "outbox_recovery", Map.of()))
+                .isEmpty();
         database.run("SET ROLE app", Events.INSERT, "RESET ROLE");
         assertThat(database.insertsInSlot()).isOne();
     }

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.state.Cadence;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.service.NearestName;
+import io.outboxcdc.sql.internal.task.RecoveryOption;
 import org.postgresql.PGProperty;
 
 import java.util.ArrayList;
@@ -107,6 +108,8 @@ final class WorkerReview {
     private static List<String> unknown(Map<String, String> settings, ConfigCheck check) {
         Set<String> passedOn = passedOn(settings, check);
         return settings.keySet().stream()
+                // outboxctl reads it with any connector class.
+                .filter(setting -> !setting.equals(RecoveryOption.ROWS_KEPT))
                 .filter(setting -> !check.knownKeys().contains(setting) && !UNDECLARED.contains(setting))
                 .filter(setting -> !setting.startsWith("database.")
                         || PGProperty.forName(setting.substring("database.".length())) == null)

@@ -40,7 +40,9 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
     public static Diagnosis ofFile(DeploymentRequest target) throws InterruptedException {
         PostgresOnly.require(Pipeline.of(target.settings()));
         Optional<Finding> outage = kafkaOutage(target);
-        return ofSettings(available(target, outage)).withAudit(target).with(outage);
+        return ofSettings(available(target, outage))
+                .withAuditAndRecovery(target)
+                .with(outage);
     }
 
     private static Diagnosis ofSettings(DeploymentRequest target) throws InterruptedException {
@@ -90,7 +92,7 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
             Diagnosis diagnosis = obstacle.isPresent()
                     ? ofSettings(deployed).with(state(found)).with(obstacle)
                     : ofDeployed(cluster, found, deployed, awaitProgress, status);
-            diagnoses.add(diagnosis.withAudit(deployed));
+            diagnoses.add(diagnosis.withAuditAndRecovery(deployed));
         }
         return diagnoses;
     }
@@ -106,12 +108,13 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
                 .orElse(List.of());
     }
 
-    private Diagnosis withAudit(DeploymentRequest target) {
+    private Diagnosis withAuditAndRecovery(DeploymentRequest target) {
         return findings.stream().anyMatch(finding -> finding.code().equals("DATABASE"))
                 ? this
                 : new Diagnosis(
                         pipeline,
-                        Stream.concat(AuditCheck.run(target).stream(), findings.stream())
+                        Stream.of(AuditCheck.run(target), findings, RecoveryCheck.run(target))
+                                .flatMap(List::stream)
                                 .toList());
     }
 

@@ -32,7 +32,7 @@ public record ListSupport(Connection connection, OutboxTables captured) {
                 WHEN EXISTS (SELECT FROM pg_proc WHERE (pronamespace, proname) = (n.oid, (c.relname || '_slots_behind')::name)
                         AND strpos(prosrc, 'listed_at') = 0)
                     THEN 'has a schema older than 0.6.0. Run outboxctl schema apply'
-                WHEN NOT pg_has_role(c.relowner, 'USAGE') THEN 'belongs to a role whose privileges this login lacks'
+                WHEN ? AND NOT pg_has_role(c.relowner, 'USAGE') THEN 'belongs to a role whose privileges this login lacks'
                 WHEN EXISTS (SELECT FROM pg_roles r WHERE rolname = ? AND NOT has_schema_privilege(r.oid, n.oid, 'USAGE'))
                     THEN 'is in a schema on which the connector lacks USAGE' END
             FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = ?::regclass""";
@@ -53,7 +53,22 @@ public record ListSupport(Connection connection, OutboxTables captured) {
 
     /** Checks the connector, the worker and the outboxes, in auto-commit mode. */
     public Optional<String> obstacle(ConnectClient connect) throws SQLException {
-        Optional<String> obstacle = ofConnector(connect);
+        Optional<String> obstacle = ofSettings().or(() -> ofWorker(connect));
+        if (obstacle.isEmpty()) {
+            obstacle = ofOutboxes(true);
+        }
+        return obstacle.isPresent()
+                ? obstacle
+                : ofCreation(new ListTables(captured.selected(connection).get(0).id()));
+    }
+
+    /** The obstacles that depend on neither this login nor the worker. It only reads the catalog. */
+    public Optional<String> obstacleForAnyLogin() throws SQLException {
+        return ofSettings().isPresent() ? ofSettings() : ofOutboxes(false);
+    }
+
+    private Optional<String> ofOutboxes(boolean checksLogin) throws SQLException {
+        Optional<String> obstacle = Optional.empty();
         Pipeline pipeline = captured.pipeline();
         List<MappedTable> outboxes = captured.selected(connection);
         for (MappedTable outbox : outboxes) {
@@ -62,6 +77,7 @@ public record ListSupport(Connection connection, OutboxTables captured) {
                         outbox.name(),
                         OF_OUTBOX,
                         pipeline.publication().orElse(""),
+                        checksLogin,
                         pipeline.role().orElse(""),
                         outbox.id().sql());
             }
@@ -69,9 +85,7 @@ public record ListSupport(Connection connection, OutboxTables captured) {
                 obstacle = ofSource(outbox.name(), outbox, outboxes.get(0));
             }
         }
-        return obstacle.isPresent()
-                ? obstacle
-                : ofCreation(new ListTables(outboxes.get(0).id()));
+        return obstacle;
     }
 
     /** Checks the partitions that have queued rows. A detached one has missed later changes to its outbox. */
@@ -88,7 +102,7 @@ public record ListSupport(Connection connection, OutboxTables captured) {
         return Optional.empty();
     }
 
-    private Optional<String> ofConnector(ConnectClient connect) {
+    private Optional<String> ofSettings() {
         Pipeline pipeline = captured.pipeline();
         if (!pipeline.usesOutboxConnector()) {
             return Optional.of("connector.class is not OutboxConnector");
@@ -99,6 +113,10 @@ public record ListSupport(Connection connection, OutboxTables captured) {
         if (GapRule.letsSlotLead(key -> pipeline.settings().keyword(key, ""), true)) {
             return Optional.of("lsn.flush.mode or offset.mismatch.strategy lets the slot pass the offset");
         }
+        return Optional.empty();
+    }
+
+    private static Optional<String> ofWorker(ConnectClient connect) {
         JsonNode plugins = connect.get("/connector-plugins?connectorsOnly=false");
         if (!hasOnly(plugins, "OutboxRouter", FIRST_PLUGIN)) {
             return Optional.of("the worker has a plugin older than " + FIRST_PLUGIN);

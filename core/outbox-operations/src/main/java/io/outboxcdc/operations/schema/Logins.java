@@ -19,6 +19,9 @@ import java.util.TreeMap;
 /** The steps after the scripts: passwords for the pipeline's logins, and write access for applications. */
 public final class Logins {
 
+    private static final String REPLICATES =
+            "SELECT rolreplication OR pg_has_role(oid, to_regrole('rds_replication'), 'MEMBER') FROM pg_roles WHERE rolname = ?";
+
     private final PipelineNames names;
     private final List<String> writers;
     private final Map<String, String> passwords = new TreeMap<>();
@@ -46,6 +49,11 @@ public final class Logins {
                 missing.add(variable);
             }
             passwords.put(names.role(kind), password);
+        }
+        // Optional, because not every installation runs the recovery service.
+        String recovery = environment.getOrDefault(variablePrefix(names) + "RECOVERY_PASSWORD", "");
+        if (!recovery.isEmpty()) {
+            passwords.put(names.role("recovery"), recovery);
         }
         if (!missing.isEmpty()) {
             throw new OperationException(
@@ -95,15 +103,8 @@ public final class Logins {
     private List<String> forAdministrator(Connection connection) throws SQLException {
         List<String> lines = new ArrayList<>();
         newWriters(connection).forEach(writer -> lines.add(grantWriter(writer) + ";"));
-        if (!passwords.isEmpty()) {
-            if (!exists(connection, names.role("maintenance"))) {
-                lines.add(createMaintenance() + ";");
-            }
-            if (!exists(connection, names.role("maintenance")) || !mayConnect(connection)) {
-                lines.add(grantConnect(connection) + ";");
-            }
-            passwords.keySet().forEach(role -> lines.add("\\password " + role));
-        }
+        missingLogins(connection).forEach(statement -> lines.add(statement + ";"));
+        passwords.keySet().forEach(role -> lines.add("\\password " + role));
         return lines;
     }
 
@@ -111,8 +112,8 @@ public final class Logins {
         for (String writer : newWriters(connection)) {
             Sql.execute(connection, grantWriter(writer));
         }
-        if (!passwords.isEmpty()) {
-            createMaintenanceLogin(connection);
+        for (String statement : missingLogins(connection)) {
+            Sql.execute(connection, statement);
         }
         for (Map.Entry<String, String> login : passwords.entrySet()) {
             // The driver sends only a hash, so the password cannot reach the server's log.
@@ -122,21 +123,44 @@ public final class Logins {
         }
     }
 
-    private void createMaintenanceLogin(Connection connection) throws SQLException {
-        String role = names.role("maintenance");
-        if (!exists(connection, role)) {
-            Sql.execute(connection, createMaintenance());
+    /** The statements for the logins that get a password, and that the scripts do not create. */
+    private List<String> missingLogins(Connection connection) throws SQLException {
+        List<String> statements = new ArrayList<>();
+        String maintenance = names.role("maintenance");
+        if (passwords.containsKey(maintenance)) {
+            statements.addAll(memberOfOwner(connection, maintenance, List.of("CONNECT")));
         }
-        if (!mayConnect(connection)) {
-            Sql.execute(connection, grantConnect(connection));
+        String recovery = names.role("recovery");
+        if (passwords.containsKey(recovery)) {
+            statements.addAll(memberOfOwner(connection, recovery, List.of("CONNECT", "TEMPORARY")));
+            if (!Sql.isTrue(connection, REPLICATES, recovery)) {
+                statements.add(
+                        exists(connection, "rds_replication")
+                                ? "GRANT rds_replication TO " + recovery
+                                : "ALTER ROLE " + recovery + " REPLICATION");
+            }
         }
+        return statements;
     }
 
-    private boolean mayConnect(Connection connection) throws SQLException {
-        return Sql.isTrue(
-                connection,
-                "SELECT has_database_privilege(?, current_database(), 'CONNECT')",
-                names.role("maintenance"));
+    private List<String> memberOfOwner(Connection connection, String role, List<String> onDatabase)
+            throws SQLException {
+        List<String> statements = new ArrayList<>();
+        boolean exists = exists(connection, role);
+        if (!exists) {
+            statements.add("CREATE ROLE " + role + " LOGIN IN ROLE " + names.role("owner"));
+        }
+        for (String privilege : onDatabase) {
+            if (!Sql.isTrue(
+                    connection,
+                    "SELECT has_database_privilege(?, current_database(), ?)",
+                    exists ? role : "public",
+                    privilege)) {
+                statements.add("GRANT " + privilege + " ON DATABASE " + TableName.quote(connection.getCatalog())
+                        + " TO " + role);
+            }
+        }
+        return statements;
     }
 
     private List<String> newWriters(Connection connection) throws SQLException {
@@ -164,15 +188,6 @@ public final class Logins {
 
     private String grantWriter(String writer) {
         return "GRANT " + names.role("writer") + " TO " + TableName.quote(writer);
-    }
-
-    private String createMaintenance() {
-        return "CREATE ROLE " + names.role("maintenance") + " LOGIN IN ROLE " + names.role("owner");
-    }
-
-    private String grantConnect(Connection connection) throws SQLException {
-        return "GRANT CONNECT ON DATABASE " + TableName.quote(connection.getCatalog()) + " TO "
-                + names.role("maintenance");
     }
 
     private static boolean exists(Connection connection, String role) throws SQLException {

@@ -27,9 +27,9 @@ record RecoveryPreflight(Connection connection, RecoveryTarget target, SlotConte
             SELECT format('this role lacks a privilege. Run: GRANT EXECUTE ON FUNCTION %s TO %I;', oid::regprocedure, current_user)
             FROM pg_proc
             WHERE proname IN ('pg_logical_emit_message', 'pg_create_logical_replication_slot', 'pg_drop_replication_slot',
-                    'pg_replication_slot_advance')
+                    'pg_replication_slot_advance', 'pg_logical_slot_peek_binary_changes')
                 AND pronamespace = 'pg_catalog'::regnamespace AND 'bytea'::regtype <> ALL (proargtypes)
-                AND NOT has_function_privilege(oid, 'EXECUTE')""";
+                AND (proname <> 'pg_logical_emit_message' OR ?) AND NOT has_function_privilege(oid, 'EXECUTE')""";
 
     private static final String TABLE_PROBLEMS = """
             SELECT format('this role cannot reinsert rows. Run: GRANT SELECT, INSERT, DELETE ON %s TO %I;', outbox, current_user)
@@ -40,17 +40,15 @@ record RecoveryPreflight(Connection connection, RecoveryTarget target, SlotConte
             "SELECT count(*) >= current_setting('max_wal_senders')::int FROM pg_stat_replication";
 
     List<String> problems(RecoveryOptions options) throws SQLException {
-        List<String> problems = new ArrayList<>(Sql.texts(connection, SERVER_PROBLEMS, target.slot()));
+        Pipeline pipeline = target.scope().tables().pipeline();
+List<String> problems = new ArrayList<>(Sql.texts(connection, SERVER_PROBLEMS, target.slot(), !pipeline.usesOutboxConnector()));
         for (MappedTable table : target.scope().tables().selected(connection)) {
             problems.addAll(Sql.texts(connection, TABLE_PROBLEMS, table.id().sql()));
         }
         secondConnection().ifPresent(problems::add);
         replicationConnection().ifPresent(problems::add);
-        Pipeline pipeline = target.scope().tables().pipeline();
-        // The default mode has no effect once there is an offset. Any other is the operator's choice.
-        if (options.unattended()
-                && pipeline.takesSnapshot()
-                && !pipeline.settings().keyword("snapshot.mode", "initial").equals("initial")) {
+        
+        if (options.unattended() && choseSnapshots(pipeline)) {
             problems.add("the recovery must set snapshot.mode=no_data. To confirm that, recover without --watch.");
         }
         // A running task keeps its connection even if its login no longer works.
@@ -61,6 +59,12 @@ record RecoveryPreflight(Connection connection, RecoveryTarget target, SlotConte
                             + target.connector().name() + " would not start again. Fix this first: " + error));
         }
         return problems;
+    }
+
+    /** The default mode has no effect once there is an offset. Any other is the operator's choice. */
+    static boolean choseSnapshots(Pipeline pipeline) {
+        return pipeline.takesSnapshot()
+                && !pipeline.settings().keyword("snapshot.mode", "initial").equals("initial");
     }
 
     private Optional<String> secondConnection() {

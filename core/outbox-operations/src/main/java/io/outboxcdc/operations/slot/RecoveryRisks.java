@@ -7,7 +7,9 @@ import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.sql.internal.task.RecoveryOption;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,10 +22,6 @@ record RecoveryRisks(Connection connection, Pipeline pipeline) {
     /** The findings under which a replay would be misdirected, duplicated or early. A gap in another shard does not affect it. */
     private static final Set<String> SHARD_BLOCKERS =
             Set.of("SHARD_NAMES", "SHARD_OVERLAP", "SHARD_COUNT", Checks.CUTOVER_PENDING);
-
-    private static final String DELETERS = """
-            SELECT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END FROM pg_class, aclexplode(relacl)
-            WHERE oid = ?::regclass AND privilege_type IN ('DELETE', 'TRUNCATE') AND grantee <> relowner""";
 
     /**
      * Selects the inactive standby slots that a failover slot waits for. A recreated slot is a failover slot, unless the old one
@@ -83,19 +81,50 @@ record RecoveryRisks(Connection connection, Pipeline pipeline) {
 
     /** Why the tables may lack an undelivered change; empty if only our retention deletes rows, which waits for the slot. */
     List<String> possibleLosses(String slot, List<MappedTable> tables) throws SQLException {
+        List<String> losses = new ArrayList<>(changesWithoutRows(tables));
+        losses.addAll(unregistered(slot, tables));
+        if (!pipeline.settings().keyword(RecoveryOption.ROWS_KEPT, "").equals("true")) {
+            deletions(slot, tables)
+                    .forEach(deletion -> losses.add(deletion + " (if no row is deleted before delivery, set "
+                            + RecoveryOption.ROWS_KEPT + "=true on the connector)"));
+        }
+        return losses;
+    }
+
+    /** What other than our retention may delete rows, whatever the operator has stated. */
+    List<String> deletions(String slot, List<MappedTable> tables) throws SQLException {
+        List<String> deletions = new ArrayList<>();
+        for (MappedTable table : tables) {
+            List<String> deleters = RowDeleters.of(connection, table.id());
+            if (SlotRegistry.of(connection, slot, List.of(table.id()))
+                    .outboxes()
+                    .isEmpty()) {
+                deletions.add("a cleanup job can delete undelivered rows of " + table.id());
+            } else if (!deleters.isEmpty()) {
+                deletions.add(String.join(" and ", deleters) + " can delete undelivered rows of " + table.id());
+            }
+        }
+        return deletions;
+    }
+
+    private List<String> changesWithoutRows(List<MappedTable> tables) throws SQLException {
         List<String> losses = new ArrayList<>();
         OtherChanges others = new OtherChanges(pipeline);
         others.loss(connection, MappedTable.ids(tables)).ifPresent(losses::add);
         if (others.capturesMessages()) {
             losses.add("events written as logical decoding messages exist only in the WAL");
         }
-        for (MappedTable table : tables) {
-            List<String> deleters = Sql.texts(connection, DELETERS, table.id().sql());
-            if (SlotRegistry.of(connection, slot, List.of(table.id())).read().isEmpty()) {
-                losses.add("no slot registration protects the rows of " + table.id()
+        return losses;
+    }
+
+    /** Our retention does not wait for an unregistered slot, so no statement of the operator covers it. */
+    private List<String> unregistered(String slot, List<MappedTable> tables) throws SQLException {
+        List<String> losses = new ArrayList<>();
+        for (TableId outbox :
+                SlotRegistry.of(connection, slot, MappedTable.ids(tables)).outboxes()) {
+            if (SlotRegistry.of(connection, slot, List.of(outbox)).read().isEmpty()) {
+                losses.add("no slot registration protects the rows of " + outbox
                         + ", so undelivered ones may have been deleted");
-            } else if (!deleters.isEmpty()) {
-                losses.add("role " + deleters.get(0) + " can delete undelivered rows of " + table.id());
             }
         }
         return losses;

@@ -26,6 +26,13 @@ public record RecoveryTarget(SlotConnector connector, VerifyOptions scope) {
         return AdvisoryLock.slotRecovery(slot());
     }
 
+    /** Whether anything but our retention, which waits for a recovery, may delete outbox rows. */
+    public boolean mayDeleteRows(Connection connection) throws SQLException {
+        return !new RecoveryRisks(connection, scope.tables().pipeline())
+                .deletions(slot(), scope.tables().selected(connection))
+                .isEmpty();
+    }
+
     SlotDatabase database(Connection connection) throws SQLException {
         return new SlotDatabase(
                 connection,

@@ -1,6 +1,5 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.sql.internal.task.ListPosition;
@@ -39,11 +38,7 @@ public final class ResumedTask {
                 return false;
             }
             requireNotFailed(status);
-            if (status.taskRuns()
-                    && database.read(Optional.empty())
-                            .slot()
-                            .flatMap(ReplicationSlot::activePid)
-                            .isPresent()) {
+            if (status.taskRuns() && database.hasReader()) {
                 return true;
             }
             Thread.sleep(POLL_MILLIS);
@@ -60,8 +55,8 @@ public final class ResumedTask {
                 : Optional.empty();
     }
 
-    /** Shows the task's progress through its list, for as long as it makes any. Returns whether no list remains. */
-    public boolean awaitList() throws SQLException, InterruptedException {
+    /** Shows the task's progress through its list, for as long as it makes any.  */
+    public void awaitList() throws SQLException, InterruptedException {
         Duration patience = planner.target().scope().grace();
         long published = -1;
         long progressedAt = System.nanoTime();
@@ -70,7 +65,7 @@ public final class ResumedTask {
             requireNotFailed(status);
             ListPosition position = connector.listPosition().orElse(null);
             if (position == null || position.isFinished()) {
-                return true;
+                return;
             }
             if (position.published() != published) {
                 published = position.published();
@@ -79,12 +74,20 @@ public final class ResumedTask {
             // Twice the wait, whose default equals the interval at which an at-least-once worker stores offsets.
             if (status.state() == ConnectorStatus.STOPPED
                     || System.nanoTime() - progressedAt > 2 * patience.toNanos()) {
-                return false;
+                return;
             }
-            planner.progress().count("events published", published, position.events());
+            planner.progress().count("events published", position.delivered(), position.events());
             Thread.sleep(POLL_MILLIS);
         }
-        return true;
+    }
+
+    public boolean hasUnfinishedList() throws SQLException {
+        return database.unfinishedList().isPresent();
+    }
+
+    /** What Kafka has of the latest list. Pass the number of its events, or 0 if another command wrote it. */
+    public ListOutcome listOutcome(long listed) {
+        return ListOutcome.of(connector.listPosition(), listed);
     }
 
     private void requireNotFailed(SlotConnector.Status status) {

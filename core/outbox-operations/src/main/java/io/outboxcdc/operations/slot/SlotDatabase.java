@@ -9,6 +9,7 @@ import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.slot.SlotContext.Server;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.table.UnfinishedList;
+import io.outboxcdc.sql.internal.task.StalledReader;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -43,6 +44,10 @@ public final class SlotDatabase {
                 AND logged_at > registered_at AND logged_at < coalesce((to_jsonb(registry) ->> 'delivered_at')::timestamptz, 'infinity'))
             FROM %s AS registry WHERE slot_name = ?""";
 
+    private static final String HAS_READER = """
+            SELECT active OR wal_status <> 'lost' AND EXISTS (SELECT FROM pg_stat_activity WHERE application_name = left(?::text || slot_name, 63))
+            FROM pg_replication_slots WHERE slot_name = ?""";
+
     private final Connection connection;
     private final String name;
     private final int version;
@@ -68,6 +73,10 @@ public final class SlotDatabase {
 
     /** Records the operation in the WAL, and in {@code outbox_slot_log} if that exists. */
     public void log(SlotOperation operation, SlotContext context, Loss loss) throws SQLException {
+        if (!(operation instanceof SlotOperation.Recreate)) {
+            // The operator has taken over from any unattended recovery.
+            stopMarker().set(false);
+        }
         log(
                 operation.command(),
                 context,
@@ -106,7 +115,7 @@ public final class SlotDatabase {
         }
     }
 
-    /** Whether the audit log says that an unattended recovery has stopped the connector and not resumed it. */
+    /** Whether an unattended recovery has stopped the connector and not resumed it. */
     boolean hasUnattendedStop() throws SQLException {
         for (TableId outbox : outboxes) {
             TableId log = Sql.related(outbox, "slot_log");
@@ -120,7 +129,7 @@ public final class SlotDatabase {
                 return true;
             }
         }
-        return false;
+        return stopMarker().isSet();
     }
 
     /**
@@ -145,10 +154,26 @@ public final class SlotDatabase {
         return false;
     }
 
-    void recordUnattendedStop(boolean stopped) throws SQLException {
+    void recordUnattendedStop(OutboxTables captured) throws SQLException {
+        if (registry.outboxes().isEmpty()) {
+            stopMarker().install(captured);
+        }
+        recordStop(true);
+    }
+
+    void clearUnattendedStop() throws SQLException {
+        recordStop(false);
+    }
+
+    private void recordStop(boolean stopped) throws SQLException {
         if (hasUnattendedStop() != stopped) {
+            stopMarker().set(stopped);
             log(stopped ? "stop" : "resume", read(Optional.empty()), Optional.empty(), Loss.NONE);
         }
+    }
+
+    private StopMarker stopMarker() {
+        return new StopMarker(connection, name, outboxes.stream().findFirst().orElse(OutboxTables.DEFAULT_TABLE));
     }
 
     /** Ends a pending replay: retention and the task trust the slot from its current position. */
@@ -167,6 +192,11 @@ public final class SlotDatabase {
         } finally {
             Sql.endTransaction(connection);
         }
+    }
+
+    /** Whether a task reads the slot, or has let go of it until it can take more, as during a long recovery list. */
+    boolean hasReader() throws SQLException {
+        return Sql.isTrue(connection, HAS_READER, StalledReader.PREFIX, name);
     }
 
     Optional<UnfinishedList> unfinishedList() throws SQLException {

@@ -52,7 +52,7 @@ public final class SlotRecovery {
             // From here on retention deletes nothing.
             database.registry().markReplayPending();
             if (plan.options().unattended()) {
-                database.recordUnattendedStop(true);
+                database.recordUnattendedStop(planner.target().scope().tables());
             }
             stopConnector();
             if (connector.pipeline().takesSnapshot()) {
@@ -69,7 +69,7 @@ public final class SlotRecovery {
         }
         progress.accept("Resuming connector " + connector.name() + ".");
         connector.client().resume(connector.name());
-        database.recordUnattendedStop(false);
+        database.clearUnattendedStop();
         return result;
     }
 

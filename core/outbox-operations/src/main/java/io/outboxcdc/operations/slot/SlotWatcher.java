@@ -32,6 +32,8 @@ public final class SlotWatcher {
         WAITING,
         RECOVERING,
         RECOVERED,
+        /** A recovery could not deliver all rows that it had listed. */
+        INCOMPLETE,
         RETRYING
     }
 
@@ -56,6 +58,11 @@ public final class SlotWatcher {
     /** The events of a recovery that is reported once its list is published. */
     private Optional<Long> listed = Optional.empty();
 
+    /** The list whose deleted rows were last reported. */
+    private Optional<ListOutcome> incomplete = Optional.empty();
+
+    private boolean checkedEarlierList;
+
     public SlotWatcher(RecoveryOptions options, Duration interval, ProgressLog progress, Consumer<Update> listener) {
         this.options = options;
 
@@ -72,7 +79,7 @@ public final class SlotWatcher {
             Symptoms symptoms = new Symptoms(
                     status.state(),
                     found.slot().filter(slot -> !slot.lost()).isPresent(),
-                    found.slot().flatMap(ReplicationSlot::activePid).isPresent(),
+                    database.hasReader(),
                     found.server().replayPending());
             if (status.state() != ConnectorStatus.STOPPED) {
                 stoppedOn = Optional.empty();
@@ -116,7 +123,7 @@ public final class SlotWatcher {
         String server = Sql.text(planner.connection(), "SELECT pg_postmaster_start_time()");
         if (planner.target().connector().status().state() != ConnectorStatus.STOPPED) {
             // Clear the record of our own stop, because the next stop may be an operator's.
-            database.recordUnattendedStop(false);
+            database.clearUnattendedStop();
         }
         boolean ownStop = database.hasUnattendedStop()
                 || stoppedOn.filter(earlier -> !earlier.equals(server)).isPresent();
@@ -141,6 +148,8 @@ public final class SlotWatcher {
         if (plan.action() == RecoveryPlan.Action.NONE || stoppedMeanwhile) {
             return;
         }
+        // The recovery replaces the offset that has this count.
+        reportIfIncomplete(planner.target());
         report(State.RECOVERING, plan.summary());
         if (!planner.checkpoints().isEmpty()) {
             report(State.RECOVERING, planner.checkpoints().note());
@@ -185,13 +194,29 @@ public final class SlotWatcher {
         if (position.isPresent()) {
             report(
                     State.RECOVERING,
-                    "Published " + position.get().published() + " of "
+                    "Published " + position.get().delivered() + " of "
                             + Words.count(position.get().events(), "event") + ".");
+            checkedEarlierList = false;
             return;
         }
-        listed.ifPresent(this::reportRecovered);
+        // Offsets are expensive to read, and a list may have ended while no instance was running.
+        if ((listed.isPresent() || !checkedEarlierList) && !reportIfIncomplete(target)) {
+            listed.ifPresent(this::reportRecovered);
+        }
+        checkedEarlierList = true;
         listed = Optional.empty();
         report(State.STREAMING, "The task is running, and slot " + target.slot() + " is being read.");
+    }
+
+    private boolean reportIfIncomplete(RecoveryTarget target) {
+        Optional<ListOutcome> latest = Optional.of(
+                        ListOutcome.of(target.connector().listPosition(), 0))
+                .filter(list -> list.gone() > 0);
+        if (!latest.equals(incomplete)) {
+            latest.ifPresent(list -> report(State.INCOMPLETE, list.summary()));
+        }
+        incomplete = latest;
+        return latest.isPresent();
     }
 
     private void reportRecovered(long events) {

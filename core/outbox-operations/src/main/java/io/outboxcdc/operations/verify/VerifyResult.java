@@ -4,8 +4,10 @@ import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.client.ledger.Tally;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -73,6 +75,25 @@ public record VerifyResult(
     public VerifyResult withNotes(List<String> all) {
         return new VerifyResult(
                 tables, tally, records, recordsWithoutId, topics, slots, order, complete, all, held, othersFound);
+    }
+
+    /** Raises a count to what the caller knows from elsewhere. */
+    public VerifyResult withAtLeast(Kind kind, long count) {
+        if (count <= tally.count(kind)) {
+            return this;
+        }
+        Map<Kind, Long> found = new HashMap<>(tally.found());
+        found.put(kind, count);
+        Tally raised = new Tally(
+                tally.committed(),
+                found,
+                tally.sentAgain(),
+                tally.withoutSequence(),
+                tally.tied(),
+                tally.ordered(),
+                tally.spreadAggregates());
+        return new VerifyResult(
+                tables, raised, records, recordsWithoutId, topics, slots, order, complete, notes, held, othersFound);
     }
 
     /** Why a result without faults is undecided. */

@@ -2,6 +2,7 @@ package io.outboxcdc.router.internal.connector.delivery;
 
 import io.outboxcdc.router.internal.connector.output.OutputLimits;
 import io.outboxcdc.sql.internal.task.MarkerDefect;
+import io.outboxcdc.sql.internal.task.RecoveryOption;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
@@ -47,7 +48,14 @@ public final class GuardOption {
                         "",
                         GuardOption::requireFixedRelease,
                         ConfigDef.Importance.LOW,
-                        "The brokers' release, if it fixes KAFKA-20734. The warning about that defect then stops.");
+                        "The brokers' release, if it fixes KAFKA-20734. The warning about that defect then stops.")
+                .define(
+                        RecoveryOption.ROWS_KEPT,
+                        ConfigDef.Type.BOOLEAN,
+                        false,
+                        ConfigDef.Importance.LOW,
+                        "States that nothing deletes an outbox row before it is delivered, even during an outage. Slot recovery"
+                                + " then runs unattended on your own table, or on one from which other roles can delete.");
     }
 
     private static void requireFixedRelease(String option, Object value) {

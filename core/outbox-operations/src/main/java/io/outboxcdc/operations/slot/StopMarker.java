@@ -1,0 +1,57 @@
+package io.outboxcdc.operations.slot;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.replay.SideTable;
+import io.outboxcdc.operations.table.ListTables;
+import io.outboxcdc.operations.table.OutboxTables;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/**
+ * Records that an unattended recovery has stopped a connector, for outboxes without an audit log. The next attempt would otherwise
+ * take the stop for an operator's, and wait forever.
+ */
+record StopMarker(Connection connection, String slot, TableId outbox) {
+
+    /** Creates the table unless it exists. The connection is in auto-commit mode. */
+    void install(OutboxTables captured) throws SQLException {
+        connection.setAutoCommit(false);
+        try {
+            if (!exists()) {
+                SideTable.create(
+                        connection,
+                        Sql.script("runtime/recovery_stop.sql").replace(":table", table().sql()),
+                        table(),
+                        outbox);
+                SideTable.keepUnpublished(connection, table(), captured);
+            }
+            connection.commit();
+        } finally {
+            Sql.endTransaction(connection);
+        }
+    }
+
+    boolean isSet() throws SQLException {
+        return exists() && Sql.hasRows(connection, "SELECT FROM " + table().sql() + " WHERE slot_name = ?", slot);
+    }
+
+    /** Does nothing without the table. */
+    void set(boolean stopped) throws SQLException {
+        if (exists()) {
+            String change =
+                    stopped ? "INSERT INTO %s VALUES (?) ON CONFLICT DO NOTHING" : "DELETE FROM %s WHERE slot_name = ?";
+            Sql.execute(connection, change.formatted(table().sql()), slot);
+        }
+    }
+
+    private boolean exists() throws SQLException {
+        return Sql.exists(connection, table(), "slot_name")
+                && Sql.isTrue(connection, "SELECT has_table_privilege(?, 'DELETE')", table().sql());
+    }
+
+    private TableId table() {
+        return new ListTables(outbox).name("_stop");
+    }
+}
