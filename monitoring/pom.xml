@@ -113,6 +113,11 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>property-seed</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

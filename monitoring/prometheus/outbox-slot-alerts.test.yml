@@ -605,7 +605,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "The connector is connected but stalled (database shop, slot outbox)"
+              summary: "The slot's client is stalled (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxstalleddownstream
   - name: OutboxStalledDownstream does not fire on the look-alike
     interval: 1m
@@ -1582,3 +1582,95 @@ tests:
       - eval_time: 12m
         alertname: OutboxLagVeryHigh
         exp_alerts: []
+  - name: OutboxRetainedMuch fires once retention_level is 2
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_retention_level{database="shop", slot="outbox"}'
+        values: '1x9 2x9'
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: OutboxRetainedMuch
+        exp_alerts: []
+      - eval_time: 12m
+        alertname: OutboxRetainedMuch
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              database: shop
+              slot: outbox
+            exp_annotations:
+              summary: "The slot's WAL retention is high (database shop, slot outbox)"
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxretainedmuch
+  - name: OutboxRetainedTooMuch fires once retention_level is 3
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_retention_level{database="shop", slot="outbox"}'
+        values: '2x9 3x9'
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: OutboxRetainedTooMuch
+        exp_alerts: []
+      - eval_time: 12m
+        alertname: OutboxRetainedTooMuch
+        exp_alerts:
+          - exp_labels:
+              severity: page
+              database: shop
+              slot: outbox
+            exp_annotations:
+              summary: "The slot's WAL retention is critical (database shop, slot outbox)"
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxretainedtoomuch
+  - name: OutboxWalHeldMuch fires once wal_held_by_others_level is 2
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_wal_held_by_others_level{database="shop"}'
+        values: '1x9 2x9'
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: OutboxWalHeldMuch
+        exp_alerts: []
+      - eval_time: 12m
+        alertname: OutboxWalHeldMuch
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              database: shop
+            exp_annotations:
+              summary: "WAL retention by other slots or the archiver is high (database shop)"
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxwalheldmuch
+  - name: OutboxWalHeldTooMuch fires once wal_held_by_others_level is 3
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_wal_held_by_others_level{database="shop"}'
+        values: '2x9 3x9'
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: OutboxWalHeldTooMuch
+        exp_alerts: []
+      - eval_time: 12m
+        alertname: OutboxWalHeldTooMuch
+        exp_alerts:
+          - exp_labels:
+              severity: page
+              database: shop
+            exp_annotations:
+              summary: "WAL retention by other slots or the archiver is critical (database shop)"
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxwalheldtoomuch
+  - name: OutboxCheckpointBlocked fires once checkpoint_blocked is 1
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_checkpoint_blocked{database="shop"}'
+        values: '0x9 1x9'
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: OutboxCheckpointBlocked
+        exp_alerts: []
+      - eval_time: 12m
+        alertname: OutboxCheckpointBlocked
+        exp_alerts:
+          - exp_labels:
+              severity: page
+              database: shop
+            exp_annotations:
+              summary: "Checkpoints are blocked, so no WAL is removed (database shop)"
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxcheckpointblocked

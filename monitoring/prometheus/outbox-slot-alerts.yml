@@ -2,6 +2,24 @@
 groups:
   - name: slot-monitor
     rules:
+      - alert: OutboxDiskFullInMinutes
+        expr: '(outbox_slot_disk_full_eta_seconds < 2700) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxDiskFullInMinutes", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
+        for: 5s
+        keep_firing_for: 60s
+        labels:
+          severity: page
+        annotations:
+          summary: The WAL disk will be full within 45 minutes (database {{ $labels.database }})
+          runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdiskfullinminutes
+      - alert: OutboxCheckpointBlocked
+        expr: '(outbox_slot_checkpoint_blocked == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxCheckpointBlocked", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
+        for: 30s
+        keep_firing_for: 60s
+        labels:
+          severity: page
+        annotations:
+          summary: Checkpoints are blocked, so no WAL is removed (database {{ $labels.database }})
+          runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxcheckpointblocked
       - alert: OutboxSlotMissing
         expr: '(max by (database, slot) (outbox_slot_state{state="MISSING"}) == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxSlotMissing", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
         keep_firing_for: 60s
@@ -68,15 +86,6 @@ groups:
         annotations:
           summary: The WAL disk will be full within four hours (database {{ $labels.database }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdiskfullinhours
-      - alert: OutboxDiskFullInMinutes
-        expr: '(outbox_slot_disk_full_eta_seconds < 2700) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxDiskFullInMinutes", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
-        for: 5s
-        keep_firing_for: 60s
-        labels:
-          severity: page
-        annotations:
-          summary: The WAL disk will be full within 45 minutes (database {{ $labels.database }})
-          runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdiskfullinminutes
       - alert: OutboxDiskNearlyFull
         expr: '(outbox_slot_disk_room_ratio < 0.05) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxDiskNearlyFull", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
         for: 60s
@@ -105,8 +114,8 @@ groups:
           summary: The slot will be invalidated within an hour (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxslotlostsoon
       - alert: OutboxRetainedMuch
-        expr: '(outbox_slot_retained_ratio > 0.25 or outbox_slot_retained_bytes > 10000000000) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxRetainedMuch", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
-        for: 60s
+        expr: '((outbox_slot_retained_ratio > 0.25 or outbox_slot_retained_bytes > 10000000000) or outbox_slot_retention_level >= 2) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxRetainedMuch", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
+        for: 30s
         keep_firing_for: 60s
         labels:
           severity: warning
@@ -114,7 +123,7 @@ groups:
           summary: The slot's WAL retention is high (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxretainedmuch
       - alert: OutboxRetainedTooMuch
-        expr: '(outbox_slot_retained_ratio > 0.5 or (outbox_slot_retained_bytes > 50000000000 and on (database) outbox_slot_disk_known == 0)) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxRetainedTooMuch", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
+        expr: '((outbox_slot_retained_ratio > 0.5 or (outbox_slot_retained_bytes > 50000000000 and on (database) outbox_slot_disk_known == 0)) or outbox_slot_retention_level >= 3) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxRetainedTooMuch", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
         for: 60s
         keep_firing_for: 60s
         labels:
@@ -123,8 +132,8 @@ groups:
           summary: The slot's WAL retention is critical (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxretainedtoomuch
       - alert: OutboxWalHeldMuch
-        expr: '(outbox_slot_wal_held_by_others_ratio > 0.25 or (outbox_slot_wal_held_by_others_bytes > 10000000000 and on (database) outbox_slot_disk_known == 0)) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxWalHeldMuch", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
-        for: 300s
+        expr: '((outbox_slot_wal_held_by_others_ratio > 0.25 or (outbox_slot_wal_held_by_others_bytes > 10000000000 and on (database) outbox_slot_disk_known == 0)) or outbox_slot_wal_held_by_others_level >= 2) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxWalHeldMuch", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
+        for: 30s
         keep_firing_for: 60s
         labels:
           severity: warning
@@ -132,7 +141,7 @@ groups:
           summary: WAL retention by other slots or the archiver is high (database {{ $labels.database }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxwalheldmuch
       - alert: OutboxWalHeldTooMuch
-        expr: '(outbox_slot_wal_held_by_others_ratio > 0.5 or (outbox_slot_wal_held_by_others_bytes > 50000000000 and on (database) outbox_slot_disk_known == 0)) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxWalHeldTooMuch", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
+        expr: '((outbox_slot_wal_held_by_others_ratio > 0.5 or (outbox_slot_wal_held_by_others_bytes > 50000000000 and on (database) outbox_slot_disk_known == 0)) or outbox_slot_wal_held_by_others_level >= 3) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxWalHeldTooMuch", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
         for: 60s
         keep_firing_for: 60s
         labels:
@@ -165,7 +174,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The connector is connected but stalled (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: The slot's client is stalled (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxstalleddownstream
       - alert: OutboxStalledDownstreamLong
         expr: '(max by (database, slot) (outbox_slot_state{state="STALLED_DOWNSTREAM"}) == 1 unless on (database, slot) outbox_slot_discovered == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxStalledDownstreamLong", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'

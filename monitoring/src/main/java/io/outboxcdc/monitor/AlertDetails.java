@@ -4,11 +4,17 @@ import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.MaintenanceCounts;
 import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.sample.Snapshot.DatabaseStatus;
+import io.outboxcdc.health.internal.state.Remedy;
+import io.outboxcdc.health.internal.state.ServerFacts;
+import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -22,9 +28,11 @@ final class AlertDetails {
 
     private final Set<String> secrets;
     private final Duration writerAge;
+    private final Map<String, String> servers;
 
-    /** A transaction that has been open for at least {@code writerAge} is reported as a cause. */
-    AlertDetails(Set<String> secrets, Duration writerAge) {
+    /** A transaction that has been open for at least {@code writerAge} is reported as a cause. {@code servers} has each database's address. */
+    AlertDetails(Set<String> secrets, Duration writerAge, Map<String, String> servers) {
+        this.servers = servers;
         this.secrets = secrets;
         this.writerAge = writerAge;
     }
@@ -37,11 +45,11 @@ final class AlertDetails {
             @Override
             public String of(AlertRule rule, Map<String, String> labels, boolean over) {
                 if (labels.containsKey("slot")) {
-                    return withoutSecrets(slots.of(rule, labels, over));
+                    return withoutSecrets(located(slots.of(rule, labels, over), snapshot, labels, over));
                 }
                 return withoutSecrets(
                         labels.containsKey("database")
-                                ? databases.of(rule, labels, over)
+                                ? located(databases.of(rule, labels, over), snapshot, labels, over)
                                 : clusters.of(rule, labels, over));
             }
 
@@ -51,6 +59,32 @@ final class AlertDetails {
                 return withoutSecrets(reason).replaceAll(VARYING, "");
             }
         };
+    }
+
+    /** Names the server and the slot's database, since the label {@code database} is only a name in the configuration. */
+    private String located(String detail, Snapshot snapshot, Map<String, String> labels, boolean over) {
+        String server = servers.get(labels.get("database"));
+        if (server == null || over) {
+            return detail;
+        }
+        String slot = labels.getOrDefault("slot", "");
+        String database = snapshot.database(labels.get("database"))
+                .flatMap(DatabaseStatus::lastKnown)
+                .flatMap(facts -> databaseOf(facts, slot))
+                .map(", database "::concat)
+                .orElse("");
+        List<String> lines = new ArrayList<>(detail.lines().toList());
+        lines.add(
+                detail.startsWith(Alert.FORECAST) ? 1 : 0,
+                "Server " + server + database + (slot.isEmpty() ? "" : ", slot " + slot) + ".");
+        return String.join("\n", lines);
+    }
+
+    /** Empty for a physical or missing slot. */
+    static Optional<String> databaseOf(ServerFacts server, String slot) {
+        return Optional.ofNullable(server.allSlots().get(slot))
+                .map(found -> Remedy.inline(found.slot().database()))
+                .filter(name -> !name.isEmpty());
     }
 
     private String withoutSecrets(String text) {

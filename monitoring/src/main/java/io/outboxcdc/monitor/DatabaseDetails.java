@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.MaintenanceCounts;
@@ -11,25 +12,20 @@ import io.outboxcdc.health.internal.state.EscalationPolicy;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.ServerFacts.Holder;
 import io.outboxcdc.health.internal.state.StateFinding;
+import io.outboxcdc.health.internal.state.WalCleanup;
 import io.outboxcdc.health.internal.state.WalHolder;
+import io.outboxcdc.monitor.alert.Alert;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Alert details for a database server, limited to the subject of the rule. */
 record DatabaseDetails(Snapshot snapshot, Map<String, MaintenanceCounts> upkeep, Duration writerAge) {
 
     private static final int HOLDERS = 3;
-    private static final Set<Metric> OF_WAL = Set.of(
-            Metric.DISK_FULL_ETA_SECONDS,
-            Metric.DISK_ROOM_RATIO,
-            Metric.ARCHIVER_FAILING,
-            Metric.WAL_HELD_BY_OTHERS_BYTES);
 
     String of(AlertRule rule, Map<String, String> labels, boolean over) {
         return snapshot.database(labels.get("database"))
@@ -47,7 +43,9 @@ record DatabaseDetails(Snapshot snapshot, Map<String, MaintenanceCounts> upkeep,
     private String found(AlertRule rule, DatabaseStatus database) {
         List<String> sentences = new ArrayList<>();
         database.reading().reason().ifPresent(reason -> sentences.add(Words.sentence("It cannot be read: " + reason)));
-        if (rule.metrics().stream().anyMatch(OF_WAL::contains)) {
+        if (rule == AlertRule.CHECKPOINT_BLOCKED) {
+            database.lastKnown().flatMap(WalCleanup::unblock).ifPresent(sentences::add);
+        } else if (rule.isAboutServerWal()) {
             if (rule == AlertRule.DISK_NEARLY_FULL) {
                 database.lastKnown().ifPresent(facts -> sentences.add(room(facts)));
             }
@@ -68,6 +66,7 @@ record DatabaseDetails(Snapshot snapshot, Map<String, MaintenanceCounts> upkeep,
                             .orElse(Words.sentence("The backlog cannot be read: "
                                     + relay.reason().orElse("")))));
         }
+
         if (rule == AlertRule.UPKEEP_FAILING) {
             Optional.ofNullable(upkeep.get(database.name()))
                     .flatMap(MaintenanceCounts::failure)
@@ -85,7 +84,7 @@ record DatabaseDetails(Snapshot snapshot, Map<String, MaintenanceCounts> upkeep,
     static Optional<String> full(DatabaseStatus database) {
         return database.diskFullSeconds().isEmpty()
                 ? Optional.empty()
-                : Optional.of("At the current rate, the WAL disk will be full in "
+                : Optional.of(Alert.FORECAST + "the WAL disk will be full in "
                         + Words.duration(database.diskFullSeconds().getAsDouble()) + ".");
     }
 
@@ -98,11 +97,19 @@ record DatabaseDetails(Snapshot snapshot, Map<String, MaintenanceCounts> upkeep,
 
     private List<String> held(DatabaseStatus database, ServerFacts facts, List<Holder> among) {
         List<String> sentences = new ArrayList<>();
-        List<WalHolder> holders = WalHolder.of(among, facts.writers(), writerAge);
-        if (!holders.isEmpty()) {
-            sentences.add("WAL is held by "
-                    + holders.stream().limit(HOLDERS).map(WalHolder::who).collect(Collectors.joining("; ")) + ".");
-            sentences.add(next(database, holders.get(0)));
+        // A much smaller holder is not the cause, and naming it would cast doubt on a healthy slot.
+        List<Holder> largest = among.stream()
+                .filter(holder -> holder.retainedBytes() > among.get(0).retainedBytes() / 2
+                        || database.retention(holder).isCostly())
+                .limit(HOLDERS)
+                .toList();
+        for (WalHolder holder : WalHolder.of(largest, facts, writerAge)) {
+            String where = holder.slot()
+                    .flatMap(slot -> AlertDetails.databaseOf(facts, slot))
+                    .map(" of database "::concat)
+                    .orElse("");
+            sentences.add("WAL is held by " + holder.who() + where + ".");
+            sentences.add(next(database, holder));
         }
         EscalationPolicy.limitAdvice(facts, database.diskFullSeconds().orElse(Double.POSITIVE_INFINITY))
                 .ifPresent(sentences::add);
@@ -113,13 +120,14 @@ record DatabaseDetails(Snapshot snapshot, Map<String, MaintenanceCounts> upkeep,
     private String next(DatabaseStatus database, WalHolder holder) {
         return holder.slot()
                 .flatMap(name -> snapshot.slot(database.name(), name))
-                .map(SlotStatus::finding)
-                .filter(finding -> !finding.next().isEmpty())
                 .map(DatabaseDetails::advice)
                 .orElse(holder.next());
     }
 
-    private static String advice(StateFinding finding) {
-        return "That slot is " + finding.describe() + " " + finding.next();
+    private static String advice(SlotStatus slot) {
+        StateFinding finding = slot.finding();
+        return CommandHints.of(slot.expected())
+                .complete("Slot " + slot.expected().slot() + " is " + finding.describe() + " " + finding.next())
+                .strip();
     }
 }

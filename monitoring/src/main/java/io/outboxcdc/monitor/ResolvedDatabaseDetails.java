@@ -23,6 +23,7 @@ final class ResolvedDatabaseDetails {
             case DATABASE_UNREADABLE -> "It is reachable again.";
             case UPKEEP_FAILING -> "No maintenance run has failed since.";
             case INBOX_PARKED -> "No message is parked now.";
+            case CHECKPOINT_BLOCKED -> "The checkpointer no longer waits for a slot.";
             case PREFLIGHT -> "No findings remain.";
             case RELAY_LATE, RELAY_VERY_LATE ->
                 database.lastKnown()

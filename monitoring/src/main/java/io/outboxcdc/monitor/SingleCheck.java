@@ -11,6 +11,7 @@ import io.outboxcdc.health.internal.state.SlotState;
 import io.outboxcdc.health.internal.verdict.AlertCondition;
 import io.outboxcdc.health.internal.verdict.Health;
 import io.outboxcdc.health.internal.verdict.HealthReport;
+import io.outboxcdc.health.internal.verdict.ServerAdvice;
 import io.outboxcdc.health.internal.verdict.Stage;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.serve.SlotSummary;
@@ -62,7 +63,12 @@ final class SingleCheck {
                                 .stream())
                 .toList();
         errors.forEach(err::println);
-        SlotTable table = new SlotTable(verdict, SlotSummary.watched(snapshot), conditions, errors);
+        SlotTable table = new SlotTable(
+                verdict,
+                SlotSummary.watched(snapshot),
+                conditions,
+                errors,
+                ServerAdvice.of(snapshot, configuration.thresholds().writerAge()));
         out.println(json ? table.json() : table.text());
         if (!errors.isEmpty()) {
             return 1;
@@ -84,7 +90,8 @@ final class SingleCheck {
                 kafka.take(snapshot);
                 boolean decided = snapshot.slots().stream()
                         .noneMatch(slot -> slot.finding().state() == SlotState.OK
-                                && slot.measures().lag().atLeast());
+                                && (slot.measures().lag().atLeast()
+                                        || slot.observation().reconnections() > 0));
                 if ((decided && samples >= SAMPLES) || snapshot.time().isAfter(deadline)) {
                     return snapshot;
                 }

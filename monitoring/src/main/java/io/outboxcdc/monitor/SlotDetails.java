@@ -13,27 +13,30 @@ import io.outboxcdc.health.internal.state.Failover;
 import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.Mismatch.Skipped;
 import io.outboxcdc.health.internal.state.OutboxFacts;
+import io.outboxcdc.health.internal.state.Remedy;
+import io.outboxcdc.health.internal.state.Retention;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.SlotState;
 import io.outboxcdc.health.internal.state.StateFinding;
 import io.outboxcdc.health.internal.verdict.AuditStage;
+import io.outboxcdc.monitor.alert.Alert;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Alert details for a slot and its outbox: the rule's finding, then the slot's state if it is unhealthy. */
 record SlotDetails(Snapshot snapshot, List<Measurement> measurements) {
 
-    private static final Set<SlotState> FLOWING =
-            Set.of(SlotState.OK, SlotState.CATCHING_UP, SlotState.HELD_BY_TRANSACTION, SlotState.BACKPRESSURE);
-
     String of(AlertRule rule, Map<String, String> labels, boolean over) {
         return slot(labels)
                 .map(slot -> CommandHints.of(slot.expected())
-                        .complete(over ? missed(rule, slot) + "Now: " + state(slot) : found(rule, slot)))
+                        .complete(
+                                over
+                                        ? missed(rule, slot) + "Now: " + Remedy.paragraphs(state(slot))
+                                        : found(rule, slot)))
                 .orElse(over ? "The slot was dropped, or is no longer watched." : "");
     }
 
@@ -65,6 +68,9 @@ record SlotDetails(Snapshot snapshot, List<Measurement> measurements) {
 
     private String found(AlertRule rule, SlotStatus slot) {
         List<String> sentences = new ArrayList<>();
+        if (rule.metrics().contains(Metric.LOST_ETA_SECONDS)) {
+            slot.measures().forecast().first().map(SlotDetails::forecast).ifPresent(sentences::add);
+        }
         for (Metric metric : rule.metrics()) {
             Measurement.ofSlot(measurements, metric, slot.expected())
                     .flatMap(value -> figure(metric, value, slot))
@@ -81,8 +87,8 @@ record SlotDetails(Snapshot snapshot, List<Measurement> measurements) {
                     "The slot may have skipped events, and retention is suspended. Run outboxctl verify, and replay lost"
                             + " events with outboxctl slot recreate "
                             + slot.expected().slot() + " --replay-since TIME."
-                            + " If none is missing: UPDATE outbox_slot SET owes_events = false WHERE slot_name = '"
-                            + slot.expected().slot() + "'.");
+                            + " If none is missing:\nUPDATE outbox_slot SET owes_events = false WHERE slot_name = '"
+                            + slot.expected().slot() + "';");
         }
         Optional<ServerFacts> server = snapshot.lastKnown(slot.expected());
         Optional<AuditFacts> audit =
@@ -113,21 +119,25 @@ record SlotDetails(Snapshot snapshot, List<Measurement> measurements) {
         if (slot.finding().state() != SlotState.OK || sentences.isEmpty()) {
             sentences.add(state(slot));
         }
-        return String.join("\n", sentences);
+        return sentences.stream().flatMap(String::lines).distinct().collect(Collectors.joining("\n"));
     }
 
     private static String state(SlotStatus slot) {
         StateFinding finding = slot.finding();
         List<String> sentences = new ArrayList<>();
         sentences.add(finding.describe());
-        if (finding.state() != SlotState.MISSING) {
-            sentences.add("It holds " + Words.bytes(slot.measures().retainedBytes()) + " of WAL.");
+        Retention retention = slot.observation().retention();
+        String held = retention.isOverdue()
+                ? retention.describe()
+                : Words.bytes(slot.measures().retainedBytes()) + " of WAL";
+        if (finding.state() != SlotState.MISSING && !finding.cause().contains(held)) {
+            sentences.add("It holds " + held + ".");
         }
         slot.measures().forecast().first().map(SlotDetails::forecast).ifPresent(sentences::add);
         if (!finding.next().isEmpty()) {
             sentences.add(finding.next());
         }
-        return String.join(" ", sentences);
+        return String.join("\n", sentences);
     }
 
     /** Describes a metric that neither the slot's state nor the forecast covers. */
@@ -135,7 +145,7 @@ record SlotDetails(Snapshot snapshot, List<Measurement> measurements) {
         return switch (metric) {
             case DEAD_LETTERS_RECENTLY ->
                 Optional.of(Words.count(Math.round(value), "row") + " in the last ten minutes"
-                        + (FLOWING.contains(slot.finding().state()) ? "; other rows flow." : ".")
+                        + (slot.finding().state().flows() ? "; other rows flow." : ".")
                         + " outboxctl deadletters list shows the reasons.");
             case DEAD_LETTERS_UNRESOLVED ->
                 Optional.of(Words.count(Math.round(value), "letter") + " to redrive or discard. "
@@ -160,6 +170,6 @@ record SlotDetails(Snapshot snapshot, List<Measurement> measurements) {
     }
 
     private static String forecast(Forecast.Event event) {
-        return "At the current rate, " + event.what() + " in " + Words.duration(event.seconds()) + ".";
+        return Alert.FORECAST + event.what() + " in " + Words.duration(event.seconds()) + ".";
     }
 }

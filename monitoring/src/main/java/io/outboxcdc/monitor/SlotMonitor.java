@@ -4,6 +4,7 @@ import io.outboxcdc.health.internal.metric.KafkaHistory;
 import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.metric.Measurements;
 import io.outboxcdc.health.internal.metric.UnresolvedWatch;
+import io.outboxcdc.health.internal.read.DatabaseTarget;
 import io.outboxcdc.health.internal.sample.Sampler;
 import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.sample.Sources;
@@ -44,6 +45,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A running monitor. One thread samples, evaluates the rules and takes actions. Other threads serve the latest sample and send alerts. */
@@ -88,7 +90,10 @@ public final class SlotMonitor implements AutoCloseable {
         this.engine =
                 new AlertEngine(new AlertEngine.Settings(alerts.resolveAfter(), alerts.holds(), alerts.disabled()));
         this.details = new AlertDetails(
-                configuration.secrets(), configuration.thresholds().writerAge());
+                configuration.secrets(),
+                configuration.thresholds().writerAge(),
+                configuration.databases().stream()
+                        .collect(Collectors.toMap(DatabaseTarget::name, DatabaseTarget::server)));
         this.actions = new Actions(configuration.actions(), sources);
         this.upkeep = new UpkeepSchedule(configuration);
         this.audits = new AuditSchedule(configuration, () -> view.snapshot());
@@ -209,6 +214,10 @@ public final class SlotMonitor implements AutoCloseable {
     private void sample() {
         Snapshot snapshot = sampler.sample();
         samples++;
+        List<String> logged = view.snapshot().notices();
+        snapshot.notices().stream()
+                .filter(notice -> !logged.contains(notice))
+                .forEach(notice -> LOG.warn("{}", notice));
         watch.take(snapshot);
         actions.after(snapshot);
         Instant now = snapshot.time();

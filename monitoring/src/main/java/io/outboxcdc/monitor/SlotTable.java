@@ -13,7 +13,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** The output of {@code --once}. */
-record SlotTable(Health verdict, List<SlotSummary> slots, List<AlertCondition> conditions, List<String> errors) {
+record SlotTable(
+        Health verdict,
+        List<SlotSummary> slots,
+        List<AlertCondition> conditions,
+        List<String> errors,
+        List<String> notices) {
 
     String json() {
         return new ObjectMapper().valueToTree(this).toString();
@@ -29,9 +34,10 @@ record SlotTable(Health verdict, List<SlotSummary> slots, List<AlertCondition> c
         }
         slots.stream()
                 .filter(slot -> !slot.next().isEmpty())
-                .forEach(slot -> lines.add(name(slot) + ": " + slot.next()));
+                .forEach(slot -> (name(slot) + ": " + slot.next()).lines().forEach(lines::add));
         conditions.forEach(condition -> lines.add(condition.name() + " ("
                 + String.join("/", condition.labels().values()) + "): " + condition.summary() + "."));
+        notices.stream().flatMap(String::lines).forEach(lines::add);
         lines.add(verdict.name());
         // A cause can quote an application's name or a row filter.
         return lines.stream()

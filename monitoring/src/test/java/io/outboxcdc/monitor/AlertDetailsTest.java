@@ -172,7 +172,12 @@ class AlertDetailsTest {
         SlotStatus slot = new SlotStatus(
                 new StateDecision(Thresholds.USUAL).of(observation), observation.now(), observation, Measures.NONE);
         DatabaseStatus database = new DatabaseStatus(
-                "shop", observation.server(), observation.server().value(), OptionalDouble.of(18_000), List.of());
+                "shop",
+                observation.server(),
+                observation.server().value(),
+                OptionalDouble.of(18_000),
+                List.of(),
+                Map.of());
         Map<String, ConnectorFacts> connectors = observation
                 .connectorFacts()
                 .map(facts -> Map.of("outbox", facts))
@@ -188,6 +193,6 @@ class AlertDetailsTest {
                 new Snapshot(observation.now(), Duration.ZERO, List.of(database), List.of(slot), List.of(cluster));
         List<Measurement> measurements =
                 List.of(new Measurement(Metric.DEAD_LETTERS_RECENTLY, List.of("shop", "outbox"), 1));
-        return new AlertDetails(Set.of(), Duration.ofSeconds(60)).of(snapshot, measurements, Map.of());
+        return new AlertDetails(Set.of(), Duration.ofSeconds(60), Map.of()).of(snapshot, measurements, Map.of());
     }
 }

@@ -92,9 +92,11 @@ final class StatusReport {
         output.put("stages", stages);
         output.put("figures", figures);
         output.put("cause", cause);
+        output.put("notices", status.notices());
         if (!output.isJson()) {
             lines.forEach(output::say);
-            output.say(cause);
+            (cause + "\n").lines().forEach(output::say);
+            status.notices().stream().flatMap(String::lines).forEach(output::say);
         }
         int exitCode = verdict == Health.HEALTHY ? 0 : verdict == Health.UNKNOWN ? 4 : 3;
         return output.finish(

@@ -15,7 +15,7 @@ import static org.awaitility.Awaitility.await;
 public final class LimitAdvice {
 
     private static final Pattern STATEMENTS =
-            Pattern.compile("(ALTER SYSTEM SET [^;]+), and then (SELECT pg_reload_conf\\(\\))");
+            Pattern.compile("(ALTER SYSTEM SET [^;]+); (SELECT pg_reload_conf\\(\\))");
     private static final Duration LONG_ENOUGH = Duration.ofMinutes(5);
 
     private LimitAdvice() {}

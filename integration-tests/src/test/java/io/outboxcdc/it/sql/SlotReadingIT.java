@@ -11,6 +11,7 @@ import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.OutboxFacts;
 import io.outboxcdc.health.internal.state.OutboxFacts.Partition;
 import io.outboxcdc.health.internal.state.PublicationFacts;
+import io.outboxcdc.health.internal.state.Retention;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.SlotFacts;
 import io.outboxcdc.health.internal.state.SlotFacts.Decoding;
@@ -446,6 +447,8 @@ class SlotReadingIT extends EachPostgresVersion {
                         new TimeLag(0, false),
                         SlotMemory.begin(Instant.now()),
                         Cadence.CONTINUOUS,
-                        Optional.empty()));
+                        Optional.empty(),
+                        Retention.NONE,
+                        0));
     }
 }

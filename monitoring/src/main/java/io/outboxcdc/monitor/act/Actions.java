@@ -35,7 +35,7 @@ public final class Actions {
 
     /** The slot states in which the connector is connected, and may only lack something to confirm. */
     private static final Set<SlotState> IDLE =
-            EnumSet.of(SlotState.OK, SlotState.CATCHING_UP, SlotState.STALLED_DOWNSTREAM);
+            EnumSet.of(SlotState.OK, SlotState.RETAINING_WAL, SlotState.CATCHING_UP, SlotState.STALLED_DOWNSTREAM);
 
     private final Configuration.Actions settings;
     private final Sources sources;
@@ -45,6 +45,7 @@ public final class Actions {
     private final Map<String, Long> restarts = new HashMap<>();
     private final Map<ConnectorRef, Optional<String>> refusals = new HashMap<>();
     private final PendingReplayQueue pendingReplays = new PendingReplayQueue();
+    private final BlockedSenders blockedSenders = new BlockedSenders();
     private final SilentTasks silentTasks = new SilentTasks();
 
     @FunctionalInterface
@@ -55,7 +56,7 @@ public final class Actions {
     public Actions(Configuration.Actions settings, Sources sources) {
         this.settings = settings;
         this.sources = sources;
-        for (String action : List.of("restart", "heartbeat", "stop", "keep")) {
+        for (String action : List.of("restart", "heartbeat", "stop", "keep", "terminate")) {
             counts.put(new Outcome(action, "done"), 0L);
             counts.put(new Outcome(action, "failed"), 0L);
         }
@@ -87,6 +88,9 @@ public final class Actions {
                 stop(slot, connector.get(), facts.get());
             }
             heartbeat(snapshot.time(), slot);
+            if (settings.terminate()) {
+                blockedSenders.due(slot.observation()).ifPresent(pid -> terminate(slot.expected(), pid));
+            }
             if (settings.keep()) {
                 pendingReplays.due(snapshot.time(), slot.observation()).ifPresent(replay -> keep(slot, replay));
             }
@@ -201,6 +205,17 @@ public final class Actions {
                 "write a heartbeat into database " + status.expected().database() + ", whose slot "
                         + status.expected().slot() + " is idle and holds WAL",
                 () -> sources.database(status.expected().database()).emitHeartbeat());
+    }
+
+    private void terminate(ExpectedSlot slot, int pid) {
+        String what = "end process " + pid + " of slot " + slot.key() + ", which blocks checkpoints";
+        try {
+            if (sources.database(slot.database()).endBlockedSender(slot.slot(), pid)) {
+                done("terminate", what);
+            }
+        } catch (SQLException e) {
+            failed("terminate", what + " (requires pg_signal_backend)", e);
+        }
     }
 
     private void keep(SlotStatus status, PendingReplay replay) {

@@ -13,14 +13,6 @@ import java.util.Set;
 /** Whether restarting a task is safe, and whether it can help. */
 final class RestartRules {
 
-    /** The slot states in which a restart would fail, or make a loss permanent. */
-    private static final Set<SlotState> KEEP_STOPPED = EnumSet.of(
-            SlotState.MISSING,
-            SlotState.LOST,
-            SlotState.OFFSET_AHEAD,
-            SlotState.OFFSET_GAP,
-            SlotState.PUBLICATION_BROKEN);
-
     /** The slot states in which a restart may help a task that reports RUNNING. */
     private static final Set<SlotState> STUCK = EnumSet.of(SlotState.INACTIVE, SlotState.STALLED_DOWNSTREAM);
 
@@ -28,7 +20,7 @@ final class RestartRules {
 
     /** Why the task must not be restarted, as the end of a sentence. */
     static Optional<String> refusal(SlotStatus slot, ConnectorFacts facts, RestartPlan plan) {
-        if (KEEP_STOPPED.contains(slot.finding().state())) {
+        if (slot.finding().state().impact() == SlotState.Impact.SKIPS_EVENTS) {
             return Optional.of(": its slot is " + slot.finding().state());
         }
         Optional<Lsn> stored = slot.observation().offsetPosition();
@@ -46,6 +38,7 @@ final class RestartRules {
         return (STUCK.contains(slot.finding().state()) || slot.observation().isQuiet())
                 && (slot.observation().recovery().isEmpty() || slot.finding().state() == SlotState.INACTIVE)
                 && !slot.observation().beingDecoded()
+                && !slot.observation().isSlotReleased()
                 && slot.observation().otherSlot().isEmpty()
                 && facts.saysRunning()
                 && slot.observation().connectReadsKafka();

@@ -1,6 +1,7 @@
 package io.outboxcdc.monitor.alert;
 
 import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.state.Remedy;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -29,6 +30,16 @@ public record Alert(
         Optional<Instant> resolved) {
 
     static final String CLEARING = "The condition has been clear since ";
+
+    /** Begins a detail whose first line says more exactly what the rule's summary says. */
+    public static final String FORECAST = "At the current rate, ";
+
+    /** The most urgent fact, without a full stop. */
+    public String headline() {
+        return detail.startsWith(FORECAST) && resolved.isEmpty()
+                ? detail.lines().findFirst().orElseThrow().replaceFirst("\\.$", "")
+                : rule.summary();
+    }
 
     /** Whether its condition has ended, and it only waits to resolve. */
     public boolean clearing() {
@@ -64,17 +75,18 @@ public record Alert(
         return new Alert(rule, labels, other, reason, since, resolved);
     }
 
-    /** The alert as one line of text. */
+    /** The alert as text. It is one line, unless it has SQL statements. */
     public String line() {
-        return (resolved.isPresent() ? "RESOLVED " : rule.severity().name() + " ") + rule.alertName()
+        return (resolved.isPresent() ? "RESOLVED " : rule.severity().name() + " ")
+                + rule.alertName()
                 + (labels.isEmpty() ? "" : " " + labels)
                 + (resolved.isPresent() ? ", previously: " : ": ")
-                + rule.summary() + "." + (text().isEmpty() ? "" : " " + text());
+                + (text().startsWith(FORECAST) ? text() : Remedy.paragraphs(rule.summary() + ".\n" + text()));
     }
 
     /** The text after the summary: the finding and the remedy, or the time at which it resolved. */
     public String text() {
-        String found = detail.lines().collect(Collectors.joining(" "));
+        String found = Remedy.paragraphs(detail);
         return resolved.map(end -> ("It ended at " + end.truncatedTo(ChronoUnit.SECONDS) + ". " + found).strip())
                 .orElse(found);
     }

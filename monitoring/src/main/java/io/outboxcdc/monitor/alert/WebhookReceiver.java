@@ -3,6 +3,7 @@ package io.outboxcdc.monitor.alert;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.health.internal.state.Remedy;
 
 import java.io.IOException;
 import java.net.URI;
@@ -55,7 +56,9 @@ public final class WebhookReceiver implements Receiver {
     /** Includes the runbook link, because a chat service shows only this text. */
     private String text(List<Alert> alerts) {
         return Alert.withoutRepeats(alerts).stream()
-                .map(alert -> alert.line() + (alert.resolved().isPresent() ? "" : " What to do: " + page(alert)))
+                .map(alert -> alert.resolved().isPresent()
+                        ? alert.line()
+                        : Remedy.paragraphs(alert.line() + "\nWhat to do: " + page(alert)))
                 .collect(Collectors.joining("\n"));
     }
 

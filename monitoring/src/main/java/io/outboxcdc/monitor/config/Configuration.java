@@ -50,7 +50,8 @@ public record Configuration(
             Set<String> disabled) {}
 
     /** What the monitor may do by itself. */
-    public record Actions(boolean restart, boolean heartbeat, long heartbeatBytes, boolean stop, boolean keep) {}
+    public record Actions(
+            boolean restart, boolean heartbeat, long heartbeatBytes, boolean stop, boolean keep, boolean terminate) {}
 
     /**
      * A database for which the monitor runs maintenance.

@@ -96,7 +96,8 @@ public final class ConfigurationReader {
                         entries.isOn(Option.ACTION_HEARTBEAT),
                         entries.size(Option.ACTION_HEARTBEAT_BYTES),
                         entries.isOn(Option.ACTION_STOP),
-                        entries.isOn(Option.ACTION_KEEP)),
+                        entries.isOn(Option.ACTION_KEEP),
+                        entries.isOn(Option.ACTION_TERMINATE)),
                 databases.stream()
                         .flatMap(database -> new MaintenanceSection(database).read().stream())
                         .toList(),

@@ -171,6 +171,11 @@ enum Option {
             Kind.SWITCH,
             "off",
             "Stop the connector when its slot is missing or lost, so that it cannot silently create a new one."),
+    ACTION_TERMINATE(
+            "action.terminate",
+            Kind.SWITCH,
+            "on",
+            "End the WAL sender of an outbox's slot if PostgreSQL has told it to exit and it blocks checkpoints."),
     ACTION_KEEP(
             "action.keep",
             Kind.SWITCH,

@@ -44,7 +44,10 @@ record Overview(View view) {
         List<SlotStatus> about = concerned(alert.labels()).toList();
         boolean noOutbox = !about.isEmpty()
                 && about.stream().noneMatch(found -> found.expected().servesOutbox());
-        if (alert.rule() == AlertRule.CONSUMER_STALLED || (noOutbox && alert.rule() != AlertRule.INBOX_PARKED)) {
+        // The alert's own text has the remedy for the server's WAL.
+        if (alert.rule().isAboutServerWal()
+                || alert.rule() == AlertRule.CONSUMER_STALLED
+                || (noOutbox && alert.rule() != AlertRule.INBOX_PARKED)) {
             return "";
         }
         Optional<SlotStatus> slot = slotOf(alert.labels());

@@ -38,6 +38,7 @@ public record SlotSummary(
         String state,
         Health health,
         long retainedBytes,
+        double retainedAgeSeconds,
         @Nullable Long limitBytes,
         @Nullable Long headroomBytes,
         @Nullable Double etaSeconds,
@@ -72,6 +73,7 @@ public record SlotSummary(
                             slot.isLost() ? "lost" : slot.active() ? "active" : "inactive",
                             Health.NOT_MONITORED,
                             holder.retainedBytes(),
+                            database.retention(holder).ageSeconds(),
                             limit(server),
                             headroom(slot, server),
                             null,
@@ -94,6 +96,7 @@ public record SlotSummary(
                 status.finding().state().name(),
                 HealthReport.ofShard(status),
                 status.measures().retainedBytes(),
+                status.observation().retention().ageSeconds(),
                 server.map(SlotSummary::limit).orElse(null),
                 facts.flatMap(slot -> server.map(known -> headroom(slot, known)))
                         .orElse(null),

@@ -17,6 +17,7 @@ import io.outboxcdc.health.internal.state.RelayFacts;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.ServerFacts.Holder;
 import io.outboxcdc.health.internal.state.TimeSeries.Point;
+import io.outboxcdc.health.internal.verdict.Stage;
 import io.outboxcdc.monitor.alert.Alert;
 
 import java.util.Comparator;
@@ -47,6 +48,7 @@ final class StatusJson {
         view.snapshot().clusters().forEach(cluster -> connectors(connectors, cluster));
         json.put("verdict", view.health().verdict().name());
         json.set("pipelines", JSON.valueToTree(view.health().pipelines()));
+        json.set("notices", JSON.valueToTree(view.snapshot().notices()));
         json.set("conditions", JSON.valueToTree(view.health().alerts()));
     }
 
@@ -122,6 +124,7 @@ final class StatusJson {
         for (SlotStatus slot : view.snapshot().slots()) {
             ObjectNode json = slot(slots.addObject(), view, slot);
             slot.expected().connector().ifPresent(connector -> json.put("connector", connector.toString()));
+            json.put("health", Stage.slot(slot.finding()).health().name());
             json.put("serves_outbox", slot.expected().servesOutbox());
             json.put("since", slot.since().toEpochMilli());
             json.put(
@@ -186,7 +189,7 @@ final class StatusJson {
             ObjectNode json = alerts.addObject();
             json.put("name", alert.rule().alertName());
             json.put("severity", alert.rule().severity().label());
-            json.put("summary", alert.rule().summary());
+            json.put("summary", alert.headline());
             json.put("about", String.join(" ", alert.labels().values()));
             json.put("since", alert.since().toEpochMilli());
             json.put("detail", alert.text());

@@ -121,11 +121,11 @@ function showSlot(slot, explained) {
   }
   const title = element("div", "title");
   const state = element("span", "quiet");
-  state.append(element("span", "state " + tone(slot.state), slot.state), " for " + duration(Math.max(0, Date.now() - slot.since) / 1000));
+  state.append(element("span", "state " + HEALTH[slot.health][0], slot.state), " for " + duration(Math.max(0, Date.now() - slot.since) / 1000));
   title.append(element("h3", "", key), state);
   const words = [title];
   if (!explained) words.push(element("p", "cause", slot.cause.replace(/\.?$/, ".")));
-  if (!explained && slot.next) words.push(element("p", "next", slot.next));
+  if (!explained && slot.next) words.push(...advice(slot.next, "next"));
   const numbers = element("dl");
   for (const [name, value] of figures(slot)) {
     const pair = element("div");

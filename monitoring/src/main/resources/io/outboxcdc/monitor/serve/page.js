@@ -11,8 +11,7 @@ const HEALTH = {
 };
 const REFRESH_MS = 2000;
 const STALE_MS = 30000;
-const FLOWING = ["OK"];
-const MIDDLING = ["CATCHING_UP", "HELD_BY_TRANSACTION", "BACKPRESSURE", "UNKNOWN"];
+const STATEMENT = /^(SELECT|ALTER|CHECKPOINT|ROLLBACK|UPDATE)\b.*;$/;
 const byId = id => document.getElementById(id);
 const range = byId("range");
 let selected;
@@ -42,6 +41,22 @@ function commandBox(command) {
   return box;
 }
 
+/** Paragraphs, and one box for each run of SQL statements. */
+function advice(text, className) {
+  const blocks = [];
+  for (const line of text.split("\n").filter(Boolean)) {
+    const sql = STATEMENT.test(line);
+    if (sql && blocks.at(-1)?.sql) blocks.at(-1).text += "\n" + line;
+    else blocks.push({ sql, text: line });
+  }
+  return blocks.map(block => block.sql ? commandBox(block.text) : element("p", className, block.text));
+}
+
+/** A forecast is both an alert's summary and the start of its detail. */
+function afterSummary(alert) {
+  return alert.detail.replace(alert.summary + ". ", "");
+}
+
 function time(value) {
   return new Date(value).toLocaleString([], { dateStyle: "medium", timeStyle: "long", hourCycle: "h23" });
 }
@@ -68,8 +83,8 @@ function duration(seconds) {
 }
 
 function tone(state) {
-  if (FLOWING.includes(state) || state === "RUNNING") return "good";
-  return MIDDLING.includes(state) ? "middling" : "bad";
+  if (state === "RUNNING") return "good";
+  return state === "UNKNOWN" ? "middling" : "bad";
 }
 
 /** Preserves the text selection and the focus, because an alert may contain a command to copy. */
@@ -99,12 +114,12 @@ function causeCard(group, key) {
   names.append(...group.map(alert => runbook(alert, alert.severity === "page" ? "bad" : "middling")));
   const details = element("details");
   details.dataset.key = key;
-  details.append(element("summary", "quiet", "Details"), ...group.map(alert => element("p", "", alert.summary + ". " + alert.detail)));
+  details.append(element("summary", "quiet", "Details"), ...group.flatMap(alert => advice(alert.summary + ". " + afterSummary(alert))));
   const clearing = group.every(alert => alert.clearing);
   const card = element("div", "group");
   card.append(heading(group[0].summary, group[0].subject + ", for " + duration((Date.now() - since) / 1000)),
-    names, clearing ? element("p", "", "The condition has ended, and the alert is about to resolve.")
-      : group[0].command ? commandBox(group[0].command) : element("p", "", group[0].detail), details);
+    names, ...clearing ? advice("The condition has ended, and the alert is about to resolve.")
+      : group[0].command ? [commandBox(group[0].command)] : advice(afterSummary(group[0])), details);
   return card;
 }
 
@@ -141,8 +156,10 @@ function showHeadline(detail, rows, alerts) {
     const open = alerts.filter(alert => !alert.clearing).length;
     return open ? showVerdict("ALERTING", count(open, "alert") + " to review") : showVerdict("RECOVERING", count(alerts.length, "alert") + " clearing");
   }
+  const ofServer = detail.conditions.find(each => each.health === detail.verdict && each.labels.database && !each.labels.slot);
+  if (!selected && ofServer) return showVerdict(detail.verdict, alerts.find(alert => alert.name === ofServer.name)?.summary ?? ofServer.summary);
   if (!selected) {
-    const troubled = rows.filter(row => URGENCY.indexOf(row.verdict) < URGENCY.indexOf("HEALTHY")).length;
+    const troubled = rows.filter(row => URGENCY.indexOf(row.own ?? row.verdict) < URGENCY.indexOf("HEALTHY")).length;
     return showVerdict(detail.verdict, troubled ? troubled + " of " + rows.length + (rows.length > detail.overview.length ? " slots" : " pipelines") : "");
   }
   const worst = selected.parts.flatMap(part => detail.pipelines[part]).find(stage => stage.health === selected.verdict);
@@ -191,6 +208,8 @@ function show(detail) {
   const age = Date.now() - detail.time;
   freshness.className = age > STALE_MS ? "stale" : "";
   freshness.textContent = age > STALE_MS ? "The last sample is " + duration(age / 1000) + " old" : "Sampling; " + count(detail.alerts.length, "active alert");
+  replaceChildren(byId("notices"), detail.notices.flatMap(notice => advice(notice)));
+  byId("notices").hidden = detail.notices.length === 0;
   const rows = selectable(detail);
   selected = rows.length === 1 ? rows[0] : rows.find(row => row.pipeline === place().get("pipeline"));
   const narrowed = Boolean(selected) && rows.length > 1;

@@ -56,6 +56,8 @@ function selectable(detail) {
   return [...detail.overview, ...others.map(slot => {
     const conditions = detail.conditions.filter(({ labels }) => labels.database === slot.database && (labels.slot ?? slot.slot) === slot.slot);
     const verdict = URGENCY.find(health => health === slot.health || conditions.some(each => each.health === health));
-    return { pipeline: slot.pipeline, parts: [slot.pipeline], verdict };
+    // A fault of the whole server does not count against each of its slots.
+    const own = conditions.some(each => each.labels.slot) ? verdict : slot.health;
+    return { pipeline: slot.pipeline, parts: [slot.pipeline], verdict, own };
   })];
 }

@@ -75,7 +75,7 @@ class ActionsTest {
                 List.of(),
                 List.of(new ConnectTarget(
                         "main", url, Optional.empty(), Optional.empty(), Set.of("outbox"), Map.of(), List.of())));
-        actions = new Actions(new Configuration.Actions(true, false, 0, false, false), sources);
+        actions = new Actions(new Configuration.Actions(true, false, 0, false, false, false), sources);
     }
 
     @AfterEach
@@ -128,7 +128,7 @@ class ActionsTest {
     @Test
     void aRestartedMonitorRemembersItsActions() {
         standStill(NOW, Duration.ofMinutes(1), false);
-        Actions next = new Actions(new Configuration.Actions(true, false, 0, false, false), sources);
+        Actions next = new Actions(new Configuration.Actions(true, false, 0, false, false, false), sources);
         next.restore(actions.save());
         actions = next;
 
@@ -271,7 +271,7 @@ class ActionsTest {
         see(NOW, SlotState.LOST, healthy().build());
         assertThat(stops).hasValue(0);
 
-        actions = new Actions(new Configuration.Actions(false, false, 0, true, false), sources);
+        actions = new Actions(new Configuration.Actions(false, false, 0, true, false, false), sources);
         see(NOW, SlotState.LOST, healthy().build());
         assertThat(stops).hasValue(1);
     }
@@ -279,7 +279,7 @@ class ActionsTest {
     /** What would break: the monitor's own address leads elsewhere, and the connector on the right server is stopped. */
     @Test
     void aConnectorIsNotStoppedForASlotThatIsMissingOnAnotherServer() {
-        actions = new Actions(new Configuration.Actions(false, false, 0, true, false), sources);
+        actions = new Actions(new Configuration.Actions(false, false, 0, true, false, false), sources);
 
         see(NOW, SlotState.MISSING, healthy().serverChange("another one").build());
 
@@ -289,7 +289,7 @@ class ActionsTest {
     /** What would break: after a move to another server the healthy connector is stopped for the slot that was left behind. */
     @Test
     void aConnectorThatReadsAnotherServerByNowIsNotStoppedForTheSlotItHasLeft() {
-        actions = new Actions(new Configuration.Actions(false, false, 0, true, false), sources);
+        actions = new Actions(new Configuration.Actions(false, false, 0, true, false, false), sources);
         see(
                 NOW,
                 SlotState.OK,
@@ -308,11 +308,20 @@ class ActionsTest {
 
     @Test
     void nothingIsStartedAgainWhereThatIsSwitchedOff() {
-        actions = new Actions(new Configuration.Actions(false, false, 0, false, false), sources);
+        actions = new Actions(new Configuration.Actions(false, false, 0, false, false, false), sources);
 
         see(NOW, healthy().taskFailure("reset").build());
         see(NOW.plus(AN_HOUR), healthy().taskFailure("reset").build());
         standStill(NOW, AN_HOUR, false);
+
+        assertThat(restarts).hasValue(0);
+    }
+
+    @Test
+    void aTaskThatHasReleasedItsSlotIsNotRestartedEvenInAnEmergency() {
+        for (int second = 0; second < 600; second += 5) {
+            see(NOW.plusSeconds(second), healthy().released().unconfirmed(1).build());
+        }
 
         assertThat(restarts).hasValue(0);
     }

@@ -6,6 +6,7 @@ import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.sample.SlotStatus;
 import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.state.Observation;
+import io.outboxcdc.health.internal.state.Retention;
 import io.outboxcdc.health.internal.state.SampleBuilder;
 import io.outboxcdc.health.internal.state.SlotState;
 import io.outboxcdc.health.internal.state.StateFinding;
@@ -56,7 +57,9 @@ class OverviewTest {
                 usual.lag(),
                 usual.memory(),
                 Cadence.CONTINUOUS,
-                Optional.empty());
+                Optional.empty(),
+                Retention.NONE,
+                0);
         SlotStatus slot =
                 new SlotStatus(new StateFinding(SlotState.OK, "", ""), usual.now(), sample, SlotStatus.Measures.NONE);
         Snapshot snapshot = new Snapshot(usual.now(), Duration.ZERO, List.of(), List.of(slot), List.of());

@@ -22,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -113,8 +114,8 @@ class PagesTest {
 
     private static String body(String path, SampleBuilder builder) throws IOException {
         Observation sample = builder.build();
-        DatabaseStatus database =
-                new DatabaseStatus("shop", sample.server(), sample.server().value(), OptionalDouble.empty(), List.of());
+        DatabaseStatus database = new DatabaseStatus(
+                "shop", sample.server(), sample.server().value(), OptionalDouble.empty(), List.of(), Map.of());
         SlotStatus slot = new SlotStatus(new StateFinding(SlotState.OK, "", ""), NOW, sample, Measures.NONE);
         Snapshot snapshot = new Snapshot(NOW, Duration.ZERO, List.of(database), List.of(slot), List.of());
         View view = View.NONE.after(snapshot, List.of(), List.of(), HealthReport.NONE, Histories.NONE);

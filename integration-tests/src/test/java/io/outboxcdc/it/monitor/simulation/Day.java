@@ -26,6 +26,10 @@ final class Day {
     private record Period(int from, int until, double bytesPerSecond) {}
 
     final Client client;
+
+    /** Whether the server has no WAL limit. {@code limit} is then the size of its disk, which the monitor does not know. */
+    final boolean blind;
+
     final long limit;
     final Fault fault;
     final int faultAt;
@@ -41,7 +45,8 @@ final class Day {
     Day(int seed) {
         random = new SplittableRandom(seed).split();
         client = List.of(Client.values()).get(seed / 2 % Client.values().length);
-        limit = List.of(2, 10, 50).get(random.nextInt(3)) * Sample.GB;
+        blind = seed % 3 == 2;
+        limit = List.of(blind ? 5 : 2, 10, 50).get(random.nextInt(3)) * Sample.GB;
         baseRate = 0.02 * Math.pow(100, random.nextDouble()) * Sample.MB;
         batches = periods(4, 120, 2400);
         transactions = periods(3, 30, 900);

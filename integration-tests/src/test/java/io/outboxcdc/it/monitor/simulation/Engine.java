@@ -19,6 +19,7 @@ import io.outboxcdc.health.internal.state.PublicationFacts;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.SlotFacts;
 import io.outboxcdc.health.internal.state.Thresholds;
+import io.outboxcdc.health.internal.state.WalCleanup;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
@@ -40,7 +41,7 @@ final class Engine {
     private static final Pipeline PIPELINE = Pipeline.withoutConnector("outbox", "outbox");
 
     private final Client client;
-    private final long limit;
+    private final OptionalLong limit;
     private final ServerSettings settings;
     private final List<Evaluator.Input> inputs;
     private Evaluator evaluator = evaluator();
@@ -62,10 +63,13 @@ final class Engine {
     }
 
     Engine(Client client, long limit) {
+        this(client, OptionalLong.of(limit));
+    }
+
+    Engine(Client client, OptionalLong limit) {
         this.client = client;
         this.limit = limit;
-        this.settings = new ServerSettings(
-                "logical", OptionalLong.of(limit), Sample.GB, 60_000, 0, 16 * Sample.MB, 10, 1, 10, 1);
+        this.settings = new ServerSettings("logical", limit, Sample.GB, 60_000, 0, 16 * Sample.MB, 10, 1, 10, 1);
         this.inputs =
                 List.of(new Evaluator.Input(client.expected(), Optional.empty(), Optional.empty(), Optional.empty()));
     }
@@ -109,6 +113,7 @@ final class Engine {
         double left = new Result(slot, firing).secondsLeft();
         List<Object> now = List.of(
                 slot.finding().state(),
+                slot.observation().retention().level(),
                 left < 3600,
                 Double.isInfinite(left),
                 slot.measures().lag().seconds() > 900,
@@ -134,7 +139,8 @@ final class Engine {
                 head,
                 head,
                 settings,
-                new ServerFacts.Wal(sample.retained(), 0, false, OptionalLong.empty(), OptionalLong.empty()),
+                new ServerFacts.Wal(
+                        sample.retained(), 0, false, OptionalLong.empty(), OptionalLong.empty(), WalCleanup.WORKING),
                 slots,
                 slots,
                 List.of(),
@@ -166,7 +172,7 @@ final class Engine {
                         Optional.of(LogSequenceNumber.valueOf(sample.restart())),
                         Optional.of(LogSequenceNumber.valueOf(sample.confirmed()))),
                 "reserved",
-                OptionalLong.of(limit - sample.retained()),
+                limit.stream().map(bytes -> bytes - sample.retained()).findAny(),
                 0,
                 Optional.empty(),
                 false,
@@ -177,8 +183,11 @@ final class Engine {
                         OptionalDouble.of(1),
                         Optional.of(new Lsn(sample.sent())),
                         unsent,
-                        Optional.of(unsent > 0 ? "WalSenderWriteData" : "WalSenderWaitForWal"))),
-                Optional.empty());
+                        Optional.of(unsent > 0 ? "WalSenderWriteData" : "WalSenderWaitForWal"),
+                        0,
+                        0)),
+                Optional.empty(),
+                false);
     }
 
     private PublicationFacts publication(Sample sample) {

@@ -1,13 +1,17 @@
 package io.outboxcdc.it.monitor.simulation;
 
+import io.outboxcdc.health.internal.state.Retention;
+
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +20,8 @@ final class Simulation {
 
     static final String KEEPS_UP = "Paged: the slot keeps up";
     static final String LATE = "Paged late: losses, counted from the last batch job's start";
+    static final String BLIND_KEEPS_UP = "No limit: paged although the slot keeps up";
+    static final String UNANNOUNCED = "No limit: the disk filled without an alert a minute before";
     static final String MISJUDGED = "Forecast off by over 25%: ";
 
     private static final int[] THRESHOLDS_GB = {1, 5};
@@ -36,7 +42,8 @@ final class Simulation {
     }
 
     void assertGuarantees() {
-        for (String row : List.of(KEEPS_UP, LATE, MISJUDGED + "a minute into a visible stall")) {
+        for (String row :
+                List.of(KEEPS_UP, LATE, BLIND_KEEPS_UP, UNANNOUNCED, MISJUDGED + "a minute into a visible stall")) {
             assertThat(wrong).containsKey(row);
             assertThat(wrong.get(row).get(0)).as("seeds: %s", row).isEmpty();
         }
@@ -58,13 +65,18 @@ final class Simulation {
         Day day = new Day(seed);
         List<Sample> trace = day.trace();
         Sample last = trace.get(trace.size() - 1);
-        List<BitSet> pages = new ArrayList<>(List.of(monitor(seed, day, trace)));
+        BitSet alerts = new BitSet();
+        List<BitSet> pages = new ArrayList<>(List.of(monitor(seed, day, trace, alerts)));
         for (int gigabytes : THRESHOLDS_GB) {
             BitSet above = new BitSet();
             trace.stream()
                     .filter(sample -> sample.retained() > gigabytes * Sample.GB)
                     .forEach(sample -> above.set(sample.second()));
             pages.add(above);
+        }
+        if (day.blind) {
+            withoutLimit(seed, day, trace, pages, alerts);
+            return;
         }
         if (last.retained() >= day.limit) {
             // A quiet outbox or a long transaction can lose a slot without a fault.
@@ -94,9 +106,42 @@ final class Simulation {
         }
     }
 
+    private void withoutLimit(int seed, Day day, List<Sample> trace, List<BitSet> pages, BitSet alerts) {
+        Sample last = trace.get(trace.size() - 1);
+        if (last.retained() >= day.limit) {
+            count(
+                    UNANNOUNCED,
+                    seed,
+                    Stream.concat(Stream.of(alerts), pages.stream().skip(1))
+                            .map(times -> times.get(last.second() - 150, last.second() - 59)
+                                    .isEmpty())
+                            .toList());
+        }
+        long held = trace.stream()
+                .filter(sample -> sample.second() < day.faultAt
+                        && (day.client == Client.QUIET || day.hadTransactionBefore(sample.second())))
+                .mapToLong(Sample::retained)
+                .max()
+                .orElse(0);
+        count(
+                held > Retention.CRITICAL_MULTIPLE * Sample.GB
+                        ? "No limit: paged for a transaction or a quiet outbox that held over 4 GB"
+                        : BLIND_KEEPS_UP,
+                seed,
+                pages.stream()
+                        .map(times -> !times.get(0, day.faultAt).isEmpty())
+                        .toList());
+        if (held <= Sample.GB) {
+            count(
+                    "No limit: warned although the slot keeps up",
+                    seed,
+                    List.of(!alerts.get(0, day.faultAt).isEmpty()));
+        }
+    }
+
     /** The seconds at which a page was firing. Once a fault has paged, the rest of the day is neither sampled nor counted. */
-    private BitSet monitor(int seed, Day day, List<Sample> trace) {
-        Engine engine = new Engine(day.client, day.limit);
+    private BitSet monitor(int seed, Day day, List<Sample> trace, BitSet alerts) {
+        Engine engine = new Engine(day.client, day.blind ? OptionalLong.empty() : OptionalLong.of(day.limit));
         BitSet pages = new BitSet();
         for (Sample sample : trace) {
             seconds += 5;
@@ -110,9 +155,13 @@ final class Simulation {
             }
             Engine.Result result = engine.take(sample);
             pages.set(sample.second(), result.pages());
-            forecast(seed, day, sample, result);
+            alerts.set(sample.second(), !result.firing().isEmpty());
+            if (!day.blind) {
+                forecast(seed, day, sample, result);
+            }
             if (result.pages() && sample.second() > day.faultAt + 120) {
                 pages.set(sample.second(), Day.SECONDS);
+                alerts.set(sample.second(), Day.SECONDS);
                 break;
             }
         }

@@ -7,6 +7,6 @@ class SimulationTest {
 
     @Test
     void aFewDaysPageOnlyForHarmAndInTime() {
-        new Simulation(0, 6).assertGuarantees();
+        new Simulation(0, 12).assertGuarantees();
     }
 }

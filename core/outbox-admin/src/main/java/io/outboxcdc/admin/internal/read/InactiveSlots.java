@@ -6,6 +6,7 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.internal.state.InactiveSlot;
 import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.sql.internal.task.StalledReader;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -17,10 +18,16 @@ import java.util.function.Predicate;
 /** Finds the slots that retain WAL for nobody, so that commands can name them whatever became of their connectors. */
 public final class InactiveSlots {
 
+    /** A condition on a slot {@code s}: its task has disconnected until it can deliver again. */
+    public static final String RELEASED = "(s.active_pid IS NULL AND (coalesce(s.database, ''), left("
+            + Sql.literal(StalledReader.PREFIX) + " || s.slot_name, 63))"
+            + " IN (SELECT datname, application_name FROM pg_stat_activity WHERE datname IS NOT NULL))";
+
     private static final String QUERY = """
-        SELECT slot_name, pg_current_wal_lsn() - restart_lsn FROM pg_replication_slots
+        SELECT slot_name, pg_current_wal_lsn() - restart_lsn FROM pg_replication_slots s
         WHERE NOT active AND NOT temporary AND restart_lsn IS NOT NULL AND wal_status <> 'lost' AND NOT pg_is_in_recovery()
-        ORDER BY 2 DESC, 1""";
+            AND NOT %s
+        ORDER BY 2 DESC, 1""".formatted(RELEASED);
 
     private InactiveSlots() {}
 

@@ -2,6 +2,7 @@ package io.outboxcdc.health.internal.alert;
 
 import io.outboxcdc.health.internal.metric.Metric;
 import io.outboxcdc.health.internal.state.EscalationPolicy;
+import io.outboxcdc.health.internal.state.Retention;
 import io.outboxcdc.health.internal.state.SlotState;
 
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import static io.outboxcdc.health.internal.alert.Condition.above;
 import static io.outboxcdc.health.internal.alert.Condition.atLeast;
@@ -19,9 +21,16 @@ import static io.outboxcdc.health.internal.alert.Condition.state;
 import static io.outboxcdc.health.internal.alert.Severity.PAGE;
 import static io.outboxcdc.health.internal.alert.Severity.WARNING;
 
-/** The alert rules. All forecasts must hold equally long, so that a warning never follows its page. */
+/** The alert rules, the most urgent of each severity first. All forecasts must hold equally long, so that a warning never follows its page. */
 @SuppressWarnings("ImmutableEnumChecker") // conditions are records of enums and numbers
 public enum AlertRule {
+    DISK_FULL_IN_MINUTES(
+            PAGE,
+            below(Metric.DISK_FULL_ETA_SECONDS, EscalationPolicy.EMERGENCY.seconds()),
+            Hold.TWO_SAMPLES,
+            "The WAL disk will be full within 45 minutes"),
+    CHECKPOINT_BLOCKED(
+            PAGE, is(Metric.CHECKPOINT_BLOCKED, 1), Hold.HALF_MINUTE, "Checkpoints are blocked, so no WAL is removed"),
     SLOT_MISSING(PAGE, state(SlotState.MISSING), Hold.NONE, "The slot does not exist"),
     SLOT_LOST(PAGE, state(SlotState.LOST), Hold.NONE, "The slot has been invalidated"),
     OFFSET_GAP(
@@ -53,11 +62,7 @@ public enum AlertRule {
             below(Metric.DISK_FULL_ETA_SECONDS, EscalationPolicy.ACT.seconds()),
             Hold.TWO_SAMPLES,
             "The WAL disk will be full within four hours"),
-    DISK_FULL_IN_MINUTES(
-            PAGE,
-            below(Metric.DISK_FULL_ETA_SECONDS, EscalationPolicy.EMERGENCY.seconds()),
-            Hold.TWO_SAMPLES,
-            "The WAL disk will be full within 45 minutes"),
+
     DISK_NEARLY_FULL(
             PAGE, below(Metric.DISK_ROOM_RATIO, 0.05), Hold.MINUTE, "The WAL disk has less than 5% free space"),
     SLOT_LOST_IN_HOURS(
@@ -72,32 +77,36 @@ public enum AlertRule {
             "The slot will be invalidated within an hour"),
     RETAINED_MUCH(
             WARNING,
-            above(Metric.RETAINED_RATIO, 0.25).or(above(Metric.RETAINED_BYTES, 10e9)),
-            Hold.MINUTE,
+            above(Metric.RETAINED_RATIO, 0.25)
+                    .or(above(Metric.RETAINED_BYTES, 10e9))
+                    .or(atLeast(Metric.RETENTION_LEVEL, Retention.Level.COSTLY.metric())),
+            Hold.HALF_MINUTE,
             "The slot's WAL retention is high"),
     RETAINED_TOO_MUCH(
             PAGE,
             above(Metric.RETAINED_RATIO, 0.5)
-                    .or(above(Metric.RETAINED_BYTES, 50e9).and(is(Metric.DISK_KNOWN, 0))),
+                    .or(above(Metric.RETAINED_BYTES, 50e9).and(is(Metric.DISK_KNOWN, 0)))
+                    .or(atLeast(Metric.RETENTION_LEVEL, Retention.Level.CRITICAL.metric())),
             Hold.MINUTE,
             "The slot's WAL retention is critical"),
     WAL_HELD_MUCH(
             WARNING,
             above(Metric.WAL_HELD_BY_OTHERS_RATIO, 0.25)
-                    .or(above(Metric.WAL_HELD_BY_OTHERS_BYTES, 10e9).and(is(Metric.DISK_KNOWN, 0))),
-            Hold.MINUTES_5,
+                    .or(above(Metric.WAL_HELD_BY_OTHERS_BYTES, 10e9).and(is(Metric.DISK_KNOWN, 0)))
+                    .or(atLeast(Metric.WAL_HELD_BY_OTHERS_LEVEL, Retention.Level.COSTLY.metric())),
+            Hold.HALF_MINUTE,
             "WAL retention by other slots or the archiver is high"),
     WAL_HELD_TOO_MUCH(
             PAGE,
             above(Metric.WAL_HELD_BY_OTHERS_RATIO, 0.5)
-                    .or(above(Metric.WAL_HELD_BY_OTHERS_BYTES, 50e9).and(is(Metric.DISK_KNOWN, 0))),
+                    .or(above(Metric.WAL_HELD_BY_OTHERS_BYTES, 50e9).and(is(Metric.DISK_KNOWN, 0)))
+                    .or(atLeast(Metric.WAL_HELD_BY_OTHERS_LEVEL, Retention.Level.CRITICAL.metric())),
             Hold.MINUTE,
             "WAL retention by other slots or the archiver is critical"),
 
     SLOT_INACTIVE(WARNING, unread(), Hold.MINUTES_2, "The slot is inactive"),
     SLOT_INACTIVE_LONG(PAGE, unread().unless(discovered()), Hold.MINUTES_10, "The slot remains inactive"),
-    STALLED_DOWNSTREAM(
-            WARNING, state(SlotState.STALLED_DOWNSTREAM), Hold.MINUTE, "The connector is connected but stalled"),
+    STALLED_DOWNSTREAM(WARNING, state(SlotState.STALLED_DOWNSTREAM), Hold.MINUTE, "The slot's client is stalled"),
     STALLED_DOWNSTREAM_LONG(
             PAGE,
             state(SlotState.STALLED_DOWNSTREAM).unless(discovered()),
@@ -197,6 +206,7 @@ public enum AlertRule {
     private static final class Hold {
         static final Duration NONE = Duration.ZERO;
         static final Duration TWO_SAMPLES = Duration.ofSeconds(5);
+        static final Duration HALF_MINUTE = Duration.ofSeconds(30);
         static final Duration MINUTE = Duration.ofMinutes(1);
         static final Duration MINUTES_2 = Duration.ofMinutes(2);
         static final Duration MINUTES_5 = Duration.ofMinutes(5);
@@ -263,6 +273,16 @@ public enum AlertRule {
 
     public Set<Metric> metrics() {
         return condition.metrics();
+    }
+
+    public boolean isAboutServerWal() {
+        return Stream.of(
+                        Metric.DISK_FULL_ETA_SECONDS,
+                        Metric.DISK_ROOM_RATIO,
+                        Metric.ARCHIVER_FAILING,
+                        Metric.WAL_HELD_BY_OTHERS_BYTES,
+                        Metric.CHECKPOINT_BLOCKED)
+                .anyMatch(metrics()::contains);
     }
 
     /** How long the condition has to hold. */

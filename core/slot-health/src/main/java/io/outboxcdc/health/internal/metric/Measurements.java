@@ -89,6 +89,8 @@ public final class Measurements {
         flag(Metric.ACTIVE, facts.map(SlotFacts::active).orElse(false));
         add(Metric.RETAINED_BYTES, measures.retainedBytes());
         add(Metric.RETAINED_RATIO, ratio(measures.retainedBytes(), server));
+        add(Metric.RETAINED_AGE_SECONDS, sample.retention().ageSeconds());
+        add(Metric.RETENTION_LEVEL, sample.retention().level().metric());
         add(Metric.UNCONFIRMED_BYTES, measures.unconfirmedBytes());
         add(Metric.HELD_BEFORE_CONFIRM_BYTES, measures.heldBeforeConfirmBytes());
         add(Metric.UNSENT_BYTES, walsender.map(Walsender::unsentBytes));
@@ -196,6 +198,14 @@ public final class Measurements {
         long heldByOthers = others.isEmpty() ? 0 : others.get(0).retainedBytes();
         add(Metric.WAL_HELD_BY_OTHERS_BYTES, heldByOthers);
         add(Metric.WAL_HELD_BY_OTHERS_RATIO, ratio(heldByOthers, known));
+        add(
+                Metric.WAL_HELD_BY_OTHERS_LEVEL,
+                others.stream()
+                        .map(holder -> status.retention(holder).level().metric())
+                        .max(Integer::compare));
+        flag(
+                Metric.CHECKPOINT_BLOCKED,
+                wal.filter(found -> found.cleanup().checkpointBlocked()).isPresent());
         add(Metric.ARCHIVE_READY_SEGMENTS, wal.map(ServerFacts.Wal::readyToArchive));
         flag(Metric.ARCHIVER_FAILING, wal.map(ServerFacts.Wal::archiverFailing).orElse(false));
         OptionalLong free = wal.map(ServerFacts.Wal::diskFree).orElse(OptionalLong.empty());

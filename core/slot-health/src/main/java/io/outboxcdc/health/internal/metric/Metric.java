@@ -11,6 +11,11 @@ public enum Metric {
     ACTIVE(Of.SLOT, "Whether a client is reading the slot"),
     RETAINED_BYTES(Of.SLOT, "WAL retained by the slot; 0 if it is lost"),
     RETAINED_RATIO(Of.SLOT, "Retained WAL as a fraction of the WAL volume; 0 if the volume is unknown"),
+    RETAINED_AGE_SECONDS(
+            Of.SLOT, "Lower bound of the age of the slot's oldest WAL; 0 if it retains less than a segment"),
+    RETENTION_LEVEL(
+            Of.SLOT,
+            "0 if the slot's WAL is recent or shrinks, 1 if it is old, 2 if it also exceeds max_wal_size, 3 if that is critical"),
     UNCONFIRMED_BYTES(Of.SLOT, "WAL not yet confirmed by the client"),
     HELD_BEFORE_CONFIRM_BYTES(Of.SLOT, "WAL that is confirmed but still retained"),
     UNSENT_BYTES(Of.SLOT, "WAL flushed but not yet sent to the client"),
@@ -56,12 +61,13 @@ public enum Metric {
 
     DATABASE_UP(Of.DATABASE, "Whether the database is reachable"),
     WAL_BYTES(Of.DATABASE, "Size of the WAL on disk"),
-    WAL_HELD_BYTES(Of.DATABASE, "Most WAL retained by any slot or the archiver"),
-    WAL_HELD_BY_OTHERS_BYTES(Of.DATABASE, "Most WAL retained by an unmonitored slot or the archiver"),
-    WAL_HELD_BY_OTHERS_RATIO(
-            Of.DATABASE,
-            "Most WAL retained by an unmonitored slot or the archiver, as a fraction of the WAL volume; 0 if"
-                    + " unknown"),
+    WAL_HELD_BYTES(Of.DATABASE, "Most WAL retained by any slot, the archiver or a late checkpoint"),
+    WAL_HELD_BY_OTHERS_BYTES(
+            Of.DATABASE, "Most WAL retained by an unmonitored slot, the archiver or a late checkpoint"),
+    WAL_HELD_BY_OTHERS_RATIO(Of.DATABASE, "The WAL retained by others as a fraction of the WAL volume; 0 if unknown"),
+    WAL_HELD_BY_OTHERS_LEVEL(
+            Of.DATABASE, "Highest retention level of an unmonitored slot, the archiver or a late checkpoint"),
+    CHECKPOINT_BLOCKED(Of.DATABASE, "1 while the checkpointer waits for a slot's process to exit"),
     ARCHIVE_READY_SEGMENTS(Of.DATABASE, "WAL segments waiting to be archived"),
     ARCHIVER_FAILING(Of.DATABASE, "Whether the last archive attempt failed"),
     DISK_KNOWN(Of.DATABASE, "Whether the size of the WAL volume is known"),

@@ -18,14 +18,18 @@ final class Capabilities {
 
     /** A source of facts, the query that probes it, and what is lost without it. */
     enum Source {
-        WAL_FILES("pg_ls_waldir()", "WAL size is a lower bound, and the position of a promotion is unknown"),
+        WAL_FILES(
+                "pg_ls_waldir()",
+                "WAL size is a lower bound, its age counts from the first sample, and the position of a promotion is unknown"),
         ARCHIVE_FILES("pg_ls_archive_statusdir()", "the archiver's backlog is not reported"),
         ARCHIVER("pg_stat_archiver", "archiver failures are not reported"),
         WAL_STATISTICS("pg_stat_wal", "a recreated slot may go unnoticed while the monitor is disconnected"),
         SLOT_STATISTICS("pg_stat_replication_slots", "spills, and a slot recreated between samples, go unnoticed"),
         SPILL_FILES("pg_replication_slots, pg_ls_replslotdir(slot_name)", "spill files are not measured"),
         IDENTIFIER("pg_control_system()", "a replaced server is recognized only by its WAL position"),
-        CONTROL_FILE("pg_control_checkpoint() c, pg_control_recovery() r", "the position of a restore is unknown"),
+        CONTROL_FILE(
+                "pg_control_checkpoint() c, pg_control_recovery() r",
+                "the position of a restore is unknown, and late checkpoints go unnoticed"),
         TIMELINE(
                 "pg_walfile_name(CASE WHEN NOT pg_is_in_recovery() THEN pg_current_wal_lsn() END)",
                 "a promotion is noticed late");

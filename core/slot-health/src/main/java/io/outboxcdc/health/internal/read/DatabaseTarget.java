@@ -63,6 +63,11 @@ public record DatabaseTarget(
         return new DatabaseAddress(password.isEmpty() ? url : url.withDefault("password", password));
     }
 
+    /** The hosts and ports of the URL. */
+    public String server() {
+        return String.join(",", address().url().servers());
+    }
+
     @Override
     public String toString() {
         return "database " + name + " as " + user;

@@ -105,6 +105,12 @@ public final class PostgresReader implements AutoCloseable {
         Sql.execute(connection.open(), ServerSql.HEARTBEAT);
     }
 
+    /** Ends a walsender that blocks the checkpointer. Returns false if it no longer does. */
+    public boolean endBlockedSender(String slot, int pid) throws SQLException {
+        return Sql.first(connection.open(), ServerSql.END_BLOCKED_SENDER, row -> row.getBoolean(1), slot, pid)
+                .orElse(false);
+    }
+
     /** Suspends retention. Returns false if the replay is already recorded or done, or {@code outboxctl} moved the slot. */
     public boolean keepEvents(ExpectedSlot slot, PendingReplay replay) throws SQLException {
         Connection open = connection.open();

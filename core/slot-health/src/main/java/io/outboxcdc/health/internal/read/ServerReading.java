@@ -16,10 +16,8 @@ import io.outboxcdc.health.internal.state.Promotion;
 import io.outboxcdc.health.internal.state.PublicationFacts;
 import io.outboxcdc.health.internal.state.RelayFacts;
 import io.outboxcdc.health.internal.state.ServerFacts;
-import io.outboxcdc.health.internal.state.ServerFacts.Holder;
 import io.outboxcdc.health.internal.state.ServerFacts.OpenWriter;
 import io.outboxcdc.health.internal.state.ServerFacts.StandbySlot;
-import io.outboxcdc.health.internal.state.ServerFacts.Wal;
 import io.outboxcdc.health.internal.state.SlotFacts;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 
@@ -49,11 +47,12 @@ record ServerReading(Connection connection, DatabaseTarget target, Replies repli
         // Read the slots before the end of the WAL, so that none appears to be past it.
         List<SlotFacts> rows = slots();
         replies.retain(rows.stream().map(SlotFacts::name).collect(Collectors.toSet()));
-        Wal wal = wal();
+
         List<OpenWriter> writers = writers();
         Map<String, PublicationFacts> publications = source.read(connection);
         Map<String, AuditFacts> audits = audits(source);
         ServerSettings settings = new CatalogReader(connection).server();
+        WalReading wal = WalReading.of(connection, target, capabilities, settings);
         RowMapper<ServerFacts> facts = row -> {
             Lsn head = Lsn.parse(row.getString("head"));
 
@@ -68,12 +67,12 @@ record ServerReading(Connection connection, DatabaseTarget target, Replies repli
                     Lsn.parse(row.getString("flushed")),
                     Lsn.parse(row.getString("checkpoint")),
                     settings,
-                    wal,
+                    wal.wal(),
                     logicalSlots(rows),
                     rows.stream()
                             .collect(Collectors.toMap(
                                     SlotFacts::name, slot -> slot, (first, last) -> last, TreeMap::new)),
-                    holders(rows, head, wal, settings.walSegmentBytes()),
+                    wal.holders(rows, head),
                     writers,
                     standbys(row.getString("standby_slots"), rows),
                     List.of(),
@@ -127,21 +126,6 @@ record ServerReading(Connection connection, DatabaseTarget target, Replies repli
                 .collect(Collectors.toMap(SlotFacts::name, row -> row, (first, last) -> last));
     }
 
-    private static List<Holder> holders(List<SlotFacts> rows, Lsn head, Wal wal, long segmentBytes) {
-        Stream<Holder> slots = rows.stream()
-                .map(row -> new Holder(
-                        row.name(),
-                        row.slot().logical() ? Holder.Kind.LOGICAL_SLOT : Holder.Kind.PHYSICAL_SLOT,
-                        row.active(),
-                        row.retainedBytes(head),
-                        row.heldBeforeConfirmBytes()));
-        Holder archiver =
-                new Holder("", Holder.Kind.ARCHIVER, !wal.archiverFailing(), wal.readyToArchive() * segmentBytes, 0);
-        return Stream.concat(slots, Stream.of(archiver))
-                .sorted((one, other) -> Long.compare(other.retainedBytes(), one.retainedBytes()))
-                .toList();
-    }
-
     private static List<StandbySlot> standbys(String setting, List<SlotFacts> rows) {
         return Stream.of(setting.split(","))
                 .map(name -> name.strip().replace("\"", ""))
@@ -151,16 +135,6 @@ record ServerReading(Connection connection, DatabaseTarget target, Replies repli
                         rows.stream().anyMatch(row -> row.name().equals(name)),
                         rows.stream().anyMatch(row -> row.name().equals(name) && row.active())))
                 .toList();
-    }
-
-    private Wal wal() throws SQLException {
-        RowMapper<Wal> mapper = row -> {
-            long bytes = row.getLong("bytes");
-            WalVolume volume = WalVolume.of(target, bytes);
-            return new Wal(
-                    bytes, row.getLong("ready"), row.getBoolean("archiver_failing"), volume.free(), volume.total());
-        };
-        return Sql.list(connection, ServerSql.wal(capabilities), mapper).get(0);
     }
 
     private List<OpenWriter> writers() throws SQLException {

@@ -2,6 +2,7 @@ package io.outboxcdc.health.internal.read;
 
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.read.InactiveSlots;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.health.internal.read.Capabilities.Source;
 
@@ -45,13 +46,22 @@ final class ServerSql {
             WHERE p.position IS NOT NULL AND p.time IS NOT NULL
             """;
 
+    static final String CHECKPOINT_BLOCKED =
+            "EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'checkpointer' AND wait_event = 'ReplicationSlotDrop')";
+
+    /** Checks again that the process blocks the checkpointer, because the sample is some seconds old. */
+    static final String END_BLOCKED_SENDER = """
+            SELECT pg_terminate_backend(a.pid) FROM pg_replication_slots s JOIN pg_stat_activity a ON a.pid = s.active_pid
+            WHERE s.slot_name = ? AND a.pid = ? AND a.backend_type = 'walsender' AND a.wait_event = 'ClientWrite' AND
+            """ + CHECKPOINT_BLOCKED;
+
     static final String WRITERS = """
             SELECT false AS prepared, pid::text AS id, age(backend_xid) AS xid_age,
                 extract(epoch FROM clock_timestamp() - xact_start) AS seconds,
                 nullif(application_name, '') AS application
             FROM pg_stat_activity WHERE backend_xid IS NOT NULL AND pid <> pg_backend_pid()
             UNION ALL
-            SELECT true, gid, age(transaction), extract(epoch FROM clock_timestamp() - prepared), NULL
+            SELECT true, gid, age(transaction), extract(epoch FROM clock_timestamp() - prepared), 'database ' || database
             FROM pg_prepared_xacts
             ORDER BY xid_age DESC LIMIT 5
             """;
@@ -151,23 +161,6 @@ final class ServerSql {
                 HEADS);
     }
 
-    static String wal(Capabilities server) {
-        return "SELECT (SELECT %s) AS bytes, (SELECT %s) AS ready, (SELECT %s) AS archiver_failing"
-                .formatted(
-                        server.sql(
-                                Source.WAL_FILES,
-                                "sum(size) FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'",
-                                "greatest(max(h.head - restart_lsn), 0) FROM pg_replication_slots, (" + HEADS + ") h"),
-                        server.sql(
-                                Source.ARCHIVE_FILES,
-                                "count(*) FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'",
-                                "0"),
-                        server.sql(
-                                Source.ARCHIVER,
-                                "last_failed_time > coalesce(last_archived_time, '-infinity') FROM pg_stat_archiver",
-                                "false"));
-    }
-
     /** All slots. Spill files are listed only for those in the parameter, because a concurrent drop fails the listing. */
     static String slots(Capabilities server) {
         // A crash resets the slot's counters and ends this connection, so the connection's start time can stand in for
@@ -181,7 +174,9 @@ final class ServerSql {
                         ELSE coalesce(greatest(pg_wal_lsn_diff(pg_current_wal_flush_lsn(), r.sent_lsn), 0), 0) END
                         AS unsent,
                     a.wait_event, d.spill_bytes, d.total_txns,
+                    extract(epoch FROM now() - r.backend_start) AS connected, extract(epoch FROM r.flush_lag) AS flush_lag,
                     concat(extract(epoch FROM w.stats_reset), ' ', extract(epoch FROM d.stats_reset)) AS counted_since,
+                    %s AS released,
                     %s AS spilled_on_disk
                 FROM (%s) s
                 LEFT JOIN pg_stat_replication r ON r.pid = s.active_pid
@@ -190,6 +185,7 @@ final class ServerSql {
                 CROSS JOIN %s w
                 CROSS JOIN (SELECT ?::text[] AS names) e
                 """.formatted(
+                        InactiveSlots.RELEASED,
                         server.has(Source.SPILL_FILES)
                                 ? "CASE WHEN s.plugin <> '' AND s.slot_name = ANY (e.names) THEN (SELECT coalesce(sum(size), 0)"
                                         + " FROM pg_ls_replslotdir(s.slot_name) WHERE name LIKE 'xid-%') END"

@@ -29,7 +29,8 @@ final class SlotRows {
                 row.getBoolean("conflicting"),
                 row.getBoolean("temporary"),
                 walsender(row, replies),
-                decoding(row));
+                decoding(row),
+                row.getBoolean("released"));
     }
 
     private static Optional<Walsender> walsender(ResultSet row, Replies replies) throws SQLException {
@@ -46,7 +47,9 @@ final class SlotRows {
                 reply,
                 lsn(row, "sent"),
                 row.getLong("unsent"),
-                Optional.ofNullable(row.getString("wait_event"))));
+                Optional.ofNullable(row.getString("wait_event")),
+                row.getDouble("connected"),
+                row.getDouble("flush_lag")));
     }
 
     private static Optional<Decoding> decoding(ResultSet row) throws SQLException {

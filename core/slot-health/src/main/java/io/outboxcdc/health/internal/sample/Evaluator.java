@@ -1,5 +1,6 @@
 package io.outboxcdc.health.internal.sample;
 
+import io.outboxcdc.admin.internal.state.Cadence;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Lsn;
@@ -9,6 +10,7 @@ import io.outboxcdc.health.internal.read.DatabaseTarget;
 import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.KafkaFacts;
 import io.outboxcdc.health.internal.state.Observation;
+import io.outboxcdc.health.internal.state.Retention;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.SlotFacts;
 import io.outboxcdc.health.internal.state.StateDecision;
@@ -86,7 +88,7 @@ public final class Evaluator {
             statuses.add(status);
         }
         if (reading.value().isPresent()) {
-            server.expectGrowth(growth);
+            server.evaluateHolders(now, reading.value().get(), growth);
             unclaimed.keySet().removeIf(key -> key.startsWith(database + "/"));
             slots.values()
                     .removeIf(track -> track.expected().database().equals(database)
@@ -107,7 +109,8 @@ public final class Evaluator {
                 reading,
                 known,
                 known.map(server -> Forecast.diskFull(server, track.growth())).orElse(OptionalDouble.empty()),
-                known.map(preflight).orElse(List.of()));
+                known.map(preflight).orElse(List.of()),
+                track.retentions());
     }
 
     Collection<SlotTrack> tracks() {
@@ -146,6 +149,14 @@ public final class Evaluator {
                 .flatMap(ConnectorFacts::storedOffset);
         Optional<SlotFacts> found = reading.value().flatMap(known -> known.slot(input.slot()));
         server.promotion().ifPresent(promotion -> slot.promoted(now, promotion));
+        Cadence cadence = slot.cadence(input.lastKnown(), offset);
+        Retention retention = Retention.NONE;
+        int reconnections = 0;
+        if (found.isPresent()) {
+            ServerFacts facts = reading.value().orElseThrow();
+            retention = slot.retention().after(now, facts.holder(found.get()), cadence, facts, server.heads());
+            reconnections = slot.reconnections().after(now, found.get(), facts.flushed());
+        }
         Observation sample = new Observation(
                 now,
                 input.slot(),
@@ -157,8 +168,10 @@ public final class Evaluator {
                 reading.value().isPresent() && slot.isBeingDecoded(now, found),
                 new TimeLag(0, false),
                 slot.remember(now, reading.value(), found, offset),
-                slot.cadence(input.lastKnown(), offset),
-                Optional.empty());
+                cadence,
+                Optional.empty(),
+                retention,
+                reconnections);
         return slot.withLag(sample, server.heads());
     }
 }

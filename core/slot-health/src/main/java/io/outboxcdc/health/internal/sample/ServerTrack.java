@@ -1,20 +1,25 @@
 package io.outboxcdc.health.internal.sample;
 
+import io.outboxcdc.admin.internal.state.Cadence;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.health.internal.read.DatabaseTarget;
 import io.outboxcdc.health.internal.state.Growth;
 import io.outboxcdc.health.internal.state.Promotion;
+import io.outboxcdc.health.internal.state.Retention;
+import io.outboxcdc.health.internal.state.RetentionTrack;
 import io.outboxcdc.health.internal.state.ServerFacts;
+import io.outboxcdc.health.internal.state.ServerFacts.Holder;
 import io.outboxcdc.health.internal.state.TimeSeries;
 import io.outboxcdc.health.internal.state.TimeSeries.Point;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.stream.DoubleStream;
 
 /** A server's history. Not thread-safe. */
 final class ServerTrack {
@@ -23,10 +28,15 @@ final class ServerTrack {
 
     static final long KEPT_MILLIS = Duration.ofDays(7).toMillis();
 
+    /** Kafka Connect's default. */
+    private static final Cadence ASSUMED_CADENCE = new Cadence(Duration.ZERO, Duration.ofMinutes(1));
+
     private final DatabaseTarget target;
     private final Duration interval;
     private final TimeSeries heads = new TimeSeries(KEPT_MILLIS);
     private final TimeSeries held = new TimeSeries(KEPT_MILLIS);
+    private final Map<String, RetentionTrack> unwatched = new HashMap<>();
+    private final Map<String, Retention> retentions = new HashMap<>();
     private OptionalDouble growth = OptionalDouble.empty();
     private Optional<String> identifier = Optional.empty();
     private Optional<Instant> expectedSeen = Optional.empty();
@@ -161,15 +171,30 @@ final class ServerTrack {
         return lastKnown;
     }
 
-    /** Sets the growth of all retained WAL: that of the fastest watched slot, or of the largest other holder. */
-    void expectGrowth(Map<String, Double> bySlot) {
-        lastKnown.ifPresent(server -> growth = DoubleStream.concat(
-                        bySlot.values().stream().mapToDouble(Double::doubleValue),
-                        server.holders().stream()
-                                .filter(holder -> !bySlot.containsKey(holder.name()))
-                                .limit(1)
-                                .mapToDouble(holder -> Growth.ofUnwatched(holder, server, heads, held, interval)))
-                .max());
+    /** Evaluates the holders other than the watched slots, and sets the growth of all retained WAL: that of the fastest holder. */
+    void evaluateHolders(Instant now, ServerFacts server, Map<String, Double> growthBySlot) {
+        List<Holder> others = server.holders().stream()
+                .filter(holder -> !growthBySlot.containsKey(holder.name()))
+                .toList();
+        List<Double> rates = new ArrayList<>(growthBySlot.values());
+        others.stream()
+                .findFirst()
+                .ifPresent(largest -> rates.add(Growth.ofUnwatched(largest, server, heads, interval)));
+        retentions.clear();
+        for (Holder holder : others) {
+            Cadence cadence = holder.kind() == Holder.Kind.LOGICAL_SLOT ? ASSUMED_CADENCE : Cadence.CONTINUOUS;
+            Retention retention = unwatched
+                    .computeIfAbsent(holder.key(), key -> new RetentionTrack())
+                    .after(now, holder, cadence, server, heads);
+            retentions.put(holder.key(), retention);
+            rates.add(retention.growth());
+        }
+        unwatched.keySet().retainAll(retentions.keySet());
+        growth = rates.stream().mapToDouble(Double::doubleValue).max();
+    }
+
+    Map<String, Retention> retentions() {
+        return Map.copyOf(retentions);
     }
 
     OptionalDouble growth() {

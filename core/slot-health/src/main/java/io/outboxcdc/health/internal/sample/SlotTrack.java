@@ -16,6 +16,8 @@ import io.outboxcdc.health.internal.state.IdleDetector;
 import io.outboxcdc.health.internal.state.Mismatch;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.Promotion;
+import io.outboxcdc.health.internal.state.Reconnections;
+import io.outboxcdc.health.internal.state.RetentionTrack;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.SlotFacts;
 import io.outboxcdc.health.internal.state.SlotMemory;
@@ -49,6 +51,8 @@ final class SlotTrack {
     private final Cadence assumedCadence;
     private final Growth growth;
     private final IdleDetector idle = new IdleDetector();
+    private final RetentionTrack retention = new RetentionTrack();
+    private final Reconnections reconnections = new Reconnections();
     private final TimeSeries retained;
     private final TimeSeries unconfirmed = new TimeSeries(ServerTrack.KEPT_MILLIS);
     private final TimeSeries spilled = new TimeSeries(RECENTLY.toMillis());
@@ -191,6 +195,14 @@ final class SlotTrack {
                 .orElse(assumedCadence);
     }
 
+    RetentionTrack retention() {
+        return retention;
+    }
+
+    Reconnections reconnections() {
+        return reconnections;
+    }
+
     /** Adds the lag to a sample. */
     Observation withLag(Observation sample, TimeSeries heads) {
         Instant now = sample.now();
@@ -257,7 +269,8 @@ final class SlotTrack {
             unconfirmed.add(millis, unconfirmedBytes);
         }
         OptionalDouble rate = slot.filter(found -> !found.isLost()).isPresent()
-                ? OptionalDouble.of(growth.after(sample, state, since, ages, server.heads()))
+                ? OptionalDouble.of(
+                        Math.max(sample.retention().growth(), growth.after(sample, state, since, ages, server.heads())))
                 : OptionalDouble.empty();
         return new Measures(
                 slot,

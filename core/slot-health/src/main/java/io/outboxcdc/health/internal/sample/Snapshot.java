@@ -5,8 +5,10 @@ import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.GroupLag;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.health.internal.state.KafkaFacts;
+import io.outboxcdc.health.internal.state.Retention;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.ServerFacts.Holder;
+import io.outboxcdc.health.internal.state.ServerNotices;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
@@ -27,13 +29,19 @@ public record Snapshot(
     /** Before the first sample. */
     public static final Snapshot NONE = new Snapshot(Instant.EPOCH, Duration.ZERO, List.of(), List.of(), List.of());
 
-    /** One database. {@code lastKnown} is its last successful sample. */
+    /** One database. {@code lastKnown} is its last successful sample, and {@code retentions} omits its watched slots. */
     public record DatabaseStatus(
             String name,
             Reading<ServerFacts> reading,
             Optional<ServerFacts> lastKnown,
             OptionalDouble diskFullSeconds,
-            List<String> preflight) {}
+            List<String> preflight,
+            Map<String, Retention> retentions) {
+
+        public Retention retention(Holder holder) {
+            return retentions.getOrDefault(holder.key(), Retention.NONE);
+        }
+    }
 
     /**
      * One Connect cluster.
@@ -69,6 +77,14 @@ public record Snapshot(
 
     public Optional<DatabaseStatus> database(@Nullable String name) {
         return databases.stream().filter(each -> each.name().equals(name)).findFirst();
+    }
+
+    /** The notices about all servers. With several databases, each begins with its label. */
+    public List<String> notices() {
+        return databases.stream()
+                .flatMap(database -> database.lastKnown().map(ServerNotices::of).orElse(List.of()).stream()
+                        .map(notice -> databases.size() > 1 ? database.name() + ": " + notice : notice))
+                .toList();
     }
 
     public Optional<ClusterStatus> cluster(@Nullable String name) {

@@ -15,6 +15,10 @@ final class ConnectorCauses {
     private ConnectorCauses() {}
 
     static String whyInactive(Observation sample) {
+        if (sample.isSlotReleased()) {
+            return "the connector has disconnected until it can deliver again: "
+                    + (sample.isConnector("PAUSED") ? "it is PAUSED" : whyNothingIsConfirmed(sample));
+        }
         if (sample.connector().isEmpty()) {
             return "the slot is inactive: no client is connected";
         }
@@ -89,6 +93,9 @@ final class ConnectorCauses {
         if (connector.isPresent() && connector.get().offset().reason().isPresent()) {
             return "Kafka Connect does not return the stored offset ("
                     + connector.get().offset().reason().get() + "), so check Kafka first";
+        }
+        if (sample.isSlotReleased()) {
+            return "its queue is full, because the broker, a topic or the schema registry accepts no records";
         }
         if (!sample.expected().isReadByConnector()) {
             return "it does not process what the server sends";

@@ -29,7 +29,27 @@ public final class DeliveryLag {
             return new TimeLag(Math.min(lag, confirmed.seconds()), false);
         }
         // Sampling began after the last confirmation, which may therefore be long overdue.
-        return new TimeLag(lag, sent.atLeast() || !storedAnOffsetWithin(limit, sample));
+        return new TimeLag(
+                lag, sent.atLeast() || !(storedAnOffsetWithin(limit, sample) || confirmsWithin(limit, sample)));
+    }
+
+    /**
+     * Whether the server's own measurement shows that no transaction is overdue. It restarts with each connection, so it counts
+     * only once the backlog from before that is confirmed. It also needs replies, which only {@code wal_sender_timeout} enforces.
+     */
+    private static boolean confirmsWithin(Duration limit, Observation sample) {
+        long timeout = sample.server()
+                .value()
+                .map(server -> server.settings().walSenderTimeoutMillis())
+                .orElse(0L);
+        return timeout > 0
+                && timeout <= limit.toMillis()
+                && sample.otherSlot().isEmpty()
+                && sample.walsender()
+                        .filter(sender -> sender.replyAgeSeconds().isPresent())
+                        .filter(sender -> sender.flushLagSeconds()
+                                <= Math.min(seconds(limit), sender.connectedSeconds() - seconds(GRACE)))
+                        .isPresent();
     }
 
     private static boolean isStreaming(Observation sample) {

@@ -1,5 +1,9 @@
 package io.outboxcdc.health.internal.state;
 
+import io.outboxcdc.health.internal.state.ServerFacts.Holder;
+
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -32,16 +36,33 @@ public enum EscalationPolicy {
         if (secondsToFullDisk >= ACT.seconds || !server.isHeldBySlots()) {
             return Optional.empty();
         }
+        long usable = WalAllowance.largest(WalAllowance.room(server).orElse(0));
         OptionalLong advised = WalAllowance.advised(server);
-        if (advised.isEmpty()) {
+        // If max_wal_size leaves no room for slots, the two share the space. It must be at least two segments.
+        long half = usable / 2;
+        if (advised.isEmpty() && half < 2 * server.settings().walSegmentBytes()) {
             return Optional.empty();
         }
-        boolean losesSlot = server.heldBytes() > advised.getAsLong();
-        return Optional.of("To protect the database at the expense of its slots: "
-                + WalAllowance.statement(advised.getAsLong()) + "; "
-                + (losesSlot
-                        ? "a slot that holds more, as one does now, is lost at the next checkpoint"
-                        : "a slot is lost only when it holds more")
-                + ", and its events must then be replayed from the outbox.");
+        long limit = Math.min(
+                advised.orElse(half), server.settings().maxSlotWalKeepBytes().orElse(Long.MAX_VALUE));
+        List<String> lost = server.holders().stream()
+                .filter(holder -> holder.isSlot() && holder.retainedBytes() > limit)
+                .map(Holder::name)
+                .toList();
+        List<String> lines = new ArrayList<>();
+        lines.add("Otherwise, protect the database with a limit.");
+        lost.forEach(slot -> lines.add("Slot " + slot + " is lost at the next checkpoint, and "
+                + (server.publications().containsKey(slot)
+                        ? "its events must then be replayed from the outbox."
+                        : "its client must then be resynchronized.")));
+        if (lost.isEmpty()) {
+            lines.add("A slot is lost only when it holds more.");
+        }
+        if (advised.isEmpty()) {
+            lines.add(WalAllowance.set("max_wal_size", half));
+        }
+        // Only a checkpoint applies the limit, and the checkpointer reloads its settings asynchronously.
+        lines.addAll(List.of(WalAllowance.statements(limit), "SELECT pg_sleep(1);", "CHECKPOINT;"));
+        return Optional.of(String.join("\n", lines));
     }
 }

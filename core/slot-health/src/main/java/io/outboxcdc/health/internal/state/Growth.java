@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * Predicts how fast one slot's retained WAL will grow. A slot that keeps up retains the WAL of a constant time, so its bytes rise
  * with the write rate and then level off: that is no growth. A slot whose position ages grows at the server's write rate, minus
- * what its client still reads. Not thread-safe.
+ * what its client still reads. A known cause lets the forecast begin earlier than {@link Retention} alone would. Not thread-safe.
  */
 public final class Growth {
 
@@ -21,12 +21,6 @@ public final class Growth {
 
     /** The server logs a restart point every 15 to 20 s, and a healthy slot can miss two. */
     private static final double RESTART_POINT_SECONDS = 60;
-
-    /** The oldest WAL that a healthy holder with an unknown cadence retains. */
-    private static final double USUAL_AGE_SECONDS = 180;
-
-    /** Causes that usually end by themselves count once they have used this share of the space, which leaves twice that time. */
-    private static final double MATERIAL = 1.0 / 3;
 
     private final Thresholds thresholds;
     private final Duration interval;
@@ -51,7 +45,7 @@ public final class Growth {
         SlotFacts slot = sample.slot().orElseThrow();
         ServerFacts server = sample.server().value().orElseThrow();
         Instant now = sample.now();
-        boolean material = isMaterial(slot.retainedBytes(server.head()), server);
+        boolean material = Retention.Limits.of(server, true).isMaterial(slot.retainedBytes(server.head()));
         boolean pinned = isPinned(sample, slot)
                 || state == SlotState.HELD_BY_TRANSACTION
                 || sample.isQuiet()
@@ -87,18 +81,13 @@ public final class Growth {
         return Math.max(0, WalRate.expected(heads, 0) - (material && isPinned(sample, slot) ? 0 : reading));
     }
 
-    /** The growth for a holder without a history of its own: the archiver, or a slot that is not watched. */
+    /** The growth for a failing archiver, or an inactive slot that is not watched. */
     public static double ofUnwatched(
-            ServerFacts.Holder holder, ServerFacts server, TimeSeries heads, TimeSeries held, Duration interval) {
+            ServerFacts.Holder holder, ServerFacts server, TimeSeries heads, Duration interval) {
         long now = heads.latest().map(TimeSeries.Point::millis).orElse(0L);
         double age = TimeLag.of(heads, new Lsn(server.head().position() - holder.retainedBytes()), now)
                 .seconds();
-        if (!holder.active()) {
-            return age >= patience(interval) ? WalRate.expected(heads, age) : 0;
-        }
-        return age > USUAL_AGE_SECONDS && isMaterial(holder.retainedBytes(), server)
-                ? WalRate.average(held, USUAL_AGE_SECONDS)
-                : 0;
+        return !holder.active() && age >= patience(interval) ? WalRate.expected(heads, age) : 0;
     }
 
     /** Keeps the positions since the slot fell behind, because its earlier speed would make the forecast late. */
@@ -136,13 +125,6 @@ public final class Growth {
                 || (connected > grace
                         && sample.heartbeatOverdue().map(Growth::seconds).orElse(0.0) >= bySeconds)
                 || (connected > grace + delay && ages.confirmed().seconds() >= delay + bySeconds);
-    }
-
-    private static boolean isMaterial(long retained, ServerFacts server) {
-        long space = Math.min(
-                server.settings().maxSlotWalKeepBytes().orElse(Long.MAX_VALUE),
-                WalAllowance.room(server).orElse(Long.MAX_VALUE));
-        return retained >= space * MATERIAL;
     }
 
     private static double patience(Duration interval) {

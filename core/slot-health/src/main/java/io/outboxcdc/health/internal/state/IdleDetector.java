@@ -65,6 +65,7 @@ public final class IdleDetector {
 
     private static boolean confirmsOnlyChanges(Observation sample) {
         if (sample.isKafkaDown()
+                || sample.isReconnecting()
                 || sample.otherSlot().isPresent()
                 || sample.memory().writeWaits() >= 2) {
             return false;

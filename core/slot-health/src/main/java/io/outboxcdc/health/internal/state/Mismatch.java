@@ -168,7 +168,7 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
         if (connector.isPresent() && !connector.get().state().equals("RUNNING")) {
             return false;
         }
-        Optional<Boolean> read = sample.slot().map(SlotFacts::active);
+        Optional<Boolean> read = sample.slot().map(SlotFacts::hasClient);
         boolean stillMissing = before.readerMissing && !read.orElse(false);
         if (connector.isEmpty() || sample.isKafkaDown()) {
             return stillMissing;

@@ -29,6 +29,7 @@ import java.util.Optional;
  * @param lag how late events reach Kafka
  * @param memory includes this sample, except for its mismatches
  * @param idleUntil the last time at which the slot had no reason to advance; see {@link IdleDetector}
+ * @param reconnections since the slot last advanced
  */
 public record Observation(
         Instant now,
@@ -42,7 +43,9 @@ public record Observation(
         TimeLag lag,
         SlotMemory memory,
         Cadence cadence,
-        Optional<Instant> idleUntil) {
+        Optional<Instant> idleUntil,
+        Retention retention,
+        int reconnections) {
 
     /** Heartbeats sent before a stall can arrive this much later. */
     private static final Duration IN_FLIGHT = Duration.ofSeconds(10);
@@ -64,7 +67,14 @@ public record Observation(
                 other,
                 memory,
                 cadence,
-                idle);
+                idle,
+                retention,
+                reconnections);
+    }
+
+    /** Whether the client fails in a loop. If Connect reports on the client, that says more. */
+    boolean isReconnecting() {
+        return reconnections >= Reconnections.LOOP && connector.isEmpty() && !isSlotReleased();
     }
 
     public Optional<SlotFacts> slot() {
@@ -73,6 +83,10 @@ public record Observation(
 
     public boolean isSlotActive() {
         return slot().filter(SlotFacts::active).isPresent();
+    }
+
+    public boolean isSlotReleased() {
+        return slot().filter(SlotFacts::released).isPresent();
     }
 
     public Optional<SlotFacts.Walsender> walsender() {

@@ -30,7 +30,7 @@ final class PlainStates {
         if (slot.active() || !sample.expected().isDiscovered()) {
             return Optional.empty();
         }
-        if (sample.server().value().filter(ServerFacts::inRecovery).isPresent()) {
+        if (isOnStandby(sample) && !sample.retention().isOverdue()) {
             return Optional.of("it is inactive on a standby, as a copy for failover is");
         }
         return slot.slot().restart().isEmpty() ? Optional.of("it has not reserved WAL yet") : Optional.empty();
@@ -38,18 +38,27 @@ final class PlainStates {
 
     /** Replaces the advice that assumes an outbox. */
     static StateFinding adapt(StateFinding finding, Observation sample) {
-        String name = sample.expected().slot();
-        String drop = InactiveSlot.dropStatement(name);
+        String drop = sample.slot()
+                .map(slot -> Remedy.drop(slot, sample.isReconnecting()))
+                .orElse("");
         String client = client(sample);
         String next = switch (finding.state()) {
             case MISSING -> "Recreate the slot and resynchronize its client, or remove it from the monitor's slots.";
             case LOST ->
-                "Drop it with " + drop + " If it is still needed, recreate it and resynchronize " + client
-                        + ". For an outbox, run outboxctl slot recover instead.";
-            case INACTIVE -> "Start " + client + ". If the slot is no longer needed: " + drop;
-            case UNRESERVED -> "Raise max_slot_wal_keep_size now if the disk has space, and check " + client + ".";
+                "For an outbox, run outboxctl slot recover. Otherwise drop the slot, and if it is still needed, recreate it and resynchronize "
+                        + client + ":\n"
+                        + InactiveSlot.dropStatement(sample.expected().slot());
+            case INACTIVE ->
+                (isOnStandby(sample)
+                                ? "A copy for failover would advance, so a switchover may have left this slot on the standby. "
+                                : "")
+                        + "Start " + client + ", or read its log if it is running. " + drop;
             case HUNG_CLIENT, STALLED_DOWNSTREAM, BACKPRESSURE ->
-                sample.waitsForDecoding() ? finding.next() : "Check " + client + " and its log.";
+                sample.waitsForDecoding()
+                        ? finding.next()
+                        : "Check " + client + " and its log."
+                                + (sample.retention().isCostly() ? " " + drop : "");
+            case RETAINING_WAL -> finding.next() + " " + drop;
             default -> finding.next();
         };
         return new StateFinding(finding.state(), finding.cause(), next, finding.reason());
@@ -60,6 +69,14 @@ final class PlainStates {
         if (sample.expected().isReadByConnector()) {
             return "the connector";
         }
-        return sample.slot().filter(slot -> !slot.slot().logical()).isPresent() ? "the standby" : "the client";
+        return sample.slot()
+                        .filter(slot -> !slot.slot().logical() && !slot.temporary())
+                        .isPresent()
+                ? "the standby"
+                : "the client";
+    }
+
+    private static boolean isOnStandby(Observation sample) {
+        return sample.server().value().filter(ServerFacts::inRecovery).isPresent();
     }
 }

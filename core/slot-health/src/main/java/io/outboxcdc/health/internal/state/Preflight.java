@@ -84,7 +84,7 @@ public final class Preflight {
             OptionalLong advised = WalAllowance.advised(server);
             String value = limit.isPresent() ? Words.bytes(limit.getAsLong()) : "-1 (unlimited)";
             String fix = advised.isPresent()
-                    ? WalAllowance.statement(advised.getAsLong()) + "."
+                    ? WalAllowance.statements(advised.getAsLong()).replace('\n', ' ')
                     : "Enlarge the disk or lower max_wal_size, then set a limit.";
             findings.removeIf(finding -> finding.code().equals(key));
             findings.add(

@@ -40,6 +40,17 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
                 "Start the standby, or remove it from synchronized_standby_slots.");
     }
 
+    Optional<StateFinding> isReconnecting() {
+        String why = PlainStates.client(sample) + " reconnects without progress";
+        return sample.isReconnecting()
+                ? Optional.of(new StateFinding(
+                        SlotState.STALLED_DOWNSTREAM,
+                        why + ": it has confirmed nothing in " + sample.reconnections() + " attempts",
+                        "Read its log for the error.",
+                        why))
+                : Optional.empty();
+    }
+
     Optional<StateFinding> isHung() {
         double timeout = server.settings().walSenderTimeoutMillis() / MILLIS;
         // An idle subscription replies only when the server asks, after half of the timeout.
@@ -77,7 +88,9 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
         String why = ConnectorCauses.whyNothingIsConfirmed(sample);
         return Optional.of(new StateFinding(
                 SlotState.STALLED_DOWNSTREAM,
-                PlainStates.client(sample) + " is connected but has confirmed nothing for "
+                PlainStates.client(sample)
+                        + (slot.released() ? " has disconnected until it can deliver again, and" : " is connected but")
+                        + " has confirmed nothing for "
                         + Words.duration(sample.standstill()) + ", with " + Words.bytes(unconfirmed) + " to confirm: "
                         + why,
                 sample.waitsForDecoding() && !sample.isKafkaDown()
@@ -89,6 +102,12 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
     }
 
     Optional<StateFinding> isUnderBackpressure() {
+        if (slot.released()) {
+            return StateFinding.of(
+                    SlotState.BACKPRESSURE,
+                    ConnectorCauses.whyInactive(sample),
+                    "It reconnects by itself. If this persists, read its log.");
+        }
         long unsent = slot.walsender().map(Walsender::unsentBytes).orElse(0L);
         if (sample.memory().writeWaits() < 2 || unsent < thresholds.unsentBytes()) {
             return Optional.empty();
@@ -112,7 +131,7 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
                 SlotState.HELD_BY_TRANSACTION,
                 PlainStates.client(sample) + " is up to date; " + Words.bytes(slot.heldBeforeConfirmBytes())
                         + " of WAL are held by " + oldest.get().describe(),
-                oldest.get().remedy() + " The connector is not the cause.");
+                "The slot's client is not the cause. " + oldest.get().remedy());
     }
 
     Optional<StateFinding> isCatchingUp() {
@@ -143,8 +162,15 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
 
     StateFinding healthy() {
         String client = PlainStates.client(sample);
-        if (!sample.isQuiet() || !slot.slot().logical()) {
-            return new StateFinding(SlotState.OK, client + " is up to date", "");
+        long unconfirmed = slot.unconfirmedBytes(server.flushed());
+        boolean onlyReceived = unconfirmed > 0 && sample.idleUntil().equals(Optional.of(sample.now()));
+        boolean quiet = sample.isQuiet()
+                || (onlyReceived && sample.retention().isOverdue() && unconfirmed > slot.heldBeforeConfirmBytes());
+        if (!quiet || !slot.slot().logical()) {
+            String progress = onlyReceived || sample.lag().atLeast()
+                    ? " is connected, with " + Words.bytes(unconfirmed) + " to confirm"
+                    : " is up to date";
+            return new StateFinding(SlotState.OK, client + progress, "");
         }
         return sample.connectorFacts().isPresent()
                 ? new StateFinding(

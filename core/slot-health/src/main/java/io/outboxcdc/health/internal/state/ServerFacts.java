@@ -55,26 +55,53 @@ public record ServerFacts(
 
     /** The WAL on disk. The sizes of its volume are empty if unknown. */
     public record Wal(
-            long bytes, long readyToArchive, boolean archiverFailing, OptionalLong diskFree, OptionalLong diskTotal) {}
+            long bytes,
+            long readyToArchive,
+            boolean archiverFailing,
+            OptionalLong diskFree,
+            OptionalLong diskTotal,
+            WalCleanup cleanup) {}
 
     /**
-     * A slot or archiver that retains WAL.
+     * A slot, the archiver or a late checkpoint that retains WAL.
      *
      * @param active whether the slot has a client, or the last archive attempt succeeded
      * @param confirmedBytes confirmed, but retained for an open transaction
+     * @param fileAgeSeconds since its oldest file was last written; 0 if unknown
      */
-    public record Holder(String name, Kind kind, boolean active, long retainedBytes, long confirmedBytes) {
+    public record Holder(
+            String name, Kind kind, boolean active, long retainedBytes, long confirmedBytes, double fileAgeSeconds) {
 
         public enum Kind {
             LOGICAL_SLOT("logical slot"),
             PHYSICAL_SLOT("physical slot"),
-            ARCHIVER("the archiver");
+            ARCHIVER("the archiver"),
+            CHECKPOINT("the last checkpoint");
 
             private final String words;
 
             Kind(String words) {
                 this.words = words;
             }
+        }
+
+        public static Holder of(SlotFacts slot, Lsn head, double fileAgeSeconds) {
+            return new Holder(
+                    slot.name(),
+                    slot.slot().logical() ? Kind.LOGICAL_SLOT : Kind.PHYSICAL_SLOT,
+                    slot.active(),
+                    slot.retainedBytes(head),
+                    slot.heldBeforeConfirmBytes(),
+                    fileAgeSeconds);
+        }
+
+        public boolean isSlot() {
+            return kind == Kind.LOGICAL_SLOT || kind == Kind.PHYSICAL_SLOT;
+        }
+
+        /** Unique on its server, and the same in every sample. */
+        public String key() {
+            return kind + "/" + name;
         }
 
         /** Such as "logical slot outbox (1.5 GB, inactive)". */
@@ -89,18 +116,14 @@ public record ServerFacts(
 
         String remedy() {
             return prepared
-                    ? "End that transaction: COMMIT PREPARED " + literal() + " or ROLLBACK PREPARED " + literal()
-                            + ", in its database."
-                    : "End that transaction, if necessary with SELECT pg_terminate_backend(" + id + ").";
-        }
-
-        private String literal() {
-            return "'" + id.replace("'", "''") + "'";
+                    ? "End that transaction with COMMIT PREPARED in its database, or discard its changes there:\nROLLBACK PREPARED "
+                            + Remedy.literal(id) + ";"
+                    : "End that transaction, if necessary with:\n" + Remedy.terminate(id);
         }
 
         String describe() {
-            return (prepared ? "prepared transaction " + literal() : "the transaction of pid " + id)
-                    + application.map(name -> " (" + name + ")").orElse("")
+            return (prepared ? "prepared transaction " + Remedy.literal(id) : "the transaction of pid " + id)
+                    + application.map(name -> " (" + Remedy.inline(name) + ")").orElse("")
                     + ", open for " + Words.duration(seconds);
         }
     }
@@ -150,14 +173,15 @@ public record ServerFacts(
                 relay);
     }
 
-    /** Whether invalidating slots would free space. A failing archiver retains WAL regardless. */
+    /** Whether invalidating slots would free space. A failing archiver retains WAL regardless, and only a checkpoint removes it. */
     boolean isHeldBySlots() {
-        boolean slotHoldsMost =
-                holders.stream().findFirst().map(Holder::kind).orElse(Holder.Kind.LOGICAL_SLOT) != Holder.Kind.ARCHIVER;
+        boolean slotHoldsMost = holders.stream().findFirst().map(Holder::isSlot).orElse(true);
         boolean archiverFails = holders.stream()
                 .anyMatch(holder ->
                         holder.kind() == Holder.Kind.ARCHIVER && !holder.active() && holder.retainedBytes() > 0);
-        return slotHoldsMost && !archiverFails;
+        boolean checkpointsFail = wal.cleanup().checkpointBlocked()
+                || holders.stream().anyMatch(holder -> holder.kind() == Holder.Kind.CHECKPOINT);
+        return slotHoldsMost && !archiverFails && !checkpointsFail;
     }
 
     /** The fraction of the WAL volume that is free or recyclable; 1 if unknown. */
@@ -177,5 +201,12 @@ public record ServerFacts(
 
     public long heldBytes() {
         return holders.stream().mapToLong(Holder::retainedBytes).max().orElse(0);
+    }
+
+    public Holder holder(SlotFacts slot) {
+        return holders.stream()
+                .filter(holder -> holder.name().equals(slot.name()))
+                .findFirst()
+                .orElseGet(() -> Holder.of(slot, head, 0));
     }
 }

@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
  *     negative when the limit is passed
  * @param invalidationReason PostgreSQL 17 and newer
  * @param conflicting PostgreSQL 16 and newer
+ * @param released whether its task has closed the replication connection until it can deliver again
  */
 public record SlotFacts(
         String name,
@@ -29,7 +30,8 @@ public record SlotFacts(
         boolean temporary,
 
         Optional<Walsender> walsender,
-        Optional<Decoding> decoding) {
+        Optional<Decoding> decoding,
+        boolean released) {
 
     /** A backlog larger than a walsender has while it keeps up. */
     private static final long FAR_BEHIND_BYTES = 64L * 1024 * 1024;
@@ -44,6 +46,7 @@ public record SlotFacts(
      * @param pid changes with each connection
      * @param replyAgeSeconds since the client's last reply; empty before the first
      * @param unsentBytes flushed but not yet sent
+     * @param flushLagSeconds how long a sent transaction had awaited confirmation at the last reply; 0 if none did
      */
     public record Walsender(
             int pid,
@@ -51,7 +54,9 @@ public record SlotFacts(
             OptionalDouble replyAgeSeconds,
             Optional<Lsn> sent,
             long unsentBytes,
-            Optional<String> waitEvent) {
+            Optional<String> waitEvent,
+            double connectedSeconds,
+            double flushLagSeconds) {
 
         /** Whether it has WAL to decode, and waits for nothing but its own disk I/O. */
         boolean isBusy() {
@@ -69,9 +74,19 @@ public record SlotFacts(
         return slot.activePid().isPresent();
     }
 
+    /** Whether a client reads it, or will reconnect by itself. */
+    public boolean hasClient() {
+        return active() || released;
+    }
+
     /** A physical slot has one position: what its client has flushed. */
     public Optional<Lsn> confirmed() {
         return slot.logical() ? Lsn.confirmed(slot) : Lsn.restart(slot);
+    }
+
+    /** Whether the walsender cannot send its last message. While it streams, a full socket shows as WalSenderWriteData instead. */
+    public boolean isExitBlocked() {
+        return walsender.flatMap(Walsender::waitEvent).equals(Optional.of("ClientWrite"));
     }
 
     public boolean isLost() {

@@ -134,8 +134,8 @@ public record SlotMemory(
                         ? writeWaits + 1
                         : 0,
                 // Do not track the position on a standby, which advances its inactive slot copies itself.
-                slot.active() || server.inRecovery() ? Optional.empty() : slot.confirmed(),
-                slot.active() || server.inRecovery()
+                slot.hasClient() || server.inRecovery() ? Optional.empty() : slot.confirmed(),
+                slot.hasClient() || server.inRecovery()
                         ? Optional.empty()
                         : written.filter(position -> isOf(server, position)).or(() -> Optional.of(server.flushed())),
                 // Check for a recreated slot first, because that can be detected even after a connector has read it.
@@ -207,7 +207,7 @@ public record SlotMemory(
 
     /** Detects a manual advance. Only an operator advances an inactive slot. This shows even while Connect is unavailable. */
     private Optional<Gap> advancedWhileInactive(ServerFacts server, SlotFacts slot, Optional<Lsn> stored) {
-        if (slot.active() || server.inRecovery() || unread.isEmpty()) {
+        if (slot.hasClient() || server.inRecovery() || unread.isEmpty()) {
             return Optional.empty();
         }
         Lsn delivered =

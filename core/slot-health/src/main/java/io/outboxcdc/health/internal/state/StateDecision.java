@@ -9,14 +9,33 @@ import java.util.Optional;
 /** Determines a slot's state, by checks in the order of {@link SlotState}. */
 public record StateDecision(Thresholds thresholds) {
 
-    private static final String RAISE_THE_LIMIT = "Raise max_slot_wal_keep_size now if the disk has space";
-
     public StateFinding of(Observation sample) {
-        StateFinding finding = decide(sample);
+        StateFinding finding = withRetention(decide(sample), sample);
         if (!sample.expected().servesOutbox() && finding.state() != SlotState.OK) {
             return PlainStates.adapt(finding, sample);
         }
         return sample.usesDebeziumServer() ? DebeziumServerAdvice.adapt(finding, sample) : finding;
+    }
+
+    /** No explanation makes a slot OK while its WAL piles up. */
+    private static StateFinding withRetention(StateFinding finding, Observation sample) {
+        Retention retention = sample.retention();
+        if (finding.state() != SlotState.OK || !retention.isOverdue()) {
+            return finding;
+        }
+        String cause = "it retains " + retention.describe() + "; " + finding.cause();
+        if (!retention.isCostly()) {
+            return new StateFinding(SlotState.OK, cause, finding.next());
+        }
+        String process = sample.slot()
+                .map(slot -> slot.slot().client())
+                .filter(client -> !client.isEmpty())
+                .map(client -> " (" + Remedy.inline(client) + ")")
+                .orElse("");
+        return new StateFinding(
+                SlotState.RETAINING_WAL,
+                cause,
+                ("Check " + PlainStates.client(sample) + process + " and its log. " + finding.next()).strip());
     }
 
     private StateFinding decide(Observation sample) {
@@ -43,6 +62,7 @@ public record StateDecision(Thresholds thresholds) {
                 .or(() -> PlainStates.whyPassive(sample).map(why -> new StateFinding(SlotState.OK, why, "")))
                 .or(progress::isBlockedByStandby)
                 .or(progress::isRecovering)
+                .or(progress::isReconnecting)
                 .or(() -> isInactive(sample))
                 .or(progress::isHung)
                 .or(progress::isStalled)
@@ -60,7 +80,10 @@ public record StateDecision(Thresholds thresholds) {
             return broken.orElse(own);
         }
         String next = own.state() == SlotState.UNRESERVED
-                ? RAISE_THE_LIMIT + ". " + broken.get().next() + " Then get the connector running."
+                ? WalAllowance.whenExceeded(
+                                sample.server().value().orElseThrow(),
+                                sample.slot().orElseThrow()) + "\n"
+                        + broken.get().next() + " Then get the connector running."
                 : broken.get().next() + (own.next().isEmpty() ? "" : " After that: " + own.next());
         return new StateFinding(
                 SlotState.PUBLICATION_BROKEN, broken.get().cause() + "; and " + own.cause(), next, own.reason());
@@ -99,11 +122,11 @@ public record StateDecision(Thresholds thresholds) {
                         + Words.bytes(slot.retainedBytes(server.head()))
                         + " of WAL, more than max_slot_wal_keep_size: the next checkpoint may drop it"
                         + (slot.active() ? "" : "; " + ConnectorCauses.whyInactive(sample)),
-                RAISE_THE_LIMIT + ", and get the connector running.");
+                WalAllowance.whenExceeded(server, slot) + "\nThen check " + PlainStates.client(sample) + ".");
     }
 
     private static Optional<StateFinding> isInactive(Observation sample) {
-        if (sample.isSlotActive()) {
+        if (sample.isSlotActive() || sample.isSlotReleased()) {
             return Optional.empty();
         }
         String why = ConnectorCauses.whyInactive(sample);

@@ -41,11 +41,28 @@ final class WalAllowance {
         return server.isHeldBySlots()
                 && limit.isPresent()
                 && room.isPresent()
-                && limit.getAsLong() + server.settings().maxWalBytes() <= room.getAsLong();
+                && Math.max(limit.getAsLong(), server.heldBytes())
+                                + server.settings().maxWalBytes()
+                        <= room.getAsLong();
     }
 
-    /** The SQL that sets the limit. It is two separate statements, because ALTER SYSTEM cannot run in a transaction. */
-    static String statement(long bytes) {
-        return "ALTER SYSTEM SET max_slot_wal_keep_size = '" + bytes / MB + "MB', and then SELECT pg_reload_conf()";
+    /** The SQL that sets the limit, one statement per line. */
+    static String statements(long bytes) {
+        return set("max_slot_wal_keep_size", bytes) + "\nSELECT pg_reload_conf();";
+    }
+
+    static String set(String setting, long bytes) {
+        return "ALTER SYSTEM SET " + setting + " = '" + bytes / MB + "MB';";
+    }
+
+    /** The advice for a slot that has passed the limit. It never undoes a limit that protects the disk. */
+    static String whenExceeded(ServerFacts server, SlotFacts slot) {
+        boolean mayFit = room(server).isEmpty()
+                || slot.retainedBytes(server.head()) < advised(server).orElse(0);
+        return WalCleanup.unblock(server)
+                .orElse(
+                        mayFit
+                                ? "Raise max_slot_wal_keep_size now if the disk has space."
+                                : "The disk has no room for a higher limit. To give up the slot and free its WAL now:\nCHECKPOINT;");
     }
 }

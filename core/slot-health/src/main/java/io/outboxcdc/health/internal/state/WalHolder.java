@@ -1,5 +1,6 @@
 package io.outboxcdc.health.internal.state;
 
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.state.ServerFacts.Holder;
 import io.outboxcdc.health.internal.state.ServerFacts.OpenWriter;
 
@@ -7,35 +8,34 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** What retains WAL, and the fix. {@code slot} is empty unless the client of a logical slot is the cause. */
+/** What retains WAL, and the fix. {@code slot} is empty unless the client of a slot is the cause. */
 public record WalHolder(Optional<String> slot, String who, String next) {
 
     /** Everything that retains WAL, largest first. */
     public static List<WalHolder> of(ServerFacts server, Duration writerAge) {
-        return of(server.holders(), server.writers(), writerAge);
+        return of(server.holders(), server, writerAge);
     }
 
     /** Describes each holder that retains WAL. WAL that is confirmed but retained is attributed to the oldest open transaction. */
-    public static List<WalHolder> of(List<Holder> holders, List<OpenWriter> writers, Duration writerAge) {
+    public static List<WalHolder> of(List<Holder> holders, ServerFacts server, Duration writerAge) {
         Optional<OpenWriter> writer =
-                writers.stream().findFirst().filter(oldest -> oldest.seconds() >= writerAge.toSeconds());
+                server.writers().stream().findFirst().filter(oldest -> oldest.seconds() >= writerAge.toSeconds());
         return holders.stream()
                 .filter(holder -> holder.retainedBytes() > 0)
                 .map(holder -> writer.filter(open -> holder.confirmedBytes() > holder.retainedBytes() / 2)
                         .map(open -> new WalHolder(
                                 Optional.empty(),
                                 open.describe() + ", through " + holder.describe(),
-                                open.remedy() + " The connector is not the cause."))
+                                "The slot's client is not the cause. " + open.remedy()))
                         .orElseGet(() -> new WalHolder(
-                                holder.kind() == Holder.Kind.LOGICAL_SLOT
-                                        ? Optional.of(holder.name())
-                                        : Optional.empty(),
+                                holder.isSlot() ? Optional.of(holder.name()) : Optional.empty(),
                                 holder.describe(),
-                                next(holder))))
+                                next(holder, server))))
                 .toList();
     }
 
-    private static String next(Holder holder) {
+    private static String next(Holder holder, ServerFacts server) {
+        WalCleanup cleanup = server.wal().cleanup();
         return switch (holder.kind()) {
             case LOGICAL_SLOT ->
                 holder.active()
@@ -46,9 +46,24 @@ public record WalHolder(Optional<String> slot, String who, String next) {
                         ? "Check why its standby lags."
                         : "Start the standby that reads it, or drop the slot if the standby is gone.";
             case ARCHIVER ->
-                holder.active()
-                        ? "Archiving cannot keep up with writes; speed it up."
-                        : "Fix archive_command; see the server's log. WAL is retained until it is archived.";
+                Words.count(server.wal().readyToArchive(), "WAL file waits", "WAL files wait") + " to be archived. "
+                        + archiver(holder, cleanup);
+            case CHECKPOINT ->
+                WalCleanup.unblock(server)
+                        .orElse(
+                                cleanup.replayPaused()
+                                        ? "WAL replay is paused on this standby. Resume it:\nSELECT pg_wal_replay_resume();"
+                                        : "Checkpoints do not finish. Check the server's log, its storage, and the "
+                                                + (server.inRecovery() ? "startup" : "checkpointer") + " process.");
         };
+    }
+
+    private static String archiver(Holder holder, WalCleanup cleanup) {
+        if (cleanup.archiveCommandMissing()) {
+            return "archive_mode is on, but archive_command is empty. Set it, and reload the configuration.";
+        }
+        return holder.active()
+                ? "No failure is reported, so archive_command hangs or is too slow. Check its process and its destination."
+                : "Fix archive_command, which fails; see the server's log.";
     }
 }

@@ -18,7 +18,6 @@ import io.outboxcdc.sql.internal.task.TaskCode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 import static io.outboxcdc.health.internal.verdict.Health.DEGRADED;
@@ -39,7 +38,12 @@ public record Stage(String name, Health health, String detail) {
 
     public static Stage database(Reading<ServerFacts> server) {
         return server.value()
-                .map(facts -> new Stage("Database", HEALTHY, "PostgreSQL " + facts.majorVersion()))
+                .map(facts -> facts.wal().cleanup().checkpointBlocked()
+                        ? new Stage("Database", FAILING, "checkpoints are blocked")
+                        : new Stage(
+                                "Database",
+                                HEALTHY,
+                                "PostgreSQL " + facts.majorVersion() + (facts.inRecovery() ? ", a standby" : "")))
                 .orElseGet(() -> new Stage("Database", UNKNOWN, server.reason().orElse("")));
     }
 
@@ -59,18 +63,17 @@ public record Stage(String name, Health health, String detail) {
     }
 
     public static Stage slot(StateFinding finding) {
-        Health health = switch (finding.state()) {
-            case OK -> HEALTHY;
+        Health health = switch (finding.state().impact()) {
+            case NONE -> HEALTHY;
             case UNKNOWN -> UNKNOWN;
-            case MISSING, LOST, OFFSET_AHEAD, OFFSET_GAP, PUBLICATION_BROKEN, UNRESERVED, BLOCKED_BY_STANDBY -> FAILING;
-            case INACTIVE, HUNG_CLIENT, STALLED_DOWNSTREAM, BACKPRESSURE, HELD_BY_TRANSACTION, CATCHING_UP -> DEGRADED;
+            case BEHIND, STALLED -> DEGRADED;
+            case AT_RISK, SKIPS_EVENTS -> FAILING;
         };
         return new Stage("Slot", health, finding.state().name());
     }
 
     public static Stage connector(Observation sample, SlotState slot) {
-        boolean stalled = Set.of(SlotState.INACTIVE, SlotState.HUNG_CLIENT, SlotState.STALLED_DOWNSTREAM)
-                .contains(slot);
+        boolean stalled = slot.impact() == SlotState.Impact.STALLED;
         Optional<ConnectorFacts> facts = sample.connectorFacts();
         if (facts.isEmpty()) {
             Optional<String> unreachable = sample.connectFailure();

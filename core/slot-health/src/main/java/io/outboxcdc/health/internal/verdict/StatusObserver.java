@@ -64,7 +64,8 @@ public final class StatusObserver implements AutoCloseable {
             List<SlotStatus> slots,
             Backlog backlog,
             Optional<Double> rate,
-            List<Finding> warnings) {
+            List<Finding> warnings,
+            List<String> notices) {
 
         public SlotStatus worstShard() {
             return Collections.max(
@@ -159,7 +160,8 @@ public final class StatusObserver implements AutoCloseable {
                 snapshot.slots(),
                 backlog,
                 inserts.flatMap(now -> baseline.flatMap(now::perSecondSince)),
-                warnings(snapshot)));
+                warnings(snapshot),
+                ServerAdvice.of(snapshot, Thresholds.USUAL.writerAge())));
     }
 
     @Override
@@ -205,6 +207,8 @@ public final class StatusObserver implements AutoCloseable {
     private static boolean isDecided(SlotStatus slot) {
         Health health = HealthReport.ofShard(slot);
         return health == Health.FAILING
+                || slot.observation().retention().isCostly()
+                || slot.observation().isSlotReleased()
                 || slot.finding().state() == SlotState.STALLED_DOWNSTREAM
                 || (health != Health.UNKNOWN && !slot.measures().lag().atLeast());
     }

@@ -32,8 +32,8 @@ class MeasurementsTest {
     void aPublicationStaysBrokenWhileTheDatabaseCannotBeRead() {
         Observation broken = healthy().publicationWithoutTable().build();
         Observation silent = healthy().unreadable("refused");
-        DatabaseStatus database =
-                new DatabaseStatus("shop", silent.server(), broken.server().value(), OptionalDouble.empty(), List.of());
+        DatabaseStatus database = new DatabaseStatus(
+                "shop", silent.server(), broken.server().value(), OptionalDouble.empty(), List.of(), Map.of());
         SlotStatus slot = new SlotStatus(new StateFinding(SlotState.UNKNOWN, "", ""), NOW, silent, Measures.NONE);
 
         assertThat(measured(
@@ -70,8 +70,8 @@ class MeasurementsTest {
 
     private static double heldByOthers(SampleBuilder builder) {
         Observation sample = builder.build();
-        DatabaseStatus database =
-                new DatabaseStatus("shop", sample.server(), sample.server().value(), OptionalDouble.empty(), List.of());
+        DatabaseStatus database = new DatabaseStatus(
+                "shop", sample.server(), sample.server().value(), OptionalDouble.empty(), List.of(), Map.of());
         SlotStatus slot = new SlotStatus(new StateFinding(SlotState.OK, "", ""), NOW, sample, Measures.NONE);
         return measured(
                 Metric.WAL_HELD_BY_OTHERS_BYTES,

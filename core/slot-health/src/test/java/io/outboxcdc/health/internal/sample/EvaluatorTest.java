@@ -6,6 +6,8 @@ import io.outboxcdc.health.internal.state.SampleBuilder;
 import io.outboxcdc.health.internal.state.SlotState;
 import io.outboxcdc.health.internal.state.Thresholds;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,6 +73,41 @@ class EvaluatorTest {
 
         assertThat(run(60, () -> healthy().offsetTime(SampleBuilder.NOW.minusSeconds(30))))
                 .noneMatch(slot -> slot.measures().lag().atLeast());
+    }
+
+    @Test
+    void aTaskThatHasReleasedItsSlotIsStalledAndNotMissing() {
+        run(5, SampleBuilder::healthy);
+
+        assertThat(run(20, () -> healthy().released())).allSatisfy(slot -> {
+            assertThat(slot.finding().state()).isEqualTo(SlotState.BACKPRESSURE);
+            assertThat(slot.measures().growth()).hasValue(0);
+        });
+        assertThat(run(300, () -> healthy().released().offsetAgainstHead(-second * 100L)))
+                .noneMatch(slot -> slot.observation().mismatch().readerMissing())
+                .last()
+                .matches(slot -> slot.finding().state() == SlotState.STALLED_DOWNSTREAM);
+        assertThat(run(5, () -> healthy().released().connector("PAUSED", "PAUSED"))
+                        .get(0)
+                        .finding()
+                        .cause())
+                .contains("PAUSED");
+        assertThat(run(5, () -> healthy().released().kafkaDown().offsetUnreadable())
+                        .get(0)
+                        .finding()
+                        .cause())
+                .contains("Kafka does not answer");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"55, 600, true", "0, 20, true", "90, 600, false", "25, 30, false", "0, 3, false"})
+    void theServersFlushLagEstablishesTheLagInOneSample(int flushLag, int connected, boolean known) {
+        confirmedAt = -1;
+
+        SlotStatus first = run(5, () -> healthy().walSenderTimeout(60_000).flushLag(flushLag, connected))
+                .get(0);
+
+        assertThat(first.measures().lag().atLeast()).isEqualTo(!known);
     }
 
     private static SampleBuilder quiet(long events, long rolledBack) {

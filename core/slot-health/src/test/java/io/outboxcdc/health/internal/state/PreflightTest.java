@@ -108,7 +108,7 @@ class PreflightTest {
                 arguments(healthy(), "max_slot_wal_keep_size is -1"),
                 arguments(
                         healthy().disk(100 * MB, 100 * MB),
-                        "ALTER SYSTEM SET max_slot_wal_keep_size = '88MB', and then SELECT pg_reload_conf()"),
+                        "ALTER SYSTEM SET max_slot_wal_keep_size = '88MB'; SELECT pg_reload_conf();"),
                 arguments(healthy().slotLimit(150 * MB).disk(100 * MB, 100 * MB), "more than is safe on this disk"),
                 arguments(healthy().slotLimit(MB).disk(100 * MB, 100 * MB).maxWal(150 * MB), "max_wal_size is 150 MB"),
                 arguments(healthy().slotLimit(MB).walSenderTimeout(0), "wal_sender_timeout is 0"),

@@ -56,6 +56,9 @@ public final class SampleBuilder {
             Set.of());
 
     private long head = 1000 * MB;
+    private boolean released;
+    private double connected;
+    private double flushLag;
     private boolean slotThere = true;
     private boolean active = true;
     private String walStatus = "reserved";
@@ -189,7 +192,7 @@ public final class SampleBuilder {
         return this;
     }
 
-    SampleBuilder walSenderTimeout(long millis) {
+    public SampleBuilder walSenderTimeout(long millis) {
         timeoutMillis = millis;
         return this;
     }
@@ -544,6 +547,17 @@ public final class SampleBuilder {
         return this;
     }
 
+    public SampleBuilder released() {
+        released = true;
+        return inactive();
+    }
+
+    public SampleBuilder flushLag(double seconds, double connectedFor) {
+        flushLag = seconds;
+        connected = connectedFor;
+        return this;
+    }
+
     SlotFacts slot() {
         return new SlotFacts(
                 "outbox",
@@ -572,9 +586,12 @@ public final class SampleBuilder {
                                 OptionalDouble.of(replyAge),
                                 Optional.of(new Lsn(head - unsent)),
                                 unsent,
-                                waitEvent))
+                                waitEvent,
+                                connected,
+                                flushLag))
                         : Optional.empty(),
-                decoding);
+                decoding,
+                released);
     }
 
     ServerFacts server() {
@@ -589,7 +606,7 @@ public final class SampleBuilder {
                 new Lsn(head),
                 new Lsn(head - checkpointBehind),
                 settings(),
-                new Wal(walBytes, 0, false, diskFree, OptionalLong.empty()),
+                new Wal(walBytes, 0, false, diskFree, OptionalLong.empty(), WalCleanup.WORKING),
                 slotThere ? Map.of("outbox", slot()) : Map.of(),
                 slotThere ? Map.of("outbox", slot()) : Map.of(),
                 holders(),
@@ -609,9 +626,10 @@ public final class SampleBuilder {
                 Holder.Kind.LOGICAL_SLOT,
                 active,
                 slot().retainedBytes(new Lsn(head)),
-                slot().heldBeforeConfirmBytes());
-        Holder archiver = new Holder("", Holder.Kind.ARCHIVER, false, archiverHolds, 0);
-        Holder standby = new Holder("berlin", Holder.Kind.PHYSICAL_SLOT, false, standbyHolds, 0);
+                slot().heldBeforeConfirmBytes(),
+                0);
+        Holder archiver = new Holder("", Holder.Kind.ARCHIVER, false, archiverHolds, 0, 0);
+        Holder standby = new Holder("berlin", Holder.Kind.PHYSICAL_SLOT, false, standbyHolds, 0, 0);
         return Stream.of(slot, archiver, standby)
                 .sorted(Comparator.comparing(Holder::retainedBytes).reversed())
                 .toList();
@@ -694,7 +712,9 @@ public final class SampleBuilder {
                 lag,
                 memory,
                 cadence,
-                Optional.empty());
+                Optional.empty(),
+                Retention.NONE,
+                0);
     }
 
     private ServerSettings settings() {

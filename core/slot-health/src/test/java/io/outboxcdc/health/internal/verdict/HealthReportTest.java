@@ -83,7 +83,12 @@ class HealthReportTest {
                 sample.now(),
                 Duration.ZERO,
                 List.of(new Snapshot.DatabaseStatus(
-                        "shop", sample.server(), sample.server().value(), OptionalDouble.empty(), List.of("advice"))),
+                        "shop",
+                        sample.server(),
+                        sample.server().value(),
+                        OptionalDouble.empty(),
+                        List.of("advice"),
+                        Map.of())),
                 List.of(new SlotStatus(
                         new StateDecision(Thresholds.USUAL).of(sample),
                         sample.now(),
