@@ -28,7 +28,7 @@ import java.util.Set;
 import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: who is called reads that all is well, or is told to mend what is well. */
+/** An alert's details name the component at fault, and its resolution describes the current state. */
 class AlertDetailsTest {
 
     private static final long GB = 1L << 30;
@@ -113,7 +113,6 @@ class AlertDetailsTest {
                 .startsWith("Now: STALLED_DOWNSTREAM");
     }
 
-    /** What would break: the word that all is well hides lost events. */
     @ParameterizedTest
     @EnumSource(names = {"SLOT_MISSING", "SLOT_LOST", "OFFSET_GAP", "OFFSET_AHEAD", "PUBLICATION_BROKEN"})
     void aResolvedAlertExplainsHowToFindMissingEvents(AlertRule rule) {
@@ -136,7 +135,6 @@ class AlertDetailsTest {
                 .startsWith("Kafka does not answer");
     }
 
-    /** What would break: people mend what they were told first, and nobody hears that the task fails for another reason since. */
     @Test
     void aTaskThatFailsForAnotherReasonIsReportedAgain() {
         Map<String, String> connector = Map.of("cluster", "main", "connector", "outbox");
@@ -152,7 +150,7 @@ class AlertDetailsTest {
                 .isNotEqualTo(first);
     }
 
-    /** What would break: each restart in vain calls people again. */
+    /** Each unsuccessful restart would otherwise notify again. */
     @Test
     void aRepeatedTaskFailureIsNotNewWhenOnlyObjectNamesDiffer() {
         Map<String, String> connector = Map.of("cluster", "main", "connector", "outbox");

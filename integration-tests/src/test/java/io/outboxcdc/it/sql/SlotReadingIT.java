@@ -92,7 +92,7 @@ class SlotReadingIT extends EachPostgresVersion {
         return TestMonitors.shippedSlot("test", false);
     }
 
-    /** What would break: nobody watches the WAL, for want of a right that pg_monitor does not bring. */
+    /** {@code pg_monitor} does not include USAGE on the schema. */
     @Test
     void anOutboxInASchemaThatTheMonitorMayNotUseIsSeen() throws SQLException {
         database.run("CREATE SCHEMA sales");
@@ -106,7 +106,6 @@ class SlotReadingIT extends EachPostgresVersion {
                 .hasValueSatisfying(problem -> assertThat(problem).doesNotContain("does not exist"));
     }
 
-    /** What would break: nobody is told that partitions end, there nor anywhere else in this database. */
     @Test
     void thePartitionsOfAnOutboxInASchemaThatTheMonitorMayNotUseAreSeen() throws SQLException {
         database.run(
@@ -282,7 +281,7 @@ class SlotReadingIT extends EachPostgresVersion {
         assertThat(state().state()).isEqualTo(SlotState.INACTIVE);
     }
 
-    /** What would break: while somebody alters the table, nothing at all is known of the slot. */
+    /** An ALTER TABLE must not block the reading of the slot. */
     @Test
     void theRowFilterOfALockedTableIsDetectedWithoutItsCondition() throws SQLException {
         assumeThat(version.isAtLeast(15)).as("row filters").isTrue();
@@ -401,7 +400,6 @@ class SlotReadingIT extends EachPostgresVersion {
         await().atMost(Duration.ofMinutes(3)).until(() -> reader.read().value().isPresent());
     }
 
-    /** What would break: a pipeline with a connector is called late for want of a relay that it does not need. */
     @Test
     void anOutboxWithoutARelayHasNoRelayBacklog() {
         assertThat(read().relay()).isEmpty();

@@ -35,9 +35,8 @@ import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Starting readers again: those that have failed, and as the last means those that stand still. What would break: it
- * is started again and again while the server decodes a large transaction for it, which never comes to its end, until
- * the slot is lost. That it helps is tested on a real worker.
+ * Decides when to restart a failed or stalled connector, and when to stop one. Restarts must not keep interrupting the
+ * decoding of a large transaction. MonitorActionsIT checks their effect on a real worker.
  */
 class ActionsTest {
 
@@ -150,7 +149,6 @@ class ActionsTest {
         assertThat(counted()).as("the refused one is none").isEqualTo(1);
     }
 
-    /** What would break: a connector that nobody could start again is taken for one that was started and fails again. */
     @Test
     void onlyRestartsThatConnectAcceptedAreCounted() {
         Observation failed = healthy().taskFailure("reset").build();
@@ -215,7 +213,7 @@ class ActionsTest {
         assertThat(restarts).hasValue(1);
     }
 
-    /** What would break: events wait for minutes after a database that was restarted some times. */
+    /** A backoff would delay events for minutes after a few database restarts. */
     @Test
     void aTaskThatFailedWithItsDatabaseIsStartedSoonHoweverOftenThatHappens() {
         for (int restart = 0; restart < 5; restart++) {
@@ -229,7 +227,7 @@ class ActionsTest {
         assertThat(restarts).hasValue(5);
     }
 
-    /** What would break: a wrong address in the monitor's own configuration ends automatic restarts. */
+    /** A wrong address in the monitor's configuration must not disable restarts. */
     @Test
     void aFailedTaskDoesNotWaitForAKafkaThatTheMonitorAloneDoesNotReach() {
         see(NOW, healthy().taskFailure("reset").kafkaDown().build());
@@ -238,7 +236,7 @@ class ActionsTest {
         assertThat(restarts).hasValue(1);
     }
 
-    /** What would break: it skips what was written up to its position. */
+    /** It would skip the events written before its offset. */
     @Test
     void aConnectorWhoseOffsetWasAheadIsNotStartedWhenTheWalHasPassedIt() {
         see(NOW, SlotState.OFFSET_AHEAD, healthy().offsetAgainstHead(0).build());
@@ -276,7 +274,7 @@ class ActionsTest {
         assertThat(stops).hasValue(1);
     }
 
-    /** What would break: the monitor's own address leads elsewhere, and the connector on the right server is stopped. */
+    /** The monitor's own URL may be the one that leads to the wrong server. */
     @Test
     void aConnectorIsNotStoppedForASlotThatIsMissingOnAnotherServer() {
         actions = new Actions(new Configuration.Actions(false, false, 0, true, false, false), sources);
@@ -286,7 +284,6 @@ class ActionsTest {
         assertThat(stops).hasValue(0);
     }
 
-    /** What would break: after a move to another server the healthy connector is stopped for the slot that was left behind. */
     @Test
     void aConnectorThatReadsAnotherServerByNowIsNotStoppedForTheSlotItHasLeft() {
         actions = new Actions(new Configuration.Actions(false, false, 0, true, false, false), sources);

@@ -36,7 +36,7 @@ class PagesTest {
 
     private static final Pattern LINK = Pattern.compile("<a href=\"([^\"#]+)");
 
-    /** What would break: a monitor that hangs is taken for one that works, and nobody starts it again. */
+    /** The liveness probe must get a hung monitor restarted. */
     @Test
     void aMonitorThatTakesNoSampleIsNotAlive() throws IOException {
         Instant start = Instant.EPOCH.plusSeconds(1000);
@@ -51,7 +51,6 @@ class PagesTest {
                 .containsExactly(503, "no sample was taken for 5 min\n");
     }
 
-    /** What would break: an alert's link leads nowhere, at night, where the project is not at hand. */
     @Test
     void everyAlertHasItsSectionInTheRunbookThatTheMonitorShows() throws IOException {
         Answer runbook = pages().at("/" + Manual.RUNBOOK, null);
@@ -61,7 +60,7 @@ class PagesTest {
                 .allSatisfy(rule -> assertThat(runbook.body()).contains("id=\"" + rule.anchor() + "\""));
     }
 
-    /** What would break: the runbook names a script, which nobody has at hand on the host that runs the monitor. */
+    /** The operator may have no checkout with the scripts that the runbook names. */
     @Test
     void everyLinkThatStartsAtTheRunbookLeadsToSomethingThatTheMonitorShows() throws IOException {
         Set<URI> seen = new HashSet<>();
@@ -93,7 +92,6 @@ class PagesTest {
                 .contains("\"partitions\":[{\"name\":\"outbox_20260301\",\"bounds\":\"" + bounds + "\"}]");
     }
 
-    /** What would break: the connector is mended while a standby that is gone for good fills the disk. */
     @Test
     void otherWalHoldersAreShownWhenTheyRetainMoreThanUsual() throws IOException {
         long segment = 16L << 20;

@@ -2,7 +2,7 @@ package io.outboxcdc.it.monitor.simulation;
 
 import org.junit.jupiter.api.Test;
 
-/** What would break: the monitor pages for a healthy slot, or too late for one that is then lost. */
+/** In a short simulation, the monitor never pages for a healthy slot, and pages in time before a loss. */
 class SimulationTest {
 
     @Test

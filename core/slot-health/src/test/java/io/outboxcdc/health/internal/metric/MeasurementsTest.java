@@ -23,7 +23,7 @@ import static io.outboxcdc.health.internal.state.SampleBuilder.NOW;
 import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What would break: whoever looks at the metrics takes a fault for over because nobody can see it any more. */
+/** Metrics keep reporting a fault while its source cannot be read. */
 class MeasurementsTest {
 
     private static final long GB = 1L << 30;
@@ -60,7 +60,7 @@ class MeasurementsTest {
                 .isEqualTo(1);
     }
 
-    /** What would break: one fault of the connector calls twice, or a standby that is gone for good fills the disk unseen. */
+    /** One connector fault must raise one alert, and an abandoned standby must raise its own. */
     @Test
     void walOfAWatchedSlotIsNotAttributedToOtherHolders() {
         assertThat(heldByOthers(healthy().retained(GB))).isZero();
