@@ -74,7 +74,7 @@ class FailoverReadinessIT {
                 assertThat(TestMonitors.once(folder, 0, "--jdbc-url", url + "?user=outbox_monitor"))
                         .containsPattern("outbox +logical +OK");
 
-                // What would break: a failover that was ready is not any more, or the events are gone after it.
+                // Dropping or advancing the copy would lose events at a failover.
                 assertThat(refusal(standby, new SlotOperation.Drop())).contains("the server is a standby");
                 assertThat(refusal(
                                 standby,
