@@ -33,8 +33,6 @@ spec:
     event.processing.failure.handling.mode: fail
     event.converting.failure.handling.mode: fail
     heartbeat.interval.ms: 1000
-    heartbeat.action.query: "SELECT pg_logical_emit_message(false, 'heartbeat', '')"
-    database.initial.statements: "SELECT pg_logical_emit_message(true, 'heartbeat', '')"
     message.prefix.include.list: outbox
     poll.interval.ms: 5
     max.batch.size: 16384

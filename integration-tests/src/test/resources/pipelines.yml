@@ -143,7 +143,10 @@ formats:
 
 classes:
   - name: debezium
-    settings: {connector.class: io.debezium.connector.postgresql.PostgresConnector}
+    settings:
+      connector.class: io.debezium.connector.postgresql.PostgresConnector
+      heartbeat.action.query: SELECT pg_logical_emit_message(false, 'heartbeat', '')
+      database.initial.statements: SELECT pg_logical_emit_message(true, 'heartbeat', '')
     tolerated: [connector.class, TRANSACTION_VERSION]
   - name: strict
     settings: {.on.invalid.event: fail}

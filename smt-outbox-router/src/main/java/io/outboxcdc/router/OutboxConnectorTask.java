@@ -7,13 +7,14 @@ import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.debezium.connector.postgresql.PostgresConnectorTask;
 import io.debezium.connector.postgresql.PostgresOffsetContext;
 import io.debezium.connector.postgresql.PostgresPartition;
+import io.debezium.connector.postgresql.PostgresTaskContext;
+import io.debezium.connector.postgresql.connection.ReplicationConnection;
 import io.debezium.function.LogPositionValidator;
 import io.debezium.pipeline.ChangeEventSourceCoordinator;
 import io.debezium.pipeline.spi.Offsets;
 import io.debezium.schema.DatabaseSchema;
 import io.debezium.spi.snapshot.Snapshotter;
 import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
-import io.outboxcdc.router.internal.connector.continuity.ShutdownWatch;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
 import io.outboxcdc.router.internal.connector.delivery.DeliveryGuard;
 import io.outboxcdc.router.internal.connector.delivery.DeliveryMode;
@@ -28,6 +29,7 @@ import io.outboxcdc.router.internal.connector.offset.CommittedOffset;
 import io.outboxcdc.router.internal.connector.offset.EngineOffsets;
 import io.outboxcdc.router.internal.connector.offset.SlotConfirmer;
 import io.outboxcdc.router.internal.connector.recovery.ListPublisher;
+import io.outboxcdc.router.internal.connector.stream.ResumableConnection;
 import io.outboxcdc.router.internal.connector.tuning.IdentityRecord;
 import io.outboxcdc.router.internal.connector.tuning.StreamTuning;
 import io.outboxcdc.router.internal.smt.decode.Envelope;
@@ -36,6 +38,8 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
+import java.lang.invoke.MethodHandles;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,12 +60,13 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     private volatile Optional<DeliveryGuard> guard = Optional.empty();
     private volatile Optional<EngineOffsets> engine = Optional.empty();
     private volatile Optional<StreamTuning> tuning = Optional.empty();
-    private volatile Optional<ShutdownWatch> shutdown = Optional.empty();
+    private volatile Optional<ResumableConnection> replication = Optional.empty();
     private volatile Optional<SlotConfirmer> confirmer = Optional.empty();
     private volatile Optional<ListPublisher> list = Optional.empty();
     private volatile Map<String, String> sourcePartition = Map.of();
     private volatile boolean exactlyOnce;
     private volatile boolean startChecked;
+    private volatile boolean publishesList;
     private volatile Map<String, Object> offsetLabels = Map.of();
     private volatile Configuration settings = Configuration.empty();
 
@@ -95,8 +100,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         } catch (RuntimeException e) {
             throw errors.classify(StreamErrors.retriableIfDisconnected(e, confirmer.isPresent()));
         }
-        tuning = StreamTuning.apply(started, config);
-        shutdown = Optional.of(ShutdownWatch.start(config, started));
+        tuning = StreamTuning.apply(started, replication.map(ResumableConnection::jdbc), config);
         confirmer = Optional.of(new SlotConfirmer(
                 config.getString(PostgresConnectorConfig.SLOT_NAME),
                 this::confirmableOffset,
@@ -123,6 +127,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
             guard.orElseThrow().beforeCommit(link.deferUntilCommit());
         }
         labels.putAll(DeliveryGuard.offsetLabel(guard.isPresent()));
+        labels.putAll(ResumableConnection.offsetLabel());
         offsetLabels = labels;
     }
 
@@ -172,13 +177,37 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     }
 
     @Override
+    public ReplicationConnection createReplicationConnection(
+            PostgresConnectorConfig config, int retries, Duration delay) {
+        return resumable(super.createReplicationConnection(config, retries, delay));
+    }
+
+    /** Overrides the method's form in Debezium 3.2 and 3.3. */
+    public ReplicationConnection createReplicationConnection(PostgresTaskContext task, int retries, Duration delay) {
+        return resumable(
+                DebeziumSupport.formerReplicationConnection(MethodHandles.lookup(), this, task, retries, delay));
+    }
+
+    private ReplicationConnection resumable(ReplicationConnection debezium) {
+        replication = Optional.of(new ResumableConnection(
+                debezium,
+                continuity
+                        .attachment()
+                        .orElseThrow(() -> DebeziumSupport.unsupported("connected before the continuity check")),
+                // The records of a recovery list make no room in Debezium's queue.
+                () -> publishesList
+                        ? 0
+                        : guard.map(DeliveryGuard::answeredWrites).orElse(0L)));
+        return replication.get();
+    }
+
+    @Override
     protected void doStop() {
         confirmer.ifPresent(SlotConfirmer::close);
         try {
             super.doStop();
         } finally {
             tuning.ifPresent(StreamTuning::stop);
-            shutdown.ifPresent(ShutdownWatch::stop);
             list.ifPresent(ListPublisher::close);
             link.stop();
             continuity.stop();
@@ -265,9 +294,9 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     }
 
     private List<SourceRecord> readStream() throws InterruptedException {
-        shutdown.ifPresent(ShutdownWatch::polled);
         try {
-            if (list.filter(ListPublisher::hasMore).isPresent()) {
+            publishesList = list.filter(ListPublisher::hasMore).isPresent();
+            if (publishesList) {
                 return list.get().poll();
             }
             return continuity.undelivered(tuning.isPresent() ? tuning.get().poll() : super.doPoll());

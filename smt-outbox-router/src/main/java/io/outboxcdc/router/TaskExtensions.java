@@ -7,6 +7,7 @@ import org.slf4j.LoggerFactory;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Adds this plugin's extensions of Debezium to a task's configuration, on the worker that runs the task. */
 final class TaskExtensions {
@@ -22,10 +23,22 @@ final class TaskExtensions {
         Map<String, String> settings = new HashMap<>(stored.asMap());
         DroppedTypeConverter.addTo(settings);
         SharedSourceSchema.addTo(settings);
+        addTimeouts(settings);
         String drain = settings.remove(SHUTDOWN_DRAIN);
         if (drain != null && !drain.strip().equals("0")) {
             LOG.warn("Ignoring {}, because OutboxConnector confirms only stored offsets to the slot.", SHUTDOWN_DRAIN);
         }
         return Configuration.from(settings);
+    }
+
+    private static void addTimeouts(Map<String, String> settings) {
+        // Without it, a query on a silently dropped connection stalls the reader for as long as TCP retries. An
+        // operator's own snapshot query may take longer than that to return its first row.
+        if (Stream.of("database.socketTimeout", "snapshot.select.statement.overrides")
+                .noneMatch(settings::containsKey)) {
+            settings.putIfAbsent("driver.socketTimeout", "30");
+        }
+        // The reader tests its ordinary connection this often. That is how it notices a shutdown, which waits for it.
+        settings.putIfAbsent("status.update.interval.ms", "2000");
     }
 }

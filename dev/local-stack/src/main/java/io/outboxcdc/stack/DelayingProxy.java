@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -38,6 +39,7 @@ public final class DelayingProxy implements AutoCloseable {
 
     private final Set<Closeable> sockets = ConcurrentHashMap.newKeySet();
     private final Set<Closeable> silenced = ConcurrentHashMap.newKeySet();
+    private final Map<Integer, Set<Socket>> byClientPort = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(work -> {
         Thread thread = new Thread(work, "delaying-proxy");
         thread.setDaemon(true);
@@ -88,6 +90,11 @@ public final class DelayingProxy implements AutoCloseable {
         silenced.addAll(connections());
     }
 
+    /** Like {@link #silenceConnections}, for the one connection that the server knows by this client port. */
+    public void silenceConnectionFrom(int clientPort) {
+        silenced.addAll(byClientPort.getOrDefault(clientPort, Set.of()));
+    }
+
     /** Passes no data for this time, and then all that waits. */
     public void hold(Duration time) {
         heldUntilNanos = System.nanoTime() + time.toNanos();
@@ -113,6 +120,7 @@ public final class DelayingProxy implements AutoCloseable {
         sockets.addAll(Set.of(client, server));
         try {
             server.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port.getAsInt()));
+            byClientPort.put(server.getLocalPort(), Set.of(client, server));
             copy(client, server);
             copy(server, client);
         } catch (IOException | RejectedExecutionException unavailable) {

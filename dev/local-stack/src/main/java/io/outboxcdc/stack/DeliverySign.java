@@ -25,12 +25,12 @@ public interface DeliverySign {
         return of(database, slot, "active_pid");
     }
 
-    /** The slot's confirmed position. Each heartbeat advances it once the earlier records have reached Kafka. */
+    /** The slot's confirmed position. While the server writes WAL, each heartbeat advances it once the earlier records have reached Kafka. */
     static DeliverySign inConfirmed(PostgresAddress database, String slot) {
         return of(database, slot, "confirmed_flush_lsn");
     }
 
-    /** The stored offset. Each heartbeat moves it, when the connector has {@code heartbeat.action.query}. */
+    /** The stored offset. Each heartbeat changes it, for which Debezium's class needs {@code heartbeat.action.query}. */
     static DeliverySign inOffsets(ConnectRest connect, String connector) {
         return () -> connect.offsets(connector);
     }

@@ -140,15 +140,8 @@ class DailyCommandsIT extends BillingPipeline {
 
     private static Map<String, String> stock(String name) {
         Map<String, String> settings = ConnectorVariant.shipped("outbox-connector-at-least-once.json");
-        settings.putAll(Map.of(
-                "connector.class",
-                "io.debezium.connector.postgresql.PostgresConnector",
-                "slot.name",
-                name,
-                "publication.name",
-                name,
-                "topic.prefix",
-                name));
+        settings.putAll(ConnectorVariant.debeziumsClass(
+                Map.of("slot.name", name, "publication.name", name, "topic.prefix", name)));
         return settings;
     }
 

@@ -182,10 +182,7 @@ class DeployCommandIT extends OnSharedPipeline {
 
     @Test
     void anIdleConnectorDeploysWithoutDatabaseChecks() throws Exception {
-        ConnectorVariant quiet = ready("quiet")
-                .without("heartbeat.interval.ms")
-                .without("heartbeat.action.query")
-                .without("database.initial.statements");
+        ConnectorVariant quiet = ready("quiet").without("heartbeat.interval.ms");
 
         Outboxctl run = Outboxctl.start(
                         "deploy",

@@ -152,7 +152,7 @@ class SharedChecksIT extends OnSharedPipeline {
     @Test
     void aStalledConnectorIsNotReportedAsDelivering() throws Exception {
         ConnectorVariant stalled = ConnectorVariant.named("stalled")
-                .with("connector.class", "io.debezium.connector.postgresql.PostgresConnector")
+                .withDebeziumsClass()
                 .with("transforms.outbox.table.fields.additional.placement", "shard:partition");
         stalled.createTable(outbox, "jsonb");
         outbox.execute("ALTER TABLE stalled ADD shard int");

@@ -120,7 +120,7 @@ class SupportedVersionsIT {
         connect().put(name, connector.json());
         assertThat(awaitFailure()).contains(debezium, "connector.class", stock);
 
-        connect().put(name, connector.with("connector.class", stock).json());
+        connect().put(name, connector.withDebeziumsClass().json());
 
         assertDeliveredOnce();
     }

@@ -7,6 +7,7 @@ import io.outboxcdc.it.fixture.PipelineEnvironment;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
+import io.outboxcdc.stack.OutboxPipeline;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -44,7 +45,7 @@ class SlowBrokerIT {
         try (PipelineEnvironment pipeline =
                         new LocalEnvironment(TestHome.options().withBrokerSettings(strict, Map.of()));
                 Topics topics = new Topics(pipeline)) {
-            throttle(pipeline);
+            throttle(pipeline.bootstrapServers());
             OutboxTable outbox = new OutboxTable(pipeline.postgres());
             Map<UUID, OutboxRow> backlog = rowsThatDoNotCompress();
             outbox.insertAll(backlog);
@@ -59,11 +60,26 @@ class SlowBrokerIT {
         }
     }
 
-    private static void throttle(PipelineEnvironment pipeline) throws Exception {
+    @Test
+    void aTransactionLargerThanTheQueueCompletesOverOneConnection() throws Exception {
+        try (OutboxPipeline pipeline = TestStacks.start(TestHome.options());
+                Topics topics = new Topics(pipeline.stack())) {
+            throttle(pipeline.stack().bootstrapServers());
+            Map<UUID, OutboxRow> transaction = rowsThatDoNotCompress();
+            new OutboxTable(pipeline.stack().postgres()).insertAll(transaction);
+
+            topics.await(TOPIC, List.copyOf(transaction.keySet()).get(EVENTS - 1), AT_MOST);
+
+            assertThat(topics.idsOf(TOPIC)).containsExactlyElementsOf(transaction.keySet());
+            assertThat(pipeline.stack().connectProcess().log()).content().doesNotContain("Reconnected to slot");
+        }
+    }
+
+    private static void throttle(String brokers) throws Exception {
         ClientQuotaAlteration quota = new ClientQuotaAlteration(
                 new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, TASKS_PRODUCER)),
                 List.of(new ClientQuotaAlteration.Op("producer_byte_rate", BYTES_PER_SECOND)));
-        try (Admin admin = TestStacks.admin(pipeline.bootstrapServers())) {
+        try (Admin admin = TestStacks.admin(brokers)) {
             admin.alterClientQuotas(List.of(quota)).all().get();
         }
     }

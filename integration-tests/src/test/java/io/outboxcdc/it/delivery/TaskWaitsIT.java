@@ -72,9 +72,7 @@ class TaskWaitsIT extends OperatedPipeline {
                         .with("database.dbname", "postgres")
                         .with("database.user", "postgres")
                         .with("slot.failover", "false")
-                        .with("server.wait.timeout.ms", "3000")
-                        .without("heartbeat.action.query")
-                        .without("database.initial.statements");
+                        .with("server.wait.timeout.ms", "3000");
                 ConnectRest connect = pipeline.stack().connect();
 
                 connect.put(

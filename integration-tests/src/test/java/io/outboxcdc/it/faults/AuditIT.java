@@ -1,5 +1,6 @@
 package io.outboxcdc.it.faults;
 
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.SharedPipeline;
 import io.outboxcdc.it.fixture.TestStacks;
@@ -87,7 +88,7 @@ class AuditIT {
     @Tag("full")
     void restoredBrokerUnderDebeziumsOwnClass() throws Exception {
         try (FaultStack stack = FaultStack.start(Profile.EXACTLY_ONCE)) {
-            stack.deployAnew(Map.of("connector.class", "io.debezium.connector.postgresql.PostgresConnector"));
+            stack.deployAnew(ConnectorVariant.debeziumsClass(Map.of()));
             try (AuditedPipeline audited = new AuditedPipeline(stack.stack(), folder)) {
                 audited.incident.deliver(20);
                 BrokerDisk.backUp(stack.stack());
@@ -171,7 +172,7 @@ class AuditIT {
     @Test
     @Tag("full")
     void deployReportsATemporaryFilterUnderDebeziumsOwnClass() throws Exception {
-        Map<String, String> plain = Map.of("connector.class", "io.debezium.connector.postgresql.PostgresConnector");
+        Map<String, String> plain = ConnectorVariant.debeziumsClass(Map.of());
         Map<String, String> filtering = new HashMap<>(FILTER);
         filtering.putAll(plain);
         try (SharedPipeline shared = SharedPipeline.startWithoutConnector()) {

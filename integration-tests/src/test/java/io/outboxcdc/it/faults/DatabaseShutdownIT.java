@@ -3,15 +3,13 @@ package io.outboxcdc.it.faults;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.RepairPipeline;
-import io.outboxcdc.stack.StackProcess;
+import io.outboxcdc.it.fixture.TestStacks;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
@@ -40,7 +38,7 @@ class DatabaseShutdownIT extends OperatedPipeline {
             awaitBlockedReader();
         }
 
-        restartDatabase();
+        TestStacks.restartDatabaseCleanly(pipeline.stack());
 
         run(0, "resume");
         assertDelivered(type);
@@ -53,7 +51,7 @@ class DatabaseShutdownIT extends OperatedPipeline {
         try {
             write("stalled", 60_000);
             awaitBlockedReader();
-            restartDatabase();
+            TestStacks.restartDatabaseCleanly(pipeline.stack());
         } finally {
             pipeline.stack().kafkaProcess().thaw();
         }
@@ -83,21 +81,8 @@ class DatabaseShutdownIT extends OperatedPipeline {
         await().atMost(SOON)
                 .during(Duration.ofSeconds(3))
                 .until(() -> outbox.text(
-                                "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'WalSenderWriteData'")
+                                "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'WalSenderWriteData' OR application_name LIKE 'Outbox stalled%'")
                         .equals("1"));
-    }
-
-    /** The stack kills a server whose shutdown hangs, which then needs crash recovery. */
-    private static void restartDatabase() throws IOException {
-        StackProcess postgres = pipeline.stack().postgresProcess().orElseThrow();
-        int logged = Files.readString(postgres.log()).length();
-        long start = System.nanoTime();
-        postgres.stop();
-        postgres.start();
-        System.out.println("PostgreSQL restarted in " + Duration.ofNanos(System.nanoTime() - start));
-        assertThat(Files.readString(postgres.log()).substring(logged))
-                .contains("database system was shut down")
-                .doesNotContain("replication timeout");
     }
 
     private static void assertDelivered(String type) throws SQLException {

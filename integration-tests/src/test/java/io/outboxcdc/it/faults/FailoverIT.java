@@ -1,6 +1,7 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.it.fixture.DocumentedBlocks;
+import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.sql.BaseBackup;
 import io.outboxcdc.it.sql.PostgresVersion;
@@ -111,6 +112,36 @@ class FailoverIT {
 
             await().atMost(SOON).until(() -> trial.outstanding() == unknown);
             assertThat(standby.one("SELECT count(*) FROM outbox")).isEqualTo(Long.toString(2 * unknown));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aQuietSlotNeverPassesTheStandbyThatTakesOver(Profile profile) throws Exception {
+        try (TestServer primary = TestServer.start(PostgresVersion.PG18, folder.resolve("primary"));
+                ServiceAddress network = ServiceAddress.leadingTo(primary.port());
+                ServiceAddress address = ServiceAddress.leadingTo(primary.port());
+                FaultStack stack = FaultStack.startOn(address.postgres(), profile);
+                TestServer standby = standbyOf(primary, network.postgres().port(), PostgresVersion.PG18);
+                Trial trial = stack.trialWithoutLoad("failover after a quiet period")) {
+            primary.run(statements(WAIT_FOR_STANDBY));
+            primary.run("ALTER SYSTEM SET synchronous_standby_names = ''", "SELECT pg_reload_conf()");
+            awaitReady(standby);
+            FaultStack.write(primary.address(), trial, 5);
+            stack.awaitQuietOffset();
+
+            network.leadTo(NOBODY);
+            OutboxTable outbox = new OutboxTable(primary.address());
+            outbox.writeElsewhere();
+            String unreplicated = outbox.walPosition();
+            await().during(Duration.ofSeconds(5)).atMost(SOON).until(() -> !outbox.slotHasConfirmed(unreplicated));
+            primary.kill();
+            standby.run(statements(PROMOTE));
+            FaultStack.write(standby.address(), trial, 5);
+            address.leadTo(standby.port());
+
+            assertThat(trial.finish()).matches(Outcome::hasEachOnceInOrder);
+            assertThat(stack.stack().connect().offsets("outbox").orElseThrow()).doesNotContain("outbox_abandoned");
         }
     }
 

@@ -10,6 +10,7 @@ import io.outboxcdc.it.fixture.SqlDatabase;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.VerifyRun;
+import io.outboxcdc.sql.internal.task.QuietLabels;
 import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.JvmProfile;
 import io.outboxcdc.stack.LocalStack;
@@ -185,6 +186,17 @@ final class FaultStack implements SqlDatabase, AutoCloseable {
         await().atMost(DEPLOYMENT)
                 .until(() -> text("SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'outbox' AND active")
                         .equals("0"));
+    }
+
+    /** Writes WAL without events, and waits until the slot and the stored offset are at a keepalive after it. */
+    void awaitQuietOffset() throws SQLException {
+        execute("SELECT pg_current_xact_id()");
+        awaitConfirmed();
+        await().atMost(DEPLOYMENT)
+                .until(() -> stack().connect()
+                        .offsets(OutboxPipeline.CONNECTOR)
+                        .orElse("")
+                        .contains(QuietLabels.SINCE));
     }
 
     /** Waits until the slot has confirmed past all that was written before this call. */

@@ -2,6 +2,8 @@ package io.outboxcdc.it.faults;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.sql.internal.task.QuietLabels;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.ConnectorStatus;
 
@@ -86,16 +88,26 @@ final class OffsetCollection {
                 IN_TRANSACTION,
                 FAIL_AT_LARGE_ROW,
                 inLast.and(committed.negate()).and(offset -> hasFailed(IN_TRANSACTION)));
-        collect(AFTER_RECOVERY, Map.of(), committed);
+        Predicate<JsonNode> quiet = inLast.and(offset -> offset.has(QuietLabels.SINCE) && !offset.has("lsn_proc"));
+        collect(AFTER_RECOVERY, Map.of(), committed.or(quiet));
+        stack.execute("SELECT pg_current_xact_id()");
+        collect(OffsetKind.AT_KEEPALIVE, Map.of(), quiet);
         collect(
                 OF_DEBEZIUMS_CLASS,
                 Map.of("connector.class", "io.debezium.connector.postgresql.PostgresConnector"),
                 committed);
-        stack.execute("SELECT pg_logical_emit_message(false, 'heartbeat', '', true)");
+        long message = stack.number("SELECT pg_logical_emit_message(false, 'heartbeat', '', true) - '0/0'");
+        // Keeps the slot before the message, so that the offset can be put back to it.
         collect(
                 AFTER_MESSAGE,
-                Map.of(),
-                offset -> offset.path("messageType").asText().equals("MESSAGE"));
+                Map.of("lsn.flush.mode", "manual"),
+                offset -> offset.path("lsn_commit").asLong() >= message);
+        ((ObjectNode) offsets.get(AFTER_MESSAGE))
+                .put("lsn", message)
+                .put("lsn_proc", message)
+                .put("lsn_commit", message)
+                .put("messageType", "MESSAGE")
+                .remove(QuietLabels.OF_POSITION);
         offsets.put(OLD_FIRST_HEARTBEAT, JSON.readTree(stack.text("""
                 SELECT json_build_object('lsn', pg_current_wal_lsn() - '0/0', 'txId', txid_current(),
                     'ts_usec', (extract(epoch FROM now()) * 1000000)::bigint)""")));

@@ -16,6 +16,7 @@ enum OffsetKind {
     AFTER_SNAPSHOT(Map.of("snapshot.mode", "initial")),
     IN_TRANSACTION(Map.of()),
     AFTER_MESSAGE(Map.of()),
+    AT_KEEPALIVE(Map.of()),
     OF_DEBEZIUMS_CLASS(Map.of()),
     AFTER_RECOVERY(Map.of());
 
@@ -35,13 +36,10 @@ enum OffsetKind {
         return "outbox.event." + (this == AFTER_RECOVERY ? "order" : connector());
     }
 
-    /** Without messages of the connector's own, so that only the test moves an offset. */
     Map<String, String> settings(Map<String, String> others) {
         Map<String, String> settings = new HashMap<>(Map.of(
                 "slot.name", connector(),
                 "topic.prefix", connector(),
-                "heartbeat.action.query", "SELECT 1",
-                "database.initial.statements", "SELECT 1",
                 "poll.interval.ms", "50",
                 "transforms.outbox.snapshot.events", "route",
                 "transforms.outbox.route.topic.replacement", topic()));

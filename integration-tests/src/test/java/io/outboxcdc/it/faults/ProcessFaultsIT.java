@@ -1,7 +1,10 @@
 package io.outboxcdc.it.faults;
 
+import io.outboxcdc.stack.StackProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
+import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +20,20 @@ class ProcessFaultsIT extends PipelineTrials {
 
         assertThat(outcome).matches(Outcome::keepsThePromise);
         assertThat(outcome.taskRestarts()).isZero();
+    }
+
+    @Test
+    void killsAfterQuietPeriodsDuplicateNothing() throws Exception {
+        try (Trial trial = stack.trialWithoutLoad("SIGKILL after a quiet period")) {
+            for (StackProcess part : List.of(stack.worker(), stack.broker(), stack.postgres())) {
+                FaultStack.write(stack.stack().postgres(), trial, 5);
+                stack.awaitQuietOffset();
+                trial.hurt(() -> FaultStack.killAndStart(part));
+            }
+            FaultStack.write(stack.stack().postgres(), trial, 5);
+
+            assertThat(trial.finish()).matches(Outcome::hasEachOnceInOrder);
+        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.outboxcdc.it.faults;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.client.ledger.Aggregate;
 import io.outboxcdc.devcli.demo.EventReader;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.OutboxPipeline;
@@ -80,17 +81,36 @@ class RestartPositionsIT extends PipelineTrials {
         }
     }
 
+    @Test
+    @Tag("ci")
+    @Tag("also-faults")
+    void transactionsThatAreOpenAtAQuietOffsetAreDelivered() throws Exception {
+        connect().resume(OutboxPipeline.CONNECTOR);
+        try (Trial trial = stack.trialWithoutLoad("restart at a keepalive");
+                Connection open = stack.open()) {
+            for (int earlier = 0; earlier < 2; earlier++) {
+                List<UUID> ids = FaultStack.insert(open, "order", "open", 3);
+                FaultStack.write(stack.stack().postgres(), trial, earlier);
+                stack.awaitQuietOffset();
+                trial.hurt(this::stop);
+                open.commit();
+                trial.committed(new Aggregate("order", "open"), ids);
+                connect().resume(OutboxPipeline.CONNECTOR);
+            }
+
+            assertThat(trial.finish()).matches(Outcome::hasEachOnceInOrder);
+        }
+    }
+
     private void restartAtEvery(int stride) throws Exception {
-        // Messages of the connector's own would make the stream endless.
         stop();
-        stack.put(Map.of("heartbeat.action.query", "SELECT 1", "database.initial.statements", "SELECT 1"));
         stack.execute(
                 "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = 'before'");
         stack.execute("SELECT pg_copy_logical_replication_slot('outbox', 'before')");
         List<StreamPlace> places = write();
         StreamPlace end = places.get(places.size() - 1);
         List<UUID> all = end.delivered();
-        assertThatTheConnectorStores(end);
+        assertThatTheConnectorStores(places.get(places.size() - 2));
 
         SoftAssertions softly = new SoftAssertions();
         List<UUID> arrived = new CopyOnWriteArrayList<>();
@@ -131,6 +151,8 @@ class RestartPositionsIT extends PipelineTrials {
     /** The places are worked out, and would prove nothing if a real offset looked otherwise. */
     private void assertThatTheConnectorStores(StreamPlace end) throws IOException {
         JsonNode expected = JSON.readTree(JSON.writeValueAsString(end.offset()));
+        // Without heartbeats, the offset stays at the last row instead of following the keepalives.
+        stack.put(Map.of("heartbeat.interval.ms", "0"));
         connect().resume(OutboxPipeline.CONNECTOR);
         await().atMost(SOON).untilAsserted(() -> {
             ObjectNode stored = JSON.readTree(
@@ -142,12 +164,15 @@ class RestartPositionsIT extends PipelineTrials {
                     "outbox_timeline",
                     "outbox_stream",
                     "outbox_acks",
+                    "outbox_keepalives",
+                    "outbox_batches",
                     "delivery_guard",
                     "exactly_once",
                     "offset_flush_interval_ms"));
             assertThat(stored).isEqualTo(expected);
         });
         stop();
+        stack.put(Map.of());
     }
 
     /** Both the slot and the stored offset; the slot may be behind. */

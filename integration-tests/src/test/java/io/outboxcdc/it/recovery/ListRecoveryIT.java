@@ -2,6 +2,7 @@ package io.outboxcdc.it.recovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -113,8 +114,7 @@ class ListRecoveryIT extends OperatedPipeline {
         try (Outage outage = outage("skipped")) {
             outage.interruptAt("Resuming");
             Shard shard = outage.pipeline.shards.get(0);
-            outage.pipeline.deploy(
-                    shard, Map.of("connector.class", "io.debezium.connector.postgresql.PostgresConnector"));
+            outage.pipeline.deploy(shard, ConnectorVariant.debeziumsClass(Map.of()));
             outage.connect.resume("skipped");
             outage.pipeline.awaitConfirmed(shard);
 

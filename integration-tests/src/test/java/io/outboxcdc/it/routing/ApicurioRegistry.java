@@ -6,6 +6,8 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.outboxcdc.it.fixture.Releases;
 import io.outboxcdc.it.fixture.ReservedPorts;
+import io.outboxcdc.it.fixture.TestHome;
+import io.outboxcdc.stack.StackOptions;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,14 +16,16 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 /** The real registry, in memory, behind a gateway that a test can take down without losing the schemas. */
-final class ApicurioRegistry implements AutoCloseable {
+public final class ApicurioRegistry implements AutoCloseable {
 
     private static final String VERSION = "2.3.1.Final";
     private static final String API = "/apis/registry/v2";
@@ -33,7 +37,7 @@ final class ApicurioRegistry implements AutoCloseable {
     private final Process process;
     private HttpServer gateway;
 
-    ApicurioRegistry(Path folder) throws IOException, InterruptedException {
+    public ApicurioRegistry(Path folder) throws IOException, InterruptedException {
         String app = Releases.fetch(
                 "apicurio-registry-" + VERSION,
                 "unpack",
@@ -54,11 +58,23 @@ final class ApicurioRegistry implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
     }
 
-    String url() {
+    /** The options of a stack whose worker has the registry's converter. */
+    public static StackOptions withConverter(Path home) throws Exception {
+        Path plugins = Files.createDirectory(home.resolve("plugins"));
+        Files.createSymbolicLink(plugins.resolve("apicurio"), AvroClient.plugin());
+        Map<String, String> worker = Map.of(
+                "plugin.discovery",
+                "hybrid_warn",
+                "plugin.path",
+                TestHome.path().resolve("dev/local-stack/target/runtime/plugins") + "," + plugins);
+        return TestHome.options().withWorkerSettings(worker);
+    }
+
+    public String url() {
         return "http://127.0.0.1:" + gatewayPort + API;
     }
 
-    void awaitReady() {
+    public void awaitReady() {
         await().atMost(Duration.ofMinutes(2))
                 .ignoreExceptions()
                 .until(() -> call("GET", "/admin/rules", "").isArray());
@@ -76,11 +92,11 @@ final class ApicurioRegistry implements AutoCloseable {
         return new ObjectMapper().readTree(response.body());
     }
 
-    void refuseConnections() {
+    public void refuseConnections() {
         gateway.stop(0);
     }
 
-    void resume() throws IOException {
+    public void resume() throws IOException {
         gateway = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), gatewayPort), 0);
         gateway.createContext("/", this::forward);
         gateway.start();

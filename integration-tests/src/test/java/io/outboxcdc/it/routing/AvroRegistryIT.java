@@ -6,7 +6,6 @@ import io.outboxcdc.it.fixture.ConvertedOutbox;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.StackReset;
-import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.stack.OutboxPipeline;
@@ -57,14 +56,7 @@ class AvroRegistryIT {
     @BeforeAll
     static void start() throws Exception {
         registry = new ApicurioRegistry(home);
-        Path plugins = Files.createDirectory(home.resolve("plugins"));
-        Files.createSymbolicLink(plugins.resolve("apicurio"), AvroClient.plugin());
-        Map<String, String> worker = Map.of(
-                "plugin.discovery",
-                "hybrid_warn",
-                "plugin.path",
-                TestHome.path().resolve("dev/local-stack/target/runtime/plugins") + "," + plugins);
-        pipeline = TestStacks.startWithoutConnector(TestHome.options().withWorkerSettings(worker));
+        pipeline = TestStacks.startWithoutConnector(ApicurioRegistry.withConverter(home));
         topics = new Topics(pipeline.stack().bootstrapServers());
         registry.awaitReady();
         registry.call("POST", "/admin/rules", documented("sh").replaceFirst("(?s).*-d '(.*)'.*", "$1"));

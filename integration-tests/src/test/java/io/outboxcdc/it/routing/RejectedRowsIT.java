@@ -68,7 +68,7 @@ class RejectedRowsIT extends OnSharedPipeline {
                 ourConnector
                         ? connector
                         : connector
-                                .with("connector.class", "io.debezium.connector.postgresql.PostgresConnector")
+                                .withDebeziumsClass()
                                 .with("converters", "dropped")
                                 .with("dropped.type", "io.outboxcdc.router.DroppedTypeConverter"),
                 "Order",

@@ -1,46 +1,21 @@
 package io.outboxcdc.admin.check;
 
-import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.admin.check.Facts.Connector;
 import io.outboxcdc.admin.model.Pipeline;
 
 /** The connector's heartbeat, its deployed version, and conflicts with other connectors. */
 final class ConnectorChecks {
 
-    private static final String MESSAGE = "pg_logical_emit_message";
-
     private ConnectorChecks() {}
 
     static void run(Pipeline pipeline, Facts facts, Findings out) {
-        heartbeat(pipeline, facts, out);
+        HeartbeatChecks.run(pipeline, facts, out);
         for (Connector connector : facts.connectors()) {
             if (connector.name().equals(facts.name())) {
                 deployed(pipeline, connector, out);
             } else if (!connector.state().equals("STOPPED")) {
                 neighbour(pipeline, connector, out);
             }
-        }
-    }
-
-    private static void heartbeat(Pipeline pipeline, Facts facts, Findings out) {
-        String query = "heartbeat.action.query";
-        String effect = "an idle outbox retains the WAL of busy tables";
-        boolean published = facts.database()
-                .flatMap(Catalog::publication)
-                .flatMap(Catalog.Publication::tables)
-                .map(tables -> tables.stream().anyMatch(pipeline::heartbeatMentions))
-                .orElse(true);
-        if (pipeline.settings().text(query).isEmpty()) {
-            out.warn(query, "no " + query + ": " + effect, SettingChecks.COPY);
-        } else if (!pipeline.sendsHeartbeats()
-                && pipeline.chain().heartbeatFilter().isEmpty()) {
-            out.warn("heartbeat.interval.ms", "no heartbeat.interval.ms: " + effect, SettingChecks.COPY);
-        } else if (!published && !pipeline.heartbeatMentions(MESSAGE)) {
-            out.warn(query, query + " writes to no table of the slot's publication: " + effect, SettingChecks.COPY);
-        }
-        String initial = "database.initial.statements";
-        if (!pipeline.settings().keyword(initial, "").contains(MESSAGE)) {
-            out.warn(initial, "no message in " + initial + ": after a restart " + effect, SettingChecks.COPY);
         }
     }
 

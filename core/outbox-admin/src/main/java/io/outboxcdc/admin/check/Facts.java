@@ -17,14 +17,31 @@ import java.util.function.Predicate;
  */
 public record Facts(String name, List<Connector> connectors, Optional<Catalog> database, Optional<KafkaCluster> kafka) {
 
-    /** A deployed connector. The plugin's {@code version} is empty text before Connect 4.1. */
+    /**
+     * A deployed connector.
+     *
+     * @param version of the plugin; empty text before Connect 4.1
+     * @param lacksKeepalives whether its offset is from an {@code OutboxConnector} that still needs a heartbeat query
+     */
     public record Connector(
             String name,
             String state,
             String version,
             Pipeline pipeline,
             Optional<Boolean> deliveryGuard,
-            Set<String> safeguardsOff) {
+            Set<String> safeguardsOff,
+            boolean lacksKeepalives) {
+
+        /** A connector whose offset shows no need for a heartbeat query. */
+        public Connector(
+                String name,
+                String state,
+                String version,
+                Pipeline pipeline,
+                Optional<Boolean> deliveryGuard,
+                Set<String> safeguardsOff) {
+            this(name, state, version, pipeline, deliveryGuard, safeguardsOff, false);
+        }
 
         /** A connector whose offset lists no safeguard as off. */
         public Connector(

@@ -99,8 +99,7 @@ class SettingChecksTest {
 
     @ParameterizedTest
     @CsvSource({
-        "heartbeat.action.query",
-        "database.initial.statements",
+        "heartbeat.interval.ms",
         "message.prefix.include.list",
         "publication.autocreate.mode",
         "event.converting.failure.handling.mode",

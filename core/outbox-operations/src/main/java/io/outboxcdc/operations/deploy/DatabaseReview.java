@@ -4,6 +4,7 @@ import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.catalog.ReplicationSlot;
+import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
@@ -39,10 +40,12 @@ final class DatabaseReview {
     }
 
     /** Empty when the database cannot be read, which adds a finding. */
-    Optional<Catalog> catalog(List<Finding> findings) {
+    Optional<Catalog> catalog(List<Facts.Connector> connectors, List<Finding> findings) {
         try (Connection connection = database.connect()) {
             Catalog catalog = new CatalogReader(connection).read(Pipeline.of(settings));
             findings.addAll(RowSecurityReview.findings(connection, catalog));
+            NeighbourReview.finding(connection, Pipeline.of(settings), connectors)
+                    .ifPresent(findings::add);
             connection.setAutoCommit(false);
             for (CatalogTable table : catalog.tables()) {
                 Sql.execute(connection, "SET LOCAL statement_timeout = '5s'");

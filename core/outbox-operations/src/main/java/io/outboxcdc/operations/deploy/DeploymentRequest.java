@@ -41,7 +41,7 @@ public record DeploymentRequest(
         return new Facts(
                 name,
                 connectors,
-                database.flatMap(address -> new DatabaseReview(address, config).catalog(findings)),
+                database.flatMap(address -> new DatabaseReview(address, config).catalog(connectors, findings)),
                 kafka.isPresent()
                         ? KafkaReview.read(kafka.get(), Pipeline.of(config), findings)
                                 .map(cluster -> cluster.withWorkers(exactlyOnceWorkers))

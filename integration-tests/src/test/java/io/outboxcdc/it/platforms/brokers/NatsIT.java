@@ -1,5 +1,6 @@
 package io.outboxcdc.it.platforms.brokers;
 
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.LoggedProcess;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import org.junit.jupiter.api.Tag;
@@ -34,7 +35,9 @@ class NatsIT extends BrokerContract {
     @Test
     void debeziumsConnectorClassDeliversAndKeepsTheSameRows() throws Exception {
         pipeline.configure(text -> text.replace(
-                "io.outboxcdc.router.OutboxConnector", "io.debezium.connector.postgresql.PostgresConnector"));
+                        "io.outboxcdc.router.OutboxConnector", "io.debezium.connector.postgresql.PostgresConnector")
+                + "\ndebezium.source.heartbeat.action.query="
+                + ConnectorVariant.HEARTBEAT_QUERY.get("heartbeat.action.query"));
 
         deliversAnyRow();
     }

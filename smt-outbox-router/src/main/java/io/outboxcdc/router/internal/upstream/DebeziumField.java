@@ -2,7 +2,7 @@ package io.outboxcdc.router.internal.upstream;
 
 import java.util.List;
 
-/** The private fields of Debezium and its JDBC driver. Only those of the binlog guard affect delivery; the others save time. */
+/** The private fields of Debezium and its JDBC driver. Only those of the binlog guard affect delivery; the others save time or WAL. */
 public enum DebeziumField implements PrivateField {
     // Batches are limited by the size of their rows, which is cheaper and closer to what Kafka receives.
     EVENT_DISPATCHER("io.debezium.pipeline.ChangeEventSourceCoordinator", "eventDispatcher"),
@@ -21,15 +21,16 @@ public enum DebeziumField implements PrivateField {
     QUEUE_HAS_BATCH("io.debezium.connector.base.ChangeEventQueue", "isFull"),
     QUEUE_BATCH_SIZE("io.debezium.connector.base.ChangeEventQueue", "maxBatchSize"),
 
-    // The reader waits on its socket instead of sleeping, and is disconnected when PostgreSQL shuts down.
+    // The reader waits on its socket instead of sleeping.
     // Debezium 3.2 has no getter for the streaming source.
     STREAMING_SOURCE("io.debezium.pipeline.ChangeEventSourceCoordinator", "streamingSource"),
-    REPLICATION_CONNECTION(
-            "io.debezium.connector.postgresql.PostgresStreamingChangeEventSource", "replicationConnection"),
     IDLE_PAUSE("io.debezium.connector.postgresql.PostgresStreamingChangeEventSource", "pauseNoMessage"),
     PG_STREAM("org.postgresql.core.QueryExecutorBase", "pgStream"),
     PG_INPUT("org.postgresql.core.PGStream", "pgInput"),
     PG_NEXT_PROBE("org.postgresql.core.PGStream", "nextStreamAvailableCheckTime"),
+
+    // Debezium's stream does not report the position of keepalives.
+    DRIVER_STREAM("io.debezium.connector.postgresql.connection.PostgresReplicationConnection$1", "val$stream"),
 
     // The binlog guard watches the client's reconnects, and closes the queue after a failure. It needs Debezium 3.3.
     BINLOG_CLIENT("io.debezium.connector.binlog.BinlogStreamingChangeEventSource", "client"),

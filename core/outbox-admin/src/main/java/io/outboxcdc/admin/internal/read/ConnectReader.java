@@ -14,6 +14,7 @@ import io.outboxcdc.admin.internal.state.WorkerSettings;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.sql.internal.task.GapRule;
 import io.outboxcdc.sql.internal.task.ListPosition;
+import io.outboxcdc.sql.internal.task.QuietLabels;
 import io.outboxcdc.sql.internal.task.Safeguard;
 
 import java.time.Duration;
@@ -186,7 +187,10 @@ public final class ConnectReader {
                 : Optional.empty();
         return new StoredOffset(
                 lsn(json, "lsn_commit"),
-                lsn(json, "lsn_proc"),
+                lsn(json, "lsn_proc")
+                        .or(() -> lsn(json, QuietLabels.SINCE)
+                                .filter(since ->
+                                        json.path(QuietLabels.AFTER_MESSAGE).asBoolean())),
                 lsn(json, "lsn"),
                 time,
                 Optional.of(json.path("outbox_timeline").asInt()).filter(timeline -> timeline > 0),
@@ -198,7 +202,9 @@ public final class ConnectReader {
                         flag(json, "exactly_once"),
                         Optional.of(json.path("offset_flush_interval_ms").asLong())
                                 .filter(millis -> millis > 0)
-                                .map(Duration::ofMillis)),
+                                .map(Duration::ofMillis),
+                        json.has("delivery_guard")
+                                && !json.path(QuietLabels.SUPPORTED).asBoolean()),
                 safeguardsOff(json),
                 Optional.of(new RecoveryProgress(
                                 json.path(ListPosition.PUBLISHED).asLong(),

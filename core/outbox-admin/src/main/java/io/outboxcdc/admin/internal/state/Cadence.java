@@ -47,7 +47,7 @@ public record Cadence(Duration heartbeat, Duration offsetFlush) {
         return heartbeat.plus(offsetFlush);
     }
 
-    /** The greatest age of the slot's position. A heartbeat carries the position that the previous heartbeat's query wrote. */
+    /** The greatest age of the slot's position. With a query, a heartbeat carries the position that the previous one wrote. */
     public Duration confirmationDelay() {
         return confirmationInterval().plus(heartbeat);
     }

@@ -72,7 +72,8 @@ public record ConnectorFacts(
                 storedOffset().stream()
                         .flatMap(stored -> stored.safeguardsOff().stream())
                         .map(Safeguard::name)
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet()),
+                lacksKeepalives());
     }
 
     /** Whether the connector and at least one task are RUNNING. */
@@ -83,12 +84,29 @@ public record ConnectorFacts(
 
     /** Whether it confirms WAL only when an event is written. */
     public boolean lacksHeartbeats() {
-        return lacksHeartbeats(pipeline());
+        return lacksHeartbeats(pipeline(), followsKeepalives());
     }
 
+    /** Assumes a current plugin. */
     public static boolean lacksHeartbeats(Pipeline pipeline) {
+        return lacksHeartbeats(pipeline, pipeline.usesOutboxConnector());
+    }
+
+    private static boolean lacksHeartbeats(Pipeline pipeline, boolean followsKeepalives) {
         return !pipeline.sendsHeartbeats()
-                || pipeline.settings().text("heartbeat.action.query").isEmpty();
+                || (!followsKeepalives
+                        && pipeline.settings().text("heartbeat.action.query").isEmpty());
+    }
+
+    /** Whether its heartbeats confirm WAL without any message in the slot. */
+    public boolean followsKeepalives() {
+        return pipeline().usesOutboxConnector() && !lacksKeepalives();
+    }
+
+    private boolean lacksKeepalives() {
+        return storedOffset()
+                .filter(stored -> stored.worker().lacksKeepalives())
+                .isPresent();
     }
 
     public Optional<Divergence> divergence() {

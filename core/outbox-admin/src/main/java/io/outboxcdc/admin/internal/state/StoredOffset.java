@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /**
  * The position that a Debezium PostgreSQL connector has stored with Connect.
  *
- * @param committed the last transaction that was sent completely ({@code lsn_commit}); empty before the first
+ * @param committed the end of the last transaction that was sent completely, or a later keepalive ({@code lsn_commit}); empty before the first
  * @param processed the last change that was sent completely ({@code lsn_proc})
  * @param latest the last change that was sent ({@code lsn})
  * @param time when the transaction of that change was committed ({@code ts_usec})

@@ -3,8 +3,17 @@ package io.outboxcdc.admin.internal.state;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The worker's settings, as the task recorded them in its offset. Debezium's class and older plugins record none. */
-public record WorkerSettings(Optional<Boolean> exactlyOnce, Optional<Duration> offsetFlushInterval) {
+/**
+ * The worker's settings, as the task recorded them in its offset. Debezium's class and older plugins record none.
+ *
+ * @param lacksKeepalives whether the offset is from a version of {@code OutboxConnector} that needs a heartbeat query
+ */
+public record WorkerSettings(
+        Optional<Boolean> exactlyOnce, Optional<Duration> offsetFlushInterval, boolean lacksKeepalives) {
 
     public static final WorkerSettings UNKNOWN = new WorkerSettings(Optional.empty(), Optional.empty());
+
+    public WorkerSettings(Optional<Boolean> exactlyOnce, Optional<Duration> offsetFlushInterval) {
+        this(exactlyOnce, offsetFlushInterval, false);
+    }
 }

@@ -2,9 +2,12 @@ package io.outboxcdc.health.internal.state;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Facts;
+import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.StoredOffset;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -37,12 +40,9 @@ class PreflightTest {
     @CsvSource({
         "errors.tolerance, all, rows that fail are dropped",
         "slot.drop.on.stop, true, [slot.drop.on.stop]",
-        "heartbeat.action.query, , no heartbeat.action.query",
-        "database.initial.statements, , [database.initial.statements]",
-        "database.initial.statements, SET lock_timeout = 1, [database.initial.statements]",
+        "heartbeat.interval.ms, , [heartbeat.interval.ms]",
         "publication.autocreate.mode, , publication.autocreate.mode=all_tables",
-        "publication.autocreate.mode, filtered, [publication.autocreate.mode]",
-        "heartbeat.action.query, UPDATE outbox_heartbeat SET at = now(), writes to no table of the slot's publication"
+        "publication.autocreate.mode, filtered, [publication.autocreate.mode]"
     })
     void unsafeConnectorSettingsAreExplained(String setting, String value, String finding) throws IOException {
         Map<String, String> config = shipped();
@@ -55,7 +55,7 @@ class PreflightTest {
         assertThat(findings(config)).singleElement().asString().contains("connector outbox: ", finding);
     }
 
-    /** What would break: the connector was renamed, and nobody sees any more when its offset does not fit. */
+    /** The monitor cannot check the offset of a connector that was renamed. */
     @Test
     void aSlotThatIsReadByAConnectorOfAnotherNameIsReported() {
         assertThat(Preflight.ofWatch(healthy().noConnector().build()))
@@ -67,13 +67,41 @@ class PreflightTest {
                 .isEmpty();
     }
 
-    @Test
-    void aHeartbeatTableThatIsPublishedMovesTheSlot() throws IOException {
+    @ParameterizedTest
+    @CsvSource({
+        "heartbeat.action.query, '', true",
+        "heartbeat.action.query, UPDATE outbox_heartbeat SET at = now(), true",
+        "heartbeat.action.query, UPDATE public.beat SET at = now(), false",
+        "database.initial.statements, '', true",
+        "database.initial.statements, SET lock_timeout = 1, true",
+        "database.initial.statements, SELECT pg_logical_emit_message(), false"
+    })
+    void onlyDebeziumsClassNeedsHeartbeatsThatWrite(String setting, String value, boolean warns) throws IOException {
         Map<String, String> config = shipped();
-        config.put("heartbeat.action.query", "UPDATE public.beat SET at = now()");
+        config.put(setting, value);
+        SampleBuilder server = healthy().published("outbox", "beat");
+        assertThat(findings(server, "3.7.0.Final", config)).isEmpty();
 
-        assertThat(findings(healthy().published("outbox", "beat"), "3.7.0.Final", config))
-                .isEmpty();
+        config.put("connector.class", "io.debezium.connector.postgresql.PostgresConnector");
+
+        assertThat(findings(server, "3.7.0.Final", config))
+                .filteredOn(finding -> finding.contains("[" + setting + "]"))
+                .hasSize(warns ? 1 : 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"exactly_once, true", "outbox_keepalives, false"})
+    void anOlderPluginStillNeedsTheQuery(String label, boolean needed) throws IOException {
+        StoredOffset offset =
+                ConnectReader.offset(new ObjectMapper().valueToTree(Map.of("delivery_guard", true, label, true)));
+        ConnectorFacts connector =
+                new ConnectorFacts("outbox", "", "RUNNING", List.of(), shipped(), Reading.known(Optional.of(offset)));
+        Facts facts = new Facts("outbox", List.of(connector.forChecks()), Optional.empty(), Optional.empty());
+
+        assertThat(connector.lacksHeartbeats()).isEqualTo(needed);
+        assertThat(Checks.run(connector.pipeline(), facts))
+                .filteredOn(finding -> finding.code().equals("heartbeat.action.query"))
+                .hasSize(needed ? 1 : 0);
     }
 
     @Test

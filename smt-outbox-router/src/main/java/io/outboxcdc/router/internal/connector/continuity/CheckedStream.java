@@ -2,8 +2,11 @@ package io.outboxcdc.router.internal.connector.continuity;
 
 import io.outboxcdc.router.internal.connector.acks.AcksLabel;
 import io.outboxcdc.router.internal.connector.offset.LabelledOffset;
+import io.outboxcdc.router.internal.connector.offset.QuietOffsets;
+import io.outboxcdc.router.internal.connector.offset.QuietRange;
 import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
+import io.outboxcdc.sql.internal.task.QuietLabels;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -13,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -23,10 +27,12 @@ import java.util.function.Supplier;
 final class CheckedStream {
 
     private final StreamSettings settings;
-    private final ServerSnapshot server;
+    private final SlotAttachment attachment;
+    private final QuietOffsets quiet;
     private final ReceiptWriter receipts;
     private final Map<String, Object> labels;
-    private final Supplier<Map<String, ?>> currentLabels = this::withAcks;
+    private final Supplier<Map<String, ?>> currentLabels = this::currentLabels;
+    private final AtomicLong batches = new AtomicLong();
     private volatile long start;
     private volatile long confirmed;
     private volatile Map<String, ?> lastStored = Map.of();
@@ -38,9 +44,11 @@ final class CheckedStream {
             ServerSnapshot server,
             ReceiptWriter receipts,
             Map<String, Object> labels,
-            long start) {
+            long start,
+            QuietOffsets quiet) {
         this.settings = settings;
-        this.server = server;
+        this.attachment = new SlotAttachment(settings, server);
+        this.quiet = quiet;
         this.receipts = receipts;
         this.labels = labels;
         this.start = start;
@@ -50,20 +58,20 @@ final class CheckedStream {
         if (verified || records.isEmpty()) {
             return;
         }
-        boolean streams = records.stream()
-                .map(SourceRecord::sourceOffset)
-                .filter(Objects::nonNull)
-                .anyMatch(SourceOffset::isOfStream);
+        SlotAttachment.State state = attachment.state();
+        boolean streams = state != SlotAttachment.State.CONNECTING
+                && records.stream()
+                        .map(SourceRecord::sourceOffset)
+                        .filter(Objects::nonNull)
+                        .anyMatch(offset -> !SourceOffset.isOfSnapshotRow(offset));
         if (!streams && start != 0) {
             return;
         }
         try (Session session = Session.plain(settings)) {
-            ServerReader reader = new ServerReader(session);
-            ServerSnapshot.Slot slot = reader.slot(settings.slot()).orElse(null);
+            ServerSnapshot.Slot slot = attachment.sample(session).orElse(null);
             if (slot == null
-                    || !reader.startedAt().equals(server.startedAt())
                     || (start != 0 && slot.confirmed() > start && !settings.slotMayLead())
-                    || (streams && !slot.active() && !reader.hasWalSenderSince(server.nowMicros()))) {
+                    || state == SlotAttachment.State.ELSEWHERE) {
                 throw new RetriableException(TaskCode.SERVER_CHANGED.message(
                         "The server or slot " + settings.slot() + " changed while the task connected."));
             }
@@ -77,6 +85,18 @@ final class CheckedStream {
         }
     }
 
+    SlotAttachment attachment() {
+        return attachment;
+    }
+
+    /** Moves offsets past WAL without events. Only a verified server's keepalives count. */
+    List<SourceRecord> advanced(List<SourceRecord> records) {
+        if (verified && !records.isEmpty()) {
+            batches.incrementAndGet();
+        }
+        return quiet.advanced(records, start, verified ? attachment.quiet() : QuietRange.NONE, attachment.restart());
+    }
+
     boolean isStreaming() throws SQLException {
         try (Session session = Session.plain(settings)) {
             return new ServerReader(session).isStreaming(settings.slot());
@@ -87,13 +107,13 @@ final class CheckedStream {
         return new LabelledOffset(offset, currentLabels, start);
     }
 
-    private Map<String, ?> withAcks() {
-        String acks = receipts.acksLabel();
-        if (acks.isEmpty()) {
-            return labels;
-        }
+    private Map<String, ?> currentLabels() {
         Map<String, Object> all = new HashMap<>(labels);
-        all.put(AcksLabel.NAME, acks);
+        all.put(QuietLabels.BATCHES, batches.get());
+        String acks = receipts.acksLabel();
+        if (!acks.isEmpty()) {
+            all.put(AcksLabel.NAME, acks);
+        }
         return all;
     }
 

@@ -124,9 +124,7 @@ record Continuity(
         // If the offset is inside a transaction, its commit may have followed the timeline switch, and so be missing on
         // this server.
         boolean mayBeAbandoned = fork.isPresent() && offset.kind() == Kind.IN_TRANSACTION;
-        boolean matches = (offset.kind() == Kind.START || contents.isEmpty())
-                ? !skipped.hasLaterCommit()
-                : skipped.endsAtOffset();
+        boolean matches = matches(skipped, offset, slot, fork.isPresent());
         if (shared == offset.commit()
                 && ((matches && !mayBeAbandoned) || skipped.precedesOffsetTransaction(server.end()))) {
             return new Resume(shared);
@@ -146,6 +144,20 @@ record Continuity(
                 "does not contain the stored offset " + text(offset.commit())
                         + ", as after a restore, and nothing shows that the events before its position " + text(slot)
                         + " were delivered");
+    }
+
+    /** Whether the slot's contents up to the offset are what the task read before it stored that offset. */
+    private boolean matches(SkippedRange skipped, StoredPosition offset, long slot, boolean forked) {
+        if (offset.kind() == Kind.START || contents.isEmpty()) {
+            return !skipped.hasLaterCommit();
+        }
+        if (offset.quiet().isEmpty()) {
+            return skipped.endsAtOffset();
+        }
+        // The task has not chosen the position of a promoted standby's copy, or of a slot that its driver confirms.
+        StoredPosition.Quiet quiet = offset.quiet().get();
+        boolean sameSlot = forked || new OffsetLabels(stored).slotMayLead() || quiet.explains(slot);
+        return sameSlot && skipped.endsQuietly(quiet);
     }
 
     private Decision slotAhead(GapRule rule) {

@@ -9,6 +9,7 @@ import io.outboxcdc.router.internal.connector.continuity.Decision.Resume;
 import io.outboxcdc.router.internal.connector.continuity.Decision.StartAt;
 import io.outboxcdc.router.internal.connector.continuity.Decision.TrustSlot;
 import io.outboxcdc.router.internal.connector.offset.LsnTally;
+import io.outboxcdc.router.internal.connector.offset.QuietOffsets;
 import io.outboxcdc.router.internal.connector.offset.ResumePoint;
 import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
@@ -94,7 +95,9 @@ public final class ContinuityGuard {
         long position = 0;
         long time = check.server().nowMicros();
         Optional<Abandoned> abandoned = Optional.empty();
+        Optional<StoredPosition> resumed = Optional.empty();
         if (check.decision() instanceof Resume resume) {
+            resumed = StoredPosition.of(check.stored()).filter(offset -> offset.commit() == resume.position());
             position = resume.position();
             time = StoredPosition.of(stored).orElseThrow().commitMicros();
         } else if (check.decision() instanceof TrustSlot trust) {
@@ -117,7 +120,8 @@ public final class ContinuityGuard {
                 Optional.ofNullable(config.getString("topic.heartbeat.name"))
                         .filter(name -> !name.isBlank())
                         .orElse(config.getString("topic.heartbeat.prefix", "__debezium-heartbeat") + "."));
-        stream = Optional.of(new CheckedStream(settings, check.server(), receipts, labels, position));
+        stream = Optional.of(
+                new CheckedStream(settings, check.server(), receipts, labels, position, new QuietOffsets(resumed)));
         boolean unfinished = SourceOffset.isOfUnfinishedSnapshot(stored) && !snapshotTaken();
         boolean snapshot = unfinished || snapshotter.shouldSnapshotData(!stored.isEmpty(), false);
         // Only an existing slot can overlap the snapshot. At position 0, Debezium creates the slot, which then begins
@@ -129,8 +133,13 @@ public final class ContinuityGuard {
         }
         tally = new LsnTally();
         resumePoint = !snapshot && check.decision() instanceof Resume ? ResumePoint.of(stored) : Optional.empty();
+        // Debezium derives source.sequence from the last commit, which a keepalive must not change for a duplicate. It
+        // also advances the slot to there if told to, which fails for a position before the slot.
+        long lastCommit = resumed.filter(offset -> !parsed.slotSeekToKnownOffsetOnStart())
+                .map(StoredPosition::lastMessageEnd)
+                .orElse(position);
         return new Start(
-                snapshot || position == 0 ? stored : SourceOffset.startingAt(stored, position, time),
+                snapshot || position == 0 ? stored : SourceOffset.startingAt(stored, position, lastCommit, time),
                 !(check.decision() instanceof TrustSlot),
                 check.stored(),
                 position,
@@ -140,6 +149,11 @@ public final class ContinuityGuard {
                                         > StoredPosition.of(stored)
                                                 .map(StoredPosition::commit)
                                                 .orElse(0L)));
+    }
+
+    /** For the replication connection of the last start; empty if Debezium has not called the check. */
+    public Optional<SlotAttachment> attachment() {
+        return stream.map(CheckedStream::attachment);
     }
 
     /** Whether the last start found a registered slot for which it cannot keep a receipt. */
@@ -185,7 +199,9 @@ public final class ContinuityGuard {
         List<SourceRecord> records = tally.completed(polled);
         List<SourceRecord> following =
                 resumePoint.map(point -> point.undelivered(records)).orElse(records);
-        return overlap.map(snapshot -> snapshot.unpublished(following)).orElse(following);
+        return stream.get()
+                .advanced(
+                        overlap.map(snapshot -> snapshot.unpublished(following)).orElse(following));
     }
 
     public Map<String, ?> labelled(Map<String, ?> offset) {

@@ -19,7 +19,8 @@ record ServerReader(Session session) {
 
     private static final String SLOT = """
             SELECT confirmed_flush_lsn - '0/0', active,
-                j ->> 'wal_status' = 'lost' OR j ->> 'invalidation_reason' IS NOT NULL OR j ->> 'conflicting' = 'true'
+                j ->> 'wal_status' = 'lost' OR j ->> 'invalidation_reason' IS NOT NULL OR j ->> 'conflicting' = 'true',
+                restart_lsn - '0/0'
             FROM pg_replication_slots s, to_jsonb(s) j WHERE slot_name = ? AND database = current_database()""";
 
     /** Needs a replication session. */
@@ -45,7 +46,9 @@ record ServerReader(Session session) {
     }
 
     Optional<Slot> slot(String name) throws SQLException {
-        return session.list(SLOT, row -> new Slot(row.getLong(1), row.getBoolean(3), row.getBoolean(2)), name).stream()
+        return session
+                .list(SLOT, row -> new Slot(row.getLong(1), row.getBoolean(3), row.getBoolean(2), row.getLong(4)), name)
+                .stream()
                 .findFirst();
     }
 

@@ -28,5 +28,5 @@ record ServerSnapshot(
         boolean recordable) {
 
     /** {@code confirmed} is 0 while the slot is being created. */
-    record Slot(long confirmed, boolean lost, boolean active) {}
+    record Slot(long confirmed, boolean lost, boolean active, long restart) {}
 }

@@ -21,22 +21,26 @@ public record Session(Connection jdbc) implements AutoCloseable {
     private static final Pattern TRANSIENT = Pattern.compile("(08|40|53|57)...|55P03");
 
     public static Session plain(StreamSettings settings) throws SQLException {
-        return open(settings.jdbc().edit());
+        return open(settings.jdbc().edit(), NAME);
     }
 
     /** Opens a session that accepts replication commands as well as SQL. */
     static Session replication(StreamSettings settings) throws SQLException {
-        return open(settings.jdbc().edit().with("replication", "database").with("preferQueryMode", "simple"));
+        return open(settings.jdbc().edit().with("replication", "database").with("preferQueryMode", "simple"), NAME);
     }
 
     /** Opens a session that times out within the five seconds that Connect allows a task for stopping. */
     static Session impatient(StreamSettings settings) throws SQLException {
-        return open(settings.jdbc().edit().with("loginTimeout", 3).with("socketTimeout", 3));
+        return impatient(settings, NAME);
     }
 
-    private static Session open(Configuration.Builder settings) throws SQLException {
-        // Skip database.initial.statements, which write to the WAL.
-        return new Session(new PostgresConnection(JdbcConfiguration.adapt(settings.build()), NAME).connection(false));
+    static Session impatient(StreamSettings settings, String name) throws SQLException {
+        return open(settings.jdbc().edit().with("loginTimeout", 3).with("socketTimeout", 3), name);
+    }
+
+    private static Session open(Configuration.Builder settings, String name) throws SQLException {
+        // Skip database.initial.statements, which may write to the WAL.
+        return new Session(new PostgresConnection(JdbcConfiguration.adapt(settings.build()), name).connection(false));
     }
 
     public <T> List<T> list(String sql, RowMapper<T> mapper, Object... parameters) throws SQLException {

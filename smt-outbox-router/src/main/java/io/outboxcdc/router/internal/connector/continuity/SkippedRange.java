@@ -16,7 +16,9 @@ final class SkippedRange {
 
     private final SlotOutline contents;
     private final StoredPosition offset;
+    private final long from;
     private long reached;
+    private boolean endsInCommit;
     private long firstCommit;
     private long lastCommit;
     private long latestCommit;
@@ -25,14 +27,17 @@ final class SkippedRange {
     SkippedRange(SlotOutline contents, StoredPosition offset, long from, long to) throws SQLException {
         this.contents = contents;
         this.offset = offset;
+        this.from = from;
         reached = from;
         while (reached < to) {
             Mark mark = contents.next(to).orElse(null);
             if (mark instanceof Begin begin && begin.commitStart() < to) {
+                endsInCommit = true;
                 lastCommit = begin.commitMicros();
                 firstCommit = firstCommit == 0 ? lastCommit : firstCommit;
                 latestCommit = Math.max(latestCommit, lastCommit);
             } else if (mark instanceof End end && end.position() <= to) {
+                endsInCommit = false;
                 reached = end.position();
             } else {
                 following = Optional.ofNullable(mark);
@@ -47,6 +52,15 @@ final class SkippedRange {
      */
     boolean endsAtOffset() {
         return reached == offset.commit() && lastCommit <= offset.commitMicros();
+    }
+
+    /** Like {@link #endsAtOffset}, for a keepalive's offset: the range must have nothing after the last message that was read. */
+    boolean endsQuietly(StoredPosition.Quiet quiet) {
+        long expected = Math.max(from, quiet.since());
+        return !endsInCommit
+                && (quiet.afterMessage()
+                        ? reached == expected && lastCommit <= offset.commitMicros()
+                        : reached <= expected && !hasLaterCommit());
     }
 
     /** Whether the range has a transaction that is newer than the offset, and so cannot have been delivered. */

@@ -172,6 +172,11 @@ public final class DeliveryGuard {
         return sent;
     }
 
+    /** How many writes Kafka has answered. For any thread. */
+    public long answeredWrites() {
+        return pending.answered();
+    }
+
     public TopicCatalog topics() {
         return catalog;
     }

@@ -28,6 +28,12 @@ final class PendingWrites {
         return counter;
     }
 
+    long answered() {
+        return counters.values().stream()
+                .mapToLong(counter -> counter.finished.get())
+                .sum();
+    }
+
     Set<String> topics() {
         return Set.copyOf(counters.keySet());
     }

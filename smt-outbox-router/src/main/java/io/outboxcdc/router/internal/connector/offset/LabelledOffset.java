@@ -1,5 +1,7 @@
 package io.outboxcdc.router.internal.connector.offset;
 
+import io.outboxcdc.sql.internal.task.QuietLabels;
+
 import java.util.AbstractMap;
 import java.util.Collections;
 import java.util.HashMap;
@@ -29,7 +31,9 @@ public final class LabelledOffset extends AbstractMap<String, Object> {
         if (!all.containsKey(SourceOffset.PROCESSED)) {
             // Before the first message, Debezium sets this LSN to the end of the WAL. The stock connector would resume
             // there and skip events.
-            all.put(SourceOffset.LSN, start);
+            all.put(
+                    SourceOffset.LSN,
+                    all.containsKey(QuietLabels.SINCE) ? SourceOffset.number(all, SourceOffset.COMMIT) : start);
         }
         return Collections.unmodifiableMap(all).entrySet();
     }

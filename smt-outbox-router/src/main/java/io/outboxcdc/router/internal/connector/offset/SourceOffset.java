@@ -48,7 +48,19 @@ public final class SourceOffset {
 
     /** Whether the offset names a message of the stream, and not a start or a snapshot. */
     public static boolean isOfStream(Map<String, ?> offset) {
-        return offset.get(PROCESSED) != null && !offset.containsKey(SNAPSHOT);
+        return offset.get(PROCESSED) != null && !isOfSnapshotRow(offset);
+    }
+
+    public static boolean isOfSnapshotRow(Map<String, ?> offset) {
+        return offset.containsKey(SNAPSHOT);
+    }
+
+    /** Whether the offset is a stream's start, or follows a commit or a message outside a transaction. */
+    static boolean isBetweenTransactions(Map<String, ?> offset) {
+        return !isOfSnapshotRow(offset)
+                && (offset.get(PROCESSED) == null
+                        || number(offset, TRANSACTION) == 0
+                        || "COMMIT".equals(offset.get(TYPE)));
     }
 
     /** Whether an initial snapshot has to be repeated. Debezium does not repeat one that a signal asked for. */
@@ -59,11 +71,16 @@ public final class SourceOffset {
 
     /** Makes Debezium read from the position without searching. Keeps the state of an incremental snapshot. */
     public static Map<String, ?> startingAt(Map<String, ?> stored, long position, long commitMicros) {
+        return startingAt(stored, position, position, commitMicros);
+    }
+
+    /** For a position in the {@link QuietRange} that follows {@code lastCommit}. */
+    public static Map<String, ?> startingAt(Map<String, ?> stored, long position, long lastCommit, long commitMicros) {
         Map<String, Object> offset = new HashMap<>(stored);
         offset.keySet().removeAll(List.of(PROCESSED, ROWS, TYPE, SNAPSHOT));
         offset.keySet().removeAll(SNAPSHOT_ENDS);
         offset.put(LSN, position);
-        offset.put(COMMIT, position);
+        offset.put(COMMIT, lastCommit);
         offset.put(COMMIT_TIME, commitMicros);
         return offset;
     }

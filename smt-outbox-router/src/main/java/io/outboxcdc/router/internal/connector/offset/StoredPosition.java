@@ -1,5 +1,7 @@
 package io.outboxcdc.router.internal.connector.offset;
 
+import io.outboxcdc.sql.internal.task.QuietLabels;
+
 import java.util.Map;
 import java.util.Optional;
 
@@ -10,13 +12,24 @@ import java.util.Optional;
  * @param farthest the highest LSN in the offset
  * @param transaction the id of the last transaction that was read; 0 if unknown
  * @param commitMicros that transaction's commit time, or the time of the start if none was read
+ * @param quiet present if {@code commit} is the position of a keepalive
  */
-public record StoredPosition(Kind kind, long commit, long farthest, long transaction, long commitMicros) {
+public record StoredPosition(
+        Kind kind, long commit, long farthest, long transaction, long commitMicros, Optional<Quiet> quiet) {
+
+    /** The values of {@link QuietLabels}. */
+    public record Quiet(long since, boolean afterMessage, long slotRestart, QuietPositions positions) {
+
+        /** Whether the slot that the task read can be at this position. Before the last message, the slot's contents decide. */
+        public boolean explains(long slot) {
+            return slot > since ? positions.includes(slot) : afterMessage || slot >= slotRestart;
+        }
+    }
 
     public enum Kind {
         /** Where a stream started, which need not be the end of a WAL message. */
         START,
-        /** After a commit, or after a message outside a transaction. */
+        /** After a commit, a keepalive, or a message outside a transaction. */
         BETWEEN_TRANSACTIONS,
         IN_TRANSACTION
     }
@@ -29,13 +42,25 @@ public record StoredPosition(Kind kind, long commit, long farthest, long transac
             return Optional.empty();
         }
         long time = SourceOffset.number(offset, SourceOffset.COMMIT_TIME);
+        Optional<Quiet> quiet = Optional.of(new Quiet(
+                        SourceOffset.number(offset, QuietLabels.SINCE),
+                        Boolean.TRUE.equals(offset.get(QuietLabels.AFTER_MESSAGE)),
+                        SourceOffset.number(offset, QuietLabels.SLOT_RESTART),
+                        QuietPositions.parse(String.valueOf(offset.get(QuietLabels.POSITIONS)))))
+                .filter(labels -> labels.since() != 0 && labels.since() < commit);
         if (!SourceOffset.isOfStream(offset)) {
-            return Optional.of(new StoredPosition(Kind.START, commit, commit, 0, time));
+            Kind kind = quiet.isPresent() ? Kind.BETWEEN_TRANSACTIONS : Kind.START;
+            return Optional.of(new StoredPosition(kind, commit, commit, 0, time, quiet));
         }
         long transaction = SourceOffset.number(offset, SourceOffset.TRANSACTION);
-        boolean open = transaction != 0 && !"COMMIT".equals(offset.get(SourceOffset.TYPE));
+        boolean open = !SourceOffset.isBetweenTransactions(offset);
         long farthest = Math.max(commit, SourceOffset.number(offset, SourceOffset.LSN));
         return Optional.of(new StoredPosition(
-                open ? Kind.IN_TRANSACTION : Kind.BETWEEN_TRANSACTIONS, commit, farthest, transaction, time));
+                open ? Kind.IN_TRANSACTION : Kind.BETWEEN_TRANSACTIONS, commit, farthest, transaction, time, quiet));
+    }
+
+    /** What {@link #commit} would be without keepalives. */
+    public long lastMessageEnd() {
+        return quiet.map(Quiet::since).orElse(commit);
     }
 }

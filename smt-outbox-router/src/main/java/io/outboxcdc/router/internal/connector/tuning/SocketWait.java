@@ -46,10 +46,8 @@ final class SocketWait implements DelayStrategy {
         this.sleep = sleep;
     }
 
-    static void install(Object streamingSource) throws ReflectiveOperationException {
-        SocketWait wait = new SocketWait(
-                (JdbcConnection) DebeziumField.REPLICATION_CONNECTION.of(streamingSource),
-                (DelayStrategy) DebeziumField.IDLE_PAUSE.of(streamingSource));
+    static void install(Object streamingSource, JdbcConnection replication) throws ReflectiveOperationException {
+        SocketWait wait = new SocketWait(replication, (DelayStrategy) DebeziumField.IDLE_PAUSE.of(streamingSource));
         DebeziumField.IDLE_PAUSE.set(streamingSource, wait);
     }
 

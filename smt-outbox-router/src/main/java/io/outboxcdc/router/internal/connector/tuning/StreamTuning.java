@@ -3,6 +3,7 @@ package io.outboxcdc.router.internal.connector.tuning;
 import io.debezium.config.CommonConnectorConfig;
 import io.debezium.config.Configuration;
 import io.debezium.connector.base.ChangeEventQueue;
+import io.debezium.jdbc.JdbcConnection;
 import io.debezium.pipeline.ChangeEventSourceCoordinator;
 import io.debezium.pipeline.DataChangeEvent;
 import io.debezium.pipeline.source.spi.EventMetadataProvider;
@@ -28,12 +29,18 @@ public final class StreamTuning {
     private final BacklogPacer pacer;
     private final QueuePoller poller;
     private final ChangeEventSourceCoordinator<?, ?> coordinator;
+    private final Optional<JdbcConnection> replication;
     private final HeapShare heap;
     private boolean readerTuned;
 
-    private StreamTuning(ChangeEventSourceCoordinator<?, ?> coordinator, Configuration config, HeapShare heap)
+    private StreamTuning(
+            ChangeEventSourceCoordinator<?, ?> coordinator,
+            Optional<JdbcConnection> replication,
+            Configuration config,
+            HeapShare heap)
             throws ReflectiveOperationException {
         this.coordinator = coordinator;
+        this.replication = replication;
         this.heap = heap;
         LongUnaryOperator weight = heap::weigh;
         Object dispatcher = DebeziumField.EVENT_DISPATCHER.of(coordinator);
@@ -54,10 +61,13 @@ public final class StreamTuning {
     }
 
     /** Empty, with a warning, if this Debezium version has other internals. */
-    public static Optional<StreamTuning> apply(ChangeEventSourceCoordinator<?, ?> coordinator, Configuration config) {
+    public static Optional<StreamTuning> apply(
+            ChangeEventSourceCoordinator<?, ?> coordinator,
+            Optional<JdbcConnection> replication,
+            Configuration config) {
         HeapShare heap = HeapShare.open(config.getLong(CommonConnectorConfig.MAX_QUEUE_SIZE_IN_BYTES));
         try {
-            return Optional.of(new StreamTuning(coordinator, config, heap));
+            return Optional.of(new StreamTuning(coordinator, replication, config, heap));
         } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
             heap.close();
             warn(e);
@@ -70,7 +80,7 @@ public final class StreamTuning {
         pacer.beforePoll();
         List<SourceRecord> records = poller.poll();
         pacer.polled(records);
-        if (!readerTuned) {
+        if (!readerTuned && replication.isPresent()) {
             tuneReader();
         }
         return records;
@@ -88,7 +98,7 @@ public final class StreamTuning {
                     DebeziumField.STREAMING_SOURCE.in(coordinator.getClass()).get(coordinator);
             if (source != null) {
                 readerTuned = true;
-                SocketWait.install(source);
+                SocketWait.install(source, replication.orElseThrow());
             }
         } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
             readerTuned = true;

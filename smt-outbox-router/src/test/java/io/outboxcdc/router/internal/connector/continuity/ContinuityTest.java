@@ -8,7 +8,9 @@ import io.outboxcdc.router.internal.connector.continuity.ServerSnapshot.Slot;
 import io.outboxcdc.router.internal.connector.continuity.SlotOutline.Begin;
 import io.outboxcdc.router.internal.connector.continuity.SlotOutline.End;
 import io.outboxcdc.router.internal.connector.continuity.SlotOutline.Mark;
+import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import io.outboxcdc.sql.internal.task.GapRule;
+import io.outboxcdc.sql.internal.task.QuietLabels;
 import io.outboxcdc.sql.internal.task.Receipt;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
@@ -20,6 +22,7 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -75,6 +78,39 @@ class ContinuityTest {
                 .isEqualTo(new StartAt(400, 5 * SECOND, Optional.of(new Abandoned(400, 450))));
         assertThat(decide(offset("INSERT", 3), 2)).isEqualTo(new Resume(300));
         assertThat(decide(offset("COMMIT", 4), 2)).isEqualTo(new Resume(400));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // transactions in both histories, fork, slot, last message, keepalive, restart_lsn, start
+        "8, 0, 4, 400, 480, 350, 480",
+        "8, 0, 2, 400, 480, 150, 480",
+        // The next commit starts at the keepalive.
+        "8, 0, 4, 400, 490, 350, 490",
+        // A restored server has a commit across the keepalive, before it, or in place of the last one.
+        "4, 0, 3, 400, 495, 250, 300",
+        "4, 0, 3, 400, 580, 250, 300",
+        "3, 0, 2, 400, 480, 150, 200",
+        // A new, empty slot on a restored server has skipped transaction 5.
+        "4, 0, 5, 400, 580, 570, 0",
+        "4, 0, 5, 400, 580, 350, 0",
+        // The slot's copy lags, and the standby may lack the quiet WAL too.
+        "4, 485, 4, 400, 480, 470, 480",
+        "4, 420, 4, 400, 680, 670, 420",
+        // The slot was advanced.
+        "8, 0, 5, 400, 480, 350, 0"
+    })
+    void aKeepaliveCountsOnlyWhereTheSlotIsAsQuietAsItWas(
+            int shared, long fork, long slot, long message, long keepalive, long restart, long start)
+            throws SQLException {
+        sharedTransactions = shared;
+        forks = fork == 0 ? Map.of() : Map.of(1L, fork);
+        Map<String, Object> offset = new HashMap<>(
+                SourceOffset.startingAt(offset("COMMIT", message / 100), keepalive, message / 100 * SECOND));
+        offset.putAll(
+                Map.of(QuietLabels.SINCE, message, QuietLabels.AFTER_MESSAGE, true, QuietLabels.SLOT_RESTART, restart));
+
+        assertThat(position(decide(offset, slot))).isEqualTo(start);
     }
 
     @Test
@@ -198,7 +234,7 @@ class ContinuityTest {
                 standby,
                 "",
                 2 * LATER,
-                Optional.of(new Slot(100 * slot, false, false)),
+                Optional.of(new Slot(100 * slot, false, false, 0)),
                 registration,
                 decoded,
                 recordable);

@@ -1,0 +1,167 @@
+package io.outboxcdc.router.internal.connector.stream;
+
+import io.debezium.connector.postgresql.connection.Lsn;
+import io.debezium.connector.postgresql.connection.ReplicationStream;
+import io.outboxcdc.router.internal.connector.offset.QuietRange;
+import org.jspecify.annotations.Nullable;
+
+import java.sql.SQLException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/**
+ * A replication stream whose connection another thread can close while the reader is blocked. The next read reconnects, and continues
+ * with the next message, so Debezium keeps its queue and nothing is duplicated. If that fails, Debezium restarts at the stored offset.
+ */
+final class ResumableStream implements ReplicationStream {
+
+    @FunctionalInterface
+    interface Reconnection {
+        /** Opens a stream that starts between the two positions. */
+        OpenStream between(long earliest, long latest) throws SQLException, InterruptedException;
+    }
+
+    private final Reconnection reconnection;
+    private final Lsn start;
+    private final ReadProgress progress;
+    private volatile OpenStream current;
+    private volatile @Nullable Lsn confirmed;
+    private volatile boolean released;
+    private volatile boolean broken;
+
+    /** Whether the reader is waiting for the server, as opposed to Debezium's queue. */
+    private volatile boolean receiving;
+
+    private long reads;
+
+    ResumableStream(OpenStream first, Reconnection reconnection) {
+        this.reconnection = reconnection;
+        current = first;
+        start = first.stream().startLsn();
+        progress = new ReadProgress(start.asLong());
+    }
+
+    QuietRange quiet() {
+        return progress.quiet();
+    }
+
+    synchronized long reads() {
+        return reads;
+    }
+
+    boolean isReleased() {
+        return released;
+    }
+
+    /** Closes the connection if the reader has not returned to it since {@link #reads} had this value. */
+    synchronized boolean releaseIfBlockedAt(long read) throws SQLException {
+        if (released || receiving || reads != read) {
+            return false;
+        }
+        release();
+        return true;
+    }
+
+    /** Makes the next read reconnect. */
+    void markBroken() {
+        broken = true;
+    }
+
+    @Override
+    public boolean readPending(ReplicationMessageProcessor processor) throws SQLException, InterruptedException {
+        boolean first = beginRead() == 1;
+        try {
+            if (released) {
+                resume();
+            }
+            OpenStream open = current;
+            boolean received = open.stream().readPending(message -> {
+                receiving = false;
+                long transaction = message.isTransactionalMessage()
+                        ? message.getTransactionId().orElse(0)
+                        : 0;
+                if (progress.isNew(message.getOperation(), lastReceivedLsn().asLong(), transaction)) {
+                    processor.process(message);
+                }
+            });
+            if (!received) {
+                progress.idleAt(open.lastReceived());
+            }
+            // Debezium confirms nothing before its first message, which a quiet slot never sends.
+            return received || first;
+        } finally {
+            receiving = false;
+        }
+    }
+
+    private synchronized long beginRead() throws SQLException {
+        receiving = true;
+        if (broken) {
+            release();
+        }
+        return ++reads;
+    }
+
+    private void release() throws SQLException {
+        released = true;
+        current.abort();
+    }
+
+    private void resume() throws SQLException, InterruptedException {
+        current = reconnection.between(start.asLong(), progress.position());
+        progress.reconnectedAt(current.stream().startLsn().asLong());
+        startKeepAlive(Executors.newSingleThreadExecutor(StallWatch.daemons("outbox-keep-alive")));
+        broken = false;
+        released = false;
+        Lsn pending = confirmed;
+        if (pending != null) {
+            current.stream().flushLsn(pending);
+        }
+    }
+
+    @Override
+    public void read(ReplicationMessageProcessor processor) throws SQLException, InterruptedException {
+        while (!readPending(processor)) {
+            Thread.sleep(1);
+        }
+    }
+
+    @Override
+    public void flushLsn(Lsn lsn) throws SQLException {
+        confirmed = lsn;
+        OpenStream open = current;
+        try {
+            open.stream().flushLsn(lsn);
+        } catch (SQLException e) {
+            // The next connection confirms it.
+            if (!released && open.equals(current)) {
+                throw e;
+            }
+        }
+    }
+
+    @Override
+    public Lsn lastReceivedLsn() {
+        return current.stream().lastReceivedLsn();
+    }
+
+    @Override
+    public Lsn startLsn() {
+        return start;
+    }
+
+    @Override
+    public synchronized void startKeepAlive(ExecutorService service) {
+        current.stream().startKeepAlive(service);
+    }
+
+    @Override
+    public synchronized void stopKeepAlive() {
+        current.stream().stopKeepAlive();
+    }
+
+    @Override
+    public synchronized void close() throws SQLException {
+        release();
+    }
+}
