@@ -61,16 +61,16 @@ class SlowBrokerIT {
     }
 
     @Test
-    void aTransactionLargerThanTheQueueCompletesOverOneConnection() throws Exception {
+    void transactionsLargerThanTheQueueCompleteOverOneConnection() throws Exception {
         try (OutboxPipeline pipeline = TestStacks.start(TestHome.options());
                 Topics topics = new Topics(pipeline.stack())) {
             throttle(pipeline.stack().bootstrapServers());
-            Map<UUID, OutboxRow> transaction = rowsThatDoNotCompress();
-            new OutboxTable(pipeline.stack().postgres()).insertAll(transaction);
+            Map<UUID, OutboxRow> rows = rowsThatDoNotCompress();
+            new OutboxTable(pipeline.stack().postgres()).insertAll(rows);
 
-            topics.await(TOPIC, List.copyOf(transaction.keySet()).get(EVENTS - 1), AT_MOST);
+            topics.await(TOPIC, List.copyOf(rows.keySet()).get(EVENTS - 1), AT_MOST);
 
-            assertThat(topics.idsOf(TOPIC)).containsExactlyElementsOf(transaction.keySet());
+            assertThat(topics.idsOf(TOPIC)).containsExactlyElementsOf(rows.keySet());
             assertThat(pipeline.stack().connectProcess().log()).content().doesNotContain("Reconnected to slot");
         }
     }

@@ -120,6 +120,8 @@ class SettingChecksTest {
     void debeziumsOwnClassIsAnAdvice(String name) throws IOException {
         Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector.json"));
         settings.put("connector.class", name);
+        settings.put("heartbeat.action.query", "SELECT pg_logical_emit_message(false, 'heartbeat', '')");
+        settings.put("database.initial.statements", "SELECT pg_logical_emit_message(true, 'heartbeat', '')");
 
         assertThat(findings(settings)).singleElement().satisfies(finding -> {
             assertThat(finding.code()).isEqualTo("connector.class");
