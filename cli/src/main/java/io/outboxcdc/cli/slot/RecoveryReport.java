@@ -8,6 +8,7 @@ import io.outboxcdc.cli.report.VerifyReport;
 import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.operations.checkpoint.Checkpoints;
 import io.outboxcdc.operations.internal.selection.OlderRows;
+import io.outboxcdc.operations.replay.InsertOrder;
 import io.outboxcdc.operations.replay.Skipped;
 import io.outboxcdc.operations.slot.ListOutcome;
 import io.outboxcdc.operations.slot.RecoveryFacts;
@@ -60,6 +61,7 @@ record RecoveryReport(CommandOutput output) {
                             output.put("estimated_wal_bytes", effects.wal().bytes()));
             rehearsal.older().ifPresent(rows -> output.say("  " + rows.message()));
             plan.losses().forEach(loss -> output.say("  Possible loss (needs --accept-loss): " + loss + "."));
+            output.put("order_proven", rehearsal.orders().stream().allMatch(InsertOrder::isProven));
             output.put("planned", rehearsal.events());
             output.put("duplicates", rehearsal.duplicates());
             output.put(

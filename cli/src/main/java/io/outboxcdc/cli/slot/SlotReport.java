@@ -7,6 +7,7 @@ import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.console.TerminalText;
 import io.outboxcdc.health.internal.state.DebeziumServerAdvice;
+import io.outboxcdc.operations.replay.InsertOrder;
 import io.outboxcdc.operations.replay.OtherSlots;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.slot.Loss;
@@ -118,10 +119,9 @@ record SlotReport(PrintWriter out, String name, boolean debeziumServer) {
                         effects -> reinsertion(effects, maxWritePause),
                         () -> out.println(
                                 "  The connector reads them from the outbox. No row changes, and writers do not wait."));
-        if (!rehearsal.byCommit()) {
-            out.println(
-                    "  track_commit_timestamp is off, so they are ordered by creation time, or without one by generated id or transaction id."
-                            + " That is the commit order if writers lock the aggregate first.");
+        for (InsertOrder order : rehearsal.orders()) {
+            out.println(TerminalText.line(
+                    (order.isProven() ? "  note: " : "  warning: [RECOVERY_ORDER] ") + order.describe() + "."));
         }
         if (!refused.isEmpty()) {
             out.println(

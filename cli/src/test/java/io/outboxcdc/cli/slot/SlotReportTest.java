@@ -3,6 +3,7 @@ package io.outboxcdc.cli.slot;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.operations.internal.selection.Account;
 import io.outboxcdc.operations.internal.selection.RemovedCounts;
+import io.outboxcdc.operations.replay.InsertOrder;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.SideEffects;
 import io.outboxcdc.operations.replay.Skipped;
@@ -12,6 +13,8 @@ import io.outboxcdc.operations.slot.Rehearsal;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotOperation;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -62,7 +65,7 @@ class SlotReportTest {
         Rehearsal one = new Rehearsal(
                 1,
                 0,
-                true,
+                List.of(),
                 new RemovedCounts(1, 1),
                 List.of(new Skipped(Skipped.Reason.HELD, 1, List.of("8"))),
                 Optional.empty(),
@@ -79,6 +82,26 @@ class SlotReportTest {
         assertThat(text.toString())
                 .contains("1 event", "orders")
                 .doesNotContainPattern("\\b1 (\\w+ )?(events|rows)|not in orders");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SEQUENCE, false", "CLOCK, false", "OTHER_TIME, true", "TRANSACTION, true"})
+    void anUnprovenOrderIsAWarning(InsertOrder.Basis basis, boolean warns) {
+        StringWriter text = new StringWriter();
+        Rehearsal plan = new Rehearsal(
+                2,
+                0,
+                List.of(new InsertOrder("shop_events", basis, "at")),
+                RemovedCounts.NONE,
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                Account.empty());
+
+        new SlotReport(new PrintWriter(text), "outbox").replay(plan, Optional.empty(), Duration.ZERO);
+
+        assertThat(text.toString()).contains("shop_events");
+        assertThat(text.toString().contains("[RECOVERY_ORDER]")).isEqualTo(warns);
     }
 
     private static String cost(Optional<Instant> replaySince, Loss loss) {

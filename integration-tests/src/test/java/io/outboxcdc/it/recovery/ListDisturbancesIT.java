@@ -1,6 +1,7 @@
 package io.outboxcdc.it.recovery;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.it.fixture.BatchJobs;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RepairPipeline;
@@ -89,6 +90,18 @@ class ListDisturbancesIT extends OperatedPipeline {
     }
 
     @Test
+    void subtransactionsInAnotherDatabaseDoNotPreventAList() throws Exception {
+        try (BatchJobs unused = new BatchJobs(pipeline.stack().postgres());
+                Outage outage = new Outage(pipeline.stack(), "busy", Layout.PARTITIONED, Map.of())) {
+            outage.events.keepWriting(500);
+
+            assertThat(outage.recover()).isEqualTo("list");
+
+            outage.events.assertAllArriveOnce();
+        }
+    }
+
+    @Test
     void aMemberOfPgWriteAllDataNeedsConsent() throws Exception {
         try (Outage outage = new Outage(pipeline.stack(), "purged", Layout.SHIPPED, Map.of())) {
             outage.database.execute("CREATE ROLE purger LOGIN IN ROLE pg_write_all_data");
@@ -99,7 +112,7 @@ class ListDisturbancesIT extends OperatedPipeline {
             } finally {
                 outage.database.execute("DROP ROLE purger");
             }
-assertThat(outage.recover()).isEqualTo("list");
+            assertThat(outage.recover()).isEqualTo("list");
         }
     }
 

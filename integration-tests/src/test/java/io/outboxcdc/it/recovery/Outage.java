@@ -76,8 +76,16 @@ final class Outage implements AutoCloseable {
     /** Recovers until Kafka has {@link #BEFORE_GATE} listed events and their offset. */
     void recoverUpToGate() throws Exception {
         interruptAt("Resuming");
-        database.execute(GATE);
+        closeGate();
         connect.resume(pipeline.name);
+        awaitGate();
+    }
+
+    void closeGate() throws SQLException {
+        database.execute(GATE);
+    }
+
+    void awaitGate() {
         await().atMost(RepairPipeline.SOON).until(() -> {
             pipeline.assertNoTaskFailed();
             return connect.offsets(pipeline.name).orElse("").contains("\"outbox_list_published\":" + BEFORE_GATE);

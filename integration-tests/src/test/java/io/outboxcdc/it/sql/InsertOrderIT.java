@@ -3,7 +3,7 @@ package io.outboxcdc.it.sql;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.operations.replay.InsertOrder;
-import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.slot.SlotReplay;
 import io.outboxcdc.operations.table.OutboxTables;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,10 +102,9 @@ class InsertOrderIT extends EachPostgresVersion {
 
     private List<InsertOrder> ordersOfAPlan() throws SQLException {
         try (Connection connection = database.connect()) {
-            ReplayQueue rows = ReplayQueue.ofSession(
-                    connection, OutboxTables.of(Optional.empty()).selected(connection), "planned");
-            rows.select(order -> "true");
-            return rows.ordersWithoutCommitTime();
+            return new SlotReplay(connection, "outbox", 0, OutboxTables.of(Optional.empty()), Recovery.WRITE_PAUSE)
+                    .rehearse(Instant.EPOCH)
+                    .orders();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.TableId;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -8,13 +9,11 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/**
- * Waits for open write transactions while the old slot still exists. A new slot would wait for them too, and miss their writes.
- * Uses {@code pg_locks}, which every role can read.
- */
+/** Waits for the write transactions that are open now. Uses {@code pg_locks}, which every role can read. */
 final class OpenTransactions {
 
     private static final Duration SOON = Duration.ofSeconds(1);
@@ -28,37 +27,59 @@ final class OpenTransactions {
                 AND l.pid IS DISTINCT FROM pg_backend_pid()
             """;
 
+    private static final String OF_TABLES = """
+            AND l.virtualtransaction IN (
+                SELECT virtualtransaction FROM pg_locks JOIN pg_database d ON d.oid = database AND datname = current_database()
+                WHERE mode = 'RowExclusiveLock' AND ARRAY(SELECT relid FROM pg_partition_ancestors(relation)) || relation::regclass && ?::text[]::regclass[])""";
+
     private OpenTransactions() {}
 
-    /** Refuses the operation if a transaction outlasts the wait. */
+    /**
+     * Call it while the old slot still exists. A new slot would wait for these transactions too, and miss their writes. Refuses the
+     * operation if one outlasts the wait.
+     */
     static void await(Connection connection, String slot, Consumer<String> progress)
+            throws SQLException, InterruptedException {
+        SlotChange.refuse(
+                slot,
+                await(connection, read(connection, OPEN), progress).stream().toList());
+    }
+
+    /** Waits only for the writers of these tables and their partitions. */
+    static void awaitWriters(Connection connection, List<TableId> tables, Consumer<String> progress)
+            throws SQLException, InterruptedException {
+        Object names = tables.stream().map(TableId::sql).toArray(String[]::new);
+        Optional<String> problem = await(connection, read(connection, OPEN + OF_TABLES, names), progress);
+        if (problem.isPresent()) {
+            throw new SQLException(problem.get());
+        }
+    }
+
+    private static Optional<String> await(Connection connection, Map<String, String> open, Consumer<String> progress)
             throws SQLException, InterruptedException {
         long begin = System.nanoTime();
         boolean notified = false;
-        Map<String, String> open = read(connection);
         while (!open.isEmpty() && System.nanoTime() - begin < LIMIT.toNanos()) {
             if (!notified && System.nanoTime() - begin > SOON.toNanos()) {
                 progress.accept("Waiting for open transactions to end: " + names(open) + ".");
                 notified = true;
             }
             Thread.sleep(POLL_MILLIS);
-            open.keySet().retainAll(read(connection).keySet());
+            open.keySet().retainAll(read(connection, OPEN).keySet());
         }
-        if (!open.isEmpty()) {
-            SlotChange.refuse(
-                    slot,
-                    List.of("a new slot must wait for transactions that have been open for over " + LIMIT.toMinutes()
-                            + " minutes: " + names(open) + ". End them and retry."));
-        }
+        return open.isEmpty()
+                ? Optional.empty()
+                : Optional.of("a new slot must wait for transactions that have been open for over " + LIMIT.toMinutes()
+                        + " minutes: " + names(open) + ". End them and retry.");
     }
 
     private static String names(Map<String, String> open) {
         return open.values().stream().distinct().collect(Collectors.joining(", "));
     }
 
-    private static Map<String, String> read(Connection connection) throws SQLException {
+    private static Map<String, String> read(Connection connection, String query, Object... values) throws SQLException {
         Map<String, String> open = new LinkedHashMap<>();
-        Sql.forEach(connection, OPEN, row -> open.put(row.getString(1), row.getString(2)));
+        Sql.forEach(connection, query, row -> open.put(row.getString(1), row.getString(2)), values);
         return open;
     }
 }

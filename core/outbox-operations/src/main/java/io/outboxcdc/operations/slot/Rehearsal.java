@@ -1,16 +1,15 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.operations.internal.selection.Account;
 import io.outboxcdc.operations.internal.selection.OlderRows;
 import io.outboxcdc.operations.internal.selection.RemovedCounts;
 import io.outboxcdc.operations.internal.selection.Selected;
+import io.outboxcdc.operations.replay.InsertOrder;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.SideEffects;
 import io.outboxcdc.operations.replay.Skipped;
 import io.outboxcdc.operations.replay.WalEstimate;
 
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -20,24 +19,23 @@ import java.util.Optional;
  *
  * @param events their number, without the refused ones
  * @param duplicates how many of them Kafka already has
- * @param byCommit whether the server's commit timestamps give the order
+ * @param orders what orders the rows that have no commit timestamp
  * @param reinsertion empty if the rows are listed instead
  */
 public record Rehearsal(
         long events,
         long duplicates,
-        boolean byCommit,
+        List<InsertOrder> orders,
         RemovedCounts removed,
         List<Skipped> skipped,
         Optional<OlderRows> older,
         Optional<Reinsertion> reinsertion,
         Account account) {
-    static Rehearsal of(Connection connection, Selected selected, Optional<Reinsertion> reinsertion)
-            throws SQLException {
+    static Rehearsal of(Selected selected, Optional<Reinsertion> reinsertion) throws SQLException {
         return new Rehearsal(
                 selected.rows().size(),
                 selected.duplicates(),
-                Sql.tracksCommitTimes(connection),
+                selected.rows().ordersWithoutCommitTime(),
                 selected.removed(),
                 selected.letters(),
                 selected.older(),

@@ -203,10 +203,10 @@ public final class SlotDatabase {
         return UnfinishedList.find(connection, outboxes, name);
     }
 
-    /** Recreates the slot over a replication connection, which alone can export its snapshot. */
-    ExportedSlot recreate(Connection replication, SlotContext context, Loss loss) throws SQLException {
+    /** Recreates the slot over a replication connection, which alone reports the current timeline. */
+    NewSlot recreate(Connection replication, SlotContext context, Loss loss) throws SQLException {
         perform(new SlotOperation.Drop(), context, loss);
-        return ExportedSlot.create(replication, name, needsFailover(context));
+        return NewSlot.create(replication, name, needsFailover(context));
     }
 
     private boolean needsFailover(SlotContext context) {

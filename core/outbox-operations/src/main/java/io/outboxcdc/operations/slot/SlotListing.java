@@ -14,6 +14,7 @@ import io.outboxcdc.sql.internal.task.ListPosition;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Lists the missing events for the connector's task, which reads their rows. It changes no row and blocks no writer. The plan's rows are
@@ -43,7 +44,7 @@ final class SlotListing {
         try {
             Selected selected = missing.selectCompared();
             Trial trial = new Trial(
-                    Rehearsal.of(connection, selected, Optional.empty()),
+                    Rehearsal.of(selected, Optional.empty()),
                     new ListSupport(connection, outbox).obstacle(selected.rows()));
             missing.keep(selected);
             return trial;
@@ -68,11 +69,13 @@ final class SlotListing {
     }
 
     /** Appends the rows that were committed between the plan and the slot's start. */
-    ListPosition complete(ListWriter list, ExportedSlot slot) throws SQLException, InterruptedException {
+    ListPosition complete(ListWriter list, NewSlot slot, String publication, Consumer<String> steps)
+            throws SQLException, InterruptedException {
         try {
-            slot.importInto(connection);
+            SlotBoundary boundary = SlotBoundary.begin(connection, outbox.selected(connection), steps);
             NewRows later = missing.readNewRows();
             list.removeListed(later.rows(), listed.orElseThrow());
+            boundary.removeRowsOfSlot(later.rows(), missing.scope().slot(), publication);
             append(list, later.select());
             ListPosition start = list.complete(slot.start());
             connection.commit();

@@ -87,7 +87,7 @@ public final class SlotRecovery {
         String publication = planned.context().publication().orElseThrow();
         SlotListing listing = new SlotListing(
                 planned.replay().orElseThrow().missing(planned.plan().options().start()), planner.progress());
-        ExportedSlot created;
+        NewSlot created;
         ListPosition start;
         try (Connection replication =
                 RecoverySession.openReplication(planner.target().address(), SLOT_CREATION)) {
@@ -98,7 +98,7 @@ public final class SlotRecovery {
             database.log(new SlotOperation.Recreate(Optional.empty()), now, loss);
             created = database.recreate(replication, now, loss);
             progress.accept("Completing the list with the events that precede the new slot.");
-            start = listing.complete(list, created);
+            start = listing.complete(list, created, publication, progress);
         } catch (SQLException e) {
             throw SlotChange.incomplete(slot, e, () -> Optional.of(connector.read()));
         }

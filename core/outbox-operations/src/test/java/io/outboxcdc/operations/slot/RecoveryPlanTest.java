@@ -156,7 +156,7 @@ class RecoveryPlanTest {
         Rehearsal rehearsal = new Rehearsal(
                 10,
                 0,
-                true,
+                List.of(),
                 new RemovedCounts(100, uncertain),
                 List.of(),
                 Optional.empty(),
@@ -189,7 +189,7 @@ class RecoveryPlanTest {
                 .withRehearsal(new Rehearsal(
                         202,
                         duplicates,
-                        true,
+                        List.of(),
                         RemovedCounts.NONE,
                         List.of(),
                         older ? Optional.of(new OlderRows(1, Instant.EPOCH)) : Optional.empty(),

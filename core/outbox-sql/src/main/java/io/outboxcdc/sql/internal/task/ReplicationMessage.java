@@ -45,6 +45,13 @@ public final class ReplicationMessage {
         this.bytes = ByteBuffer.wrap(copyData);
     }
 
+    /** A message that an SQL function has decoded. It has no position. */
+    public static ReplicationMessage ofDecoded(byte[] data) {
+        return new ReplicationMessage(ByteBuffer.allocate(HEADER_BYTES + data.length)
+                .put(HEADER_BYTES, data)
+                .array());
+    }
+
     /**
      * The command that streams a slot from its confirmed position. The server parses both names as SQL identifiers.
      *

@@ -10,35 +10,26 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A new slot, with the snapshot that sees exactly the transactions that precede it. */
-record ExportedSlot(Lsn start, String snapshot, String systemId, long timeline, long createdMicros) {
+/** A slot that a recovery has just created, with what an offset says about its server. */
+record NewSlot(Lsn start, String systemId, long timeline, long createdMicros) {
 
-    /** The snapshot can be imported until the replication connection runs another command, or closes. */
-    static ExportedSlot create(Connection replication, String name, boolean failover) throws SQLException {
+    static NewSlot create(Connection replication, String name, boolean failover) throws SQLException {
         long micros = Sql.number(replication, "SELECT (extract(epoch FROM now()) * 1000000)::bigint");
         Map.Entry<String, Long> system = Sql.first(
                         replication,
                         "IDENTIFY_SYSTEM",
                         row -> Map.entry(row.getString("systemid"), row.getLong("timeline")))
                 .orElseThrow();
-        String options = failover ? "(SNAPSHOT 'export', FAILOVER true)" : "EXPORT_SNAPSHOT";
+        String options = failover ? "(SNAPSHOT 'nothing', FAILOVER true)" : "NOEXPORT_SNAPSHOT";
         return Sql.first(
                         replication,
                         "CREATE_REPLICATION_SLOT " + TableId.quote(name) + " LOGICAL pgoutput " + options,
-                        row -> new ExportedSlot(
+                        row -> new NewSlot(
                                 Lsn.parse(row.getString("consistent_point")),
-                                row.getString("snapshot_name"),
                                 system.getKey(),
                                 system.getValue(),
                                 micros))
                 .orElseThrow();
-    }
-
-    /** Begins a transaction that reads the snapshot. */
-    void importInto(Connection connection) throws SQLException {
-        connection.setAutoCommit(false);
-        Sql.execute(connection, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ");
-        Sql.execute(connection, "SET TRANSACTION SNAPSHOT " + Sql.literal(snapshot));
     }
 
     /** The connector offset from which a task publishes the list, and then streams this slot. */
