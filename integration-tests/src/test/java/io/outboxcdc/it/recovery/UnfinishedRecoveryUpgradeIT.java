@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.List;
@@ -58,11 +57,8 @@ class UnfinishedRecoveryUpgradeIT {
     }
 
     private static Outage outage(OutboxPipeline pipeline, String name) throws Exception {
-        Path release = ReleasedBuild.V0_6_0.home();
-        Map<String, String> heartbeats =
-                ConnectorVariant.settings(Files.readString(release.resolve("connector-configs/outbox-connector.json")));
-        heartbeats.keySet().removeIf(key -> !key.matches("heartbeat.*|database.initial.statements|message.prefix.*"));
-        return new Outage(pipeline.stack(), name, Layout.SHIPPED, heartbeats);
+
+        return new Outage(pipeline.stack(), name, Layout.SHIPPED, ConnectorVariant.HEARTBEAT_QUERY);
     }
 
     /** An open transaction holds the command between its list and the new slot. */

@@ -20,7 +20,7 @@ import java.util.Optional;
 /** Reads and changes a slot. The login needs REPLICATION, and to recreate the slot or skip events, the outbox owner's privileges. */
 public final class SlotDatabase {
 
-    /** The prefix of audit messages in the WAL, which the connector ignores. */
+    /** The prefix of the commands' own logical messages, which the connector ignores. */
     public static final String LOG_PREFIX = "outbox-operator";
 
     private static final int FAILOVER_SINCE = 17;
@@ -71,7 +71,7 @@ public final class SlotDatabase {
         return new SlotContext(server(), new CatalogReader(connection).slot(name), reader);
     }
 
-    /** Records the operation in the WAL, and in {@code outbox_slot_log} if that exists. */
+    /** Records the operation in the server's log, and in {@code outbox_slot_log} if that exists. */
     public void log(SlotOperation operation, SlotContext context, Loss loss) throws SQLException {
         if (!(operation instanceof SlotOperation.Recreate)) {
             // The operator has taken over from any unattended recovery.
@@ -89,10 +89,11 @@ public final class SlotDatabase {
         String to = target.map(Lsn::toString).orElse(null);
         Sql.execute(
                 connection,
-                "SELECT pg_logical_emit_message(true, ?,"
+                "SELECT set_config('outbox_script.operation',"
                         + " json_build_object('action', ?::text, 'slot', ?::text, 'by', session_user, 'from', ?::text,"
-                        + " 'to', ?::text, 'lost', ?::text)::text)",
-                LOG_PREFIX,
+                        + " 'to', ?::text, 'lost', ?::text)::text, false);"
+                        + " DO $$ BEGIN RAISE LOG '" + LOG_PREFIX
+                        + ": %', current_setting('outbox_script.operation'); END $$",
                 action,
                 name,
                 from,

@@ -3,9 +3,10 @@ package io.outboxcdc.operations.slot;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.sql.internal.task.ReplicationMessage;
-import io.outboxcdc.sql.internal.task.ReplicationMessage.LogicalMessage;
+import io.outboxcdc.sql.internal.task.ReplicationMessage.Kind;
 import io.outboxcdc.sql.internal.task.ReplicationMessage.Relation;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyDual;
@@ -42,16 +43,19 @@ final class SlotStream implements AutoCloseable {
     private final Connection control;
     private final CopyDual copy;
     private final Map<Integer, Relation> relations = new HashMap<>();
+    private final boolean marksWithMessage;
     private long transaction;
 
     /** Closing the stream closes {@code replication}. {@code control} is an ordinary connection in auto-commit mode. */
-    private SlotStream(Connection replication, Connection control, CopyDual copy) {
+    private SlotStream(Connection replication, Connection control, CopyDual copy, boolean marksWithMessage) {
+        this.marksWithMessage = marksWithMessage;
         this.replication = replication;
         this.control = control;
         this.copy = copy;
     }
 
-    static SlotStream open(DatabaseAddress address, Connection control, String slot, String publication)
+    static SlotStream open(
+            DatabaseAddress address, Connection control, String slot, String publication, Pipeline reader)
             throws SQLException {
         Connection replication = RecoverySession.openReplication(address, SILENCE);
         try {
@@ -59,7 +63,8 @@ final class SlotStream implements AutoCloseable {
             return new SlotStream(
                     replication,
                     control,
-                    replication.unwrap(PGConnection.class).getCopyAPI().copyDual(start));
+                    replication.unwrap(PGConnection.class).getCopyAPI().copyDual(start),
+                    !reader.usesOutboxConnector());
         } catch (SQLException e) {
             replication.close();
             throw e;
@@ -69,29 +74,52 @@ final class SlotStream implements AutoCloseable {
     /**
      * Reads all that is committed now, up to a marker transaction, whose commit also flushes earlier asynchronous commits.
      *
-     * @return a position inside the marker transaction. A connector that starts there reads that commit first, so its offset is
-     *     never before the slot.
+     * @return a position that separates what was read from what was not
      */
     Lsn readToEnd(Listener listener) throws SQLException {
+        return marksWithMessage ? readToMessage(listener) : readToKeepalive(listener);
+    }
+
+    /** Debezium's class must read a commit first, or its offset would be before the slot. So this ends inside the marker. */
+    private Lsn readToMessage(Listener listener) throws SQLException {
         String marker = "replaying events " + UUID.randomUUID();
         Lsn position = Lsn.parse(Sql.text(
                 control, "SELECT pg_logical_emit_message(true, ?, ?::text)::text", SlotDatabase.LOG_PREFIX, marker));
         while (true) {
             ReplicationMessage message = next();
-            switch (message.kind()) {
-                case BEGIN -> transaction = message.begin().id();
-                case RELATION -> relations.put(message.relationId(), message.relation());
-                case INSERT -> listener.inserted(table(message), message.insertedRow(relation(message)), transaction);
-                case UPDATE_OR_DELETE -> listener.updatedOrDeleted(table(message));
-                case LOGICAL_MESSAGE -> {
-                    LogicalMessage logical = message.logicalMessage();
-                    if (logical.content().equals(UTF_8.encode(marker))) {
-                        return position;
-                    }
-                    listener.message(logical.prefix());
-                }
-                default -> {}
+            if (message.kind() == Kind.LOGICAL_MESSAGE
+                    && message.logicalMessage().content().equals(UTF_8.encode(marker))) {
+                return position;
             }
+            report(message, listener);
+        }
+    }
+
+    /** Emits no message, which the other readers of the database would receive. An idle WAL sender sends a keepalive by itself. */
+    private Lsn readToKeepalive(Listener listener) throws SQLException {
+        long end = Sql.number(control, "SELECT pg_current_wal_insert_lsn() - '0/0'");
+        // Only a transaction that has written WAL flushes it at its commit.
+        Sql.execute(control, "CREATE TEMPORARY TABLE outbox_marker () ON COMMIT DROP");
+        boolean inTransaction = false;
+        while (true) {
+            ReplicationMessage message = next();
+            report(message, listener);
+            Kind kind = message.kind();
+            inTransaction = kind == Kind.BEGIN || (inTransaction && kind != Kind.COMMIT);
+            if (!inTransaction && (kind == Kind.COMMIT || kind == Kind.KEEPALIVE) && message.position() >= end) {
+                return new Lsn(message.position());
+            }
+        }
+    }
+
+    private void report(ReplicationMessage message, Listener listener) throws SQLException {
+        switch (message.kind()) {
+            case BEGIN -> transaction = message.begin().id();
+            case RELATION -> relations.put(message.relationId(), message.relation());
+            case INSERT -> listener.inserted(table(message), message.insertedRow(relation(message)), transaction);
+            case UPDATE_OR_DELETE -> listener.updatedOrDeleted(table(message));
+            case LOGICAL_MESSAGE -> listener.message(message.logicalMessage().prefix());
+            default -> {}
         }
     }
 
