@@ -123,6 +123,21 @@ class RecoveryBenchmarkIT {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource("sizes")
+    void commandWithVerification(int size) throws Exception {
+        try (SequencedEvents events = events(TOPIC);
+                BackgroundAudit audit = new BackgroundAudit(stack, stack.postgres())) {
+            writeOutage(events, audit, size);
+            outbox.execute("SELECT pg_drop_replication_slot('outbox')");
+            resumeUntilFailed();
+            events.keepWriting(WRITES_PER_SECOND);
+            time(size, "slot recover --yes", () -> run(TestHome.path(), "slot", "recover", "--yes"));
+            events.assertAllArriveOnce();
+        }
+        snapshot(size);
+    }
+
     @Test
     void reinsertion() throws Exception {
         reinsert(TestHome.path(), "reinsertion");

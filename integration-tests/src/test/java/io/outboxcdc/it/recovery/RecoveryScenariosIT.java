@@ -160,7 +160,7 @@ class RecoveryScenariosIT {
 
         assertThat(json("--dry-run --removed-records=replay").path("planned").asInt())
                 .isGreaterThanOrEqualTo(2010);
-        assertThat(recover(4, "--yes --output=json").output()).contains("\"replayed\":10,");
+        assertThat(recover(0, "--yes --output=json").output()).contains("\"replayed\":10,");
 
         assertThat(topics.idsOf(topic)).endsWith(missing.toArray(UUID[]::new));
     }
@@ -171,6 +171,8 @@ class RecoveryScenariosIT {
         ConsumerRecord<byte[], byte[]> record = topics.await("outbox.event.expired", expired, SOON);
         dropSlot();
         TestKafka.of(pipeline.stack()).deleteRecordsBefore(record.topic(), record.partition(), -1);
+        // The offset proves nothing about rows from before a change of the publication.
+        outbox.execute("ALTER PUBLICATION outbox SET (publish = 'insert')");
         UUID missing = outbox.insert(OutboxRow.of("expired"));
 
         assertThat(recover(1, "--yes --accept-loss").errors()).contains("--removed-records");

@@ -24,7 +24,7 @@ import static org.awaitility.Awaitility.await;
 
 /** With {@code -Drepair.audit=true}, audits a sequence between its steps. It is optional, because it also delays retention. */
 final class RepairAudit {
-    private static final boolean ENABLED = Boolean.getBoolean("repair.audit");
+    static final boolean ENABLED = Boolean.getBoolean("repair.audit");
 
     private final RepairPipeline pipeline;
     private final RepairModel model;

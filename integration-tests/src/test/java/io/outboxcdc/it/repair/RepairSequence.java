@@ -63,6 +63,11 @@ final class RepairSequence {
             pipeline.records().clear();
             steps.add(model.holds ? "hold" : "dead-letter");
             settings.deploy();
+            if (SeededSettings.expiresUnaudited(seed) && !RepairAudit.ENABLED) {
+                steps.add("expire a history");
+
+                new RepairHistory(pipeline).writeAndExpire();
+            }
             audit.round();
             write(5);
             while (steps.size() < STEPS) {
@@ -266,15 +271,22 @@ final class RepairSequence {
         }
     }
 
-    private void recover(int shard, boolean interrupt) throws IOException {
+    private void recover(int shard, boolean interrupt) throws IOException, SQLException {
         Optional<String> at =
                 Optional.of(pick(RECOVERY_STEPS)).filter(step -> interrupt && model.slots.get(shard) == SlotState.LOST);
         steps.add(
                 "recover " + shard + at.map(step -> ", interrupted at " + step).orElse(""));
-        Result result = pipeline.run(
-                "slot recover --wait=0s" + (pipeline.layout == Layout.OWN_TABLE ? " --accept-loss" : ""),
-                pipeline.shards.get(shard).connector(pipeline.name),
-                at);
+        String command = "slot recover --wait=0s" + (pipeline.layout == Layout.OWN_TABLE ? " --accept-loss" : "");
+        String connector = pipeline.shards.get(shard).connector(pipeline.name);
+        Result result = pipeline.run(command, connector, at);
+        RepairHistory history = new RepairHistory(pipeline);
+        if (result.exitCode() == 1
+                && result.text().contains("--removed-records=skip")
+                && SeededSettings.expiresUnaudited(seed)
+                && history.lostItsEvidence(steps)) {
+            history.forget();
+            result = pipeline.run(command + " --removed-records=replay", connector, at);
+        }
         if (at.isPresent()) {
             result.expect(-1);
             model.slots.set(shard, SlotState.HALF_RECOVERED);

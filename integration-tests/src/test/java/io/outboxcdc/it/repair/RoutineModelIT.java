@@ -1,14 +1,20 @@
 package io.outboxcdc.it.repair;
 
+import io.outboxcdc.it.fixture.StackWithoutCommitTimes;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
+import io.outboxcdc.stack.StackOptions;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -31,14 +37,33 @@ class RoutineModelIT {
             "500");
 
     @Test
-    void onlyARealLossPagesAndItsRowsSurviveRetention() {
+    void onlyARealLossPagesAndItsRowsSurviveRetention(@TempDir Path folder) throws IOException {
         long first = Long.getLong("routine.seed", 1);
-        ExecutorService threads = Executors.newFixedThreadPool(Integer.getInteger("routine.pipelines", 1));
-        try (OutboxPipeline stack = TestStacks.startWithoutConnector(TestHome.options()
+        Map<Boolean, List<Long>> seeds =
+                SeededSettings.byCommitTimes(LongStream.range(first, first + Long.getLong("routine.sequences", 1)));
+        if (!seeds.get(true).isEmpty()) {
+            try (OutboxPipeline own = TestStacks.startWithoutConnector(options())) {
+                runAll(own.stack(), seeds.get(true));
+            }
+        }
+        if (!seeds.get(false).isEmpty()) {
+            try (StackWithoutCommitTimes own = StackWithoutCommitTimes.start(options(), folder)) {
+                runAll(own.stack(), seeds.get(false));
+            }
+        }
+    }
+
+    private static StackOptions options() {
+        return TestHome.options()
                 .withBrokerSettings(BROKER, Map.of())
-                .withWorkerSettings(Map.of("offset.flush.interval.ms", "300")))) {
-            Assertions.assertAll(LongStream.range(0, Long.getLong("routine.sequences", 1))
-                    .mapToObj(n -> threads.submit(() -> run(stack.stack(), first + n)))
+                .withWorkerSettings(Map.of("offset.flush.interval.ms", "300"));
+    }
+
+    private static void runAll(LocalStack stack, List<Long> seeds) {
+        ExecutorService threads = Executors.newFixedThreadPool(Integer.getInteger("routine.pipelines", 1));
+        try {
+            Assertions.assertAll(seeds.stream()
+                    .map(seed -> threads.submit(() -> run(stack, seed)))
                     .<Executable>map(result -> result::get)
                     .toList());
         } finally {
@@ -49,8 +74,10 @@ class RoutineModelIT {
     private static boolean run(LocalStack stack, long seed) throws Exception {
         try (RoutinePipeline pipeline =
                 new RoutinePipeline(stack, "routine" + Long.toHexString(seed), RoutineSequence.layout(seed))) {
-            System.out.println(
-                    "Seed " + seed + " passed: " + String.join("; ", new RoutineSequence(pipeline, seed).run()));
+            List<String> steps = SeededSettings.expiresUnaudited(seed)
+                    ? new UnauditedSequence(pipeline, seed).run()
+                    : new RoutineSequence(pipeline, seed).run();
+            System.out.println("Seed " + seed + " passed: " + String.join("; ", steps));
             return true;
         } catch (AssertionError e) {
             System.out.println(e.getMessage());

@@ -41,7 +41,7 @@ final class AuditedRecovery implements AutoCloseable {
         connection = address.connect();
         replay = new SlotReplay(connection, "outbox", 0, tables, Recovery.WRITE_PAUSE);
         selection = kafka.selection(connection, connector, PriorEvidence.CHECKPOINTS);
-        compared = selection.compare();
+        compared = selection.compare(Optional.empty());
         replay.limitTo(compared.missingEvents(AbsencePolicy.of(AbsencePolicy.Mode.REPLAY_ALL)));
         replay.rehearse(Instant.EPOCH);
     }

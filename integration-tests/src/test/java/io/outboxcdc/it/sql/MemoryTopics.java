@@ -118,8 +118,9 @@ final class MemoryTopics implements TopicLog {
     }
 
     Rehearsal rehearse(Connection connection, Map<String, String> connector, AbsencePolicy policy) throws Exception {
-        MissingEvents missing =
-                selection(connection, connector, PriorEvidence.NONE).compare().missingEvents(policy);
+        MissingEvents missing = selection(connection, connector, PriorEvidence.NONE)
+                .compare(Optional.empty())
+                .missingEvents(policy);
         SlotReplay replay =
                 new SlotReplay(connection, "outbox", 0, missing.scope().outbox(), Recovery.WRITE_PAUSE);
         replay.limitTo(missing);

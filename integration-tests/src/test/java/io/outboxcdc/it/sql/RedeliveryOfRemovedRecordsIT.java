@@ -23,20 +23,22 @@ class RedeliveryOfRemovedRecordsIT extends EachPostgresVersion {
     /** Aggregate b commits once, then aggregate a three times. Kafka has only the second event of a. */
     @ParameterizedTest
     @CsvSource(textBlock = """
-            # commit timestamps, compaction, expired, stopped at the gap, delivered, uncertain, replayed
-            on,  OFF,     false, true,  0, 0, 4
-            on,  ON,      false, true,  2, 0, 1
-            on,  OFF,     true,  true,  2, 1, 1
-            on,  UNKNOWN, false, true,  0, 1, 4
-            on,  ON,      false, false, 0, 1, 4
-            off, ON,      false, true,  0, 1, 4
-            off, OFF,     true,  true,  0, 3, 4
+            # commit timestamps, compaction, expired, stopped at the gap, publication changed since, delivered, uncertain, replayed
+            on,  OFF,     false, true,  false, 0, 0, 4
+            on,  ON,      false, true,  false, 2, 0, 1
+            on,  OFF,     true,  true,  false, 2, 1, 1
+            on,  OFF,     true,  true,  true,  0, 3, 4
+            on,  UNKNOWN, false, true,  false, 0, 1, 4
+            on,  ON,      false, false, false, 0, 1, 4
+            off, ON,      false, true,  false, 0, 1, 4
+            off, OFF,     true,  true,  false, 0, 3, 4
             """)
     void theEvidenceDecides(
             String commitTimes,
             Compaction compaction,
             boolean expired,
             boolean contiguous,
+            boolean republished,
             long delivered,
             long uncertain,
             long replayed)
@@ -47,6 +49,9 @@ class RedeliveryOfRemovedRecordsIT extends EachPostgresVersion {
         shop.apply();
         for (String values : List.of("'b', '1'", "'a', '1'", "'a', '2'", "'a', '3'")) {
             shop.run("INSERT INTO outbox (aggregate_type, aggregate_id, payload) VALUES ('order', " + values + ")");
+        }
+        if (republished) {
+            shop.run("ALTER PUBLICATION outbox SET (publish = 'insert')");
         }
         // An offset whose time is too late must not vouch for the last event.
         Optional<Instant> later = Optional.of(Instant.now().plusSeconds(60));

@@ -4,15 +4,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.Comparator;
 
 /** The first 16 bytes of an aggregate's SHA-256 hash. The fixed size lets ids of any length be sorted on disk. */
 record AggregateKey(long high, long low) implements Comparable<AggregateKey> {
 
     static final int BYTES = 16;
-
-    private static final Comparator<AggregateKey> ORDER =
-            Comparator.comparingLong(AggregateKey::high).thenComparingLong(AggregateKey::low);
 
     static AggregateKey of(Aggregate aggregate) {
         byte[] type = aggregate.type().getBytes(StandardCharsets.UTF_8);
@@ -26,7 +22,7 @@ record AggregateKey(long high, long low) implements Comparable<AggregateKey> {
 
     @Override
     public int compareTo(AggregateKey other) {
-        return ORDER.compare(this, other);
+        return high != other.high ? Long.compare(high, other.high) : Long.compare(low, other.low);
     }
 
     private static MessageDigest sha256() {

@@ -13,6 +13,8 @@ record Arrival(
         AggregateKey aggregate, Position position, Sequence sequence, UUID id, boolean retained, boolean selected) {
 
     /** Sorts by aggregate, then by partition and offset. */
-    static final Comparator<Arrival> ORDER =
-            Comparator.comparing(Arrival::aggregate).thenComparing(Arrival::position);
+    static final Comparator<Arrival> ORDER = (one, other) -> {
+        int order = one.aggregate.compareTo(other.aggregate);
+        return order != 0 ? order : one.position.compareTo(other.position);
+    };
 }

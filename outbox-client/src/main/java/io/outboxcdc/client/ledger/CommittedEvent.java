@@ -23,7 +23,9 @@ record CommittedEvent(
         int label) {
 
     /** Sorts by id. Among rows that share an id, the oldest selected one comes first. */
-    static final Comparator<CommittedEvent> ORDER = Comparator.comparing(CommittedEvent::id)
-            .thenComparing(event -> !event.selected())
-            .thenComparingLong(CommittedEvent::createdAtMicros);
+    static final Comparator<CommittedEvent> ORDER = (one, other) -> {
+        int order = one.id.compareTo(other.id);
+        order = order != 0 ? order : Boolean.compare(other.selected, one.selected);
+        return order != 0 ? order : Long.compare(one.createdAtMicros, other.createdAtMicros);
+    };
 }

@@ -1,7 +1,5 @@
 package io.outboxcdc.client.ledger;
 
-import java.util.Comparator;
-
 /**
  * The partition and offset of a record.
  *
@@ -10,11 +8,8 @@ import java.util.Comparator;
  */
 public record Position(int lane, long offset) implements Comparable<Position> {
 
-    private static final Comparator<Position> ORDER =
-            Comparator.comparingInt(Position::lane).thenComparingLong(Position::offset);
-
     @Override
     public int compareTo(Position other) {
-        return ORDER.compare(this, other);
+        return lane != other.lane ? Integer.compare(lane, other.lane) : Long.compare(offset, other.offset);
     }
 }

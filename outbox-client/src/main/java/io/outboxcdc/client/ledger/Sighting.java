@@ -13,5 +13,8 @@ import java.util.UUID;
  */
 public record Sighting(UUID id, Position position, boolean deadLetter, boolean later) {
 
-    static final Comparator<Sighting> ORDER = Comparator.comparing(Sighting::id).thenComparing(Sighting::position);
+    static final Comparator<Sighting> ORDER = (one, other) -> {
+        int order = one.id.compareTo(other.id);
+        return order != 0 ? order : one.position.compareTo(other.position);
+    };
 }

@@ -63,7 +63,7 @@ public final class Checkpoints {
     public static Checkpoints ofCurrentRouting(
             Connection connection, List<MappedTable> tables, String slot, Pipeline pipeline) throws SQLException {
         Optional<UUID> current = Optional.of(routing(pipeline, tables));
-        List<String> repairs = Sql.texts(connection, CheckpointQuery.repairs(connection, tables));
+        List<String> repairs = repairs(connection, tables);
         return new Checkpoints(
                 CheckpointQuery.countable(CheckpointQuery.read(connection, tables, slot, repairs).stream()
                         .filter(each -> each.routing().equals(current))
@@ -73,6 +73,11 @@ public final class Checkpoints {
     /** Reads the checkpoints that vouch for rows of these tables. */
     static Checkpoints ofAnyRouting(Connection connection, List<MappedTable> tables, String slot) throws SQLException {
         return new Checkpoints(CheckpointQuery.countable(CheckpointQuery.read(connection, tables, slot, List.of())));
+    }
+
+    /** The transactions that reinserted rows of these tables. */
+    public static List<String> repairs(Connection connection, List<MappedTable> tables) throws SQLException {
+        return Sql.texts(connection, CheckpointQuery.repairs(connection, tables));
     }
 
     /** The digest with which the audit notices a change of routing. */

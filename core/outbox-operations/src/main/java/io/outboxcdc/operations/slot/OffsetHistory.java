@@ -2,10 +2,13 @@ package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.delivery.RecordMatcher;
 import io.outboxcdc.operations.delivery.Rewind;
+import io.outboxcdc.operations.internal.selection.PassedEvidence;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.sql.internal.task.ListPosition;
+import io.outboxcdc.sql.internal.task.PassedTransactions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -60,6 +63,37 @@ record OffsetHistory(Map<String, Object> offset, boolean sameSystem, boolean sam
         return micros == 0 || (sameTimeline && number(offset, "lsn_commit") <= shared)
                 ? Optional.empty()
                 : Optional.of(new Rewind(Instant.EPOCH.plus(micros, ChronoUnit.MICROS), sameSystem));
+    }
+
+    /** Empty on another server, and if the label reaches beyond the WAL that this server shares with the offset. */
+    Optional<PassedEvidence> passed(Pipeline pipeline) {
+        return PassedTransactions.of(
+                        offset, PassedTransactions.routingOf(pipeline.settings().raw()))
+                .filter(passed -> (sameTimeline
+                                ? PassedTransactions.position(offset)
+                                : passed.until().lsn())
+                        <= shared)
+                .filter(passed -> sameSystem)
+                .map(passed -> new PassedEvidence(passed, !sameTimeline));
+    }
+
+    /**
+     * Labels the offset at the start of a list. A recovery that omits no row accounts for all earlier ones, so the range has no lower
+     * bound. Its end stays where it was until the task has published the list.
+     */
+    Map<String, Object> carriedTo(Map<String, Object> next, Pipeline pipeline, RecoveryPlan plan) {
+        if (plan.options().since().isPresent() || plan.skipsUncertainRows()) {
+            return next;
+        }
+        PassedTransactions.Bound until = passed(pipeline)
+                .filter(passed -> sameTimeline && plan.options().trustsPast())
+                .map(passed -> passed.transactions().until())
+                .orElse(PassedTransactions.Bound.ORIGIN);
+        return new PassedTransactions(
+                        PassedTransactions.Bound.ORIGIN,
+                        until,
+                        PassedTransactions.routingOf(pipeline.settings().raw()))
+                .addedTo(next);
     }
 
     List<String> possibleLosses(Connection connection, OutboxTables tables) throws SQLException {

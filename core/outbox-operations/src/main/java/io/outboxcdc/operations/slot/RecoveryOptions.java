@@ -23,6 +23,11 @@ public record RecoveryOptions(
         SKIP
     }
 
+    /** Whether checkpoints and the connector's offset may vouch for records, including those that Kafka has removed since. */
+    boolean trustsPast() {
+        return !full && !removed.equals(Optional.of(Removed.REPLAY));
+    }
+
     Instant start() {
         return since.orElse(Instant.parse("0001-01-01T00:00:00Z"));
     }

@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.operations.internal.selection.SkipReason;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.operations.slot.RecoveryFacts.OffsetStatus;
 import io.outboxcdc.operations.slot.RecoveryFacts.SlotStatus;
@@ -65,6 +66,12 @@ public record RecoveryPlan(
     /** Whether the connector reads the rows from a list, so that none is reinserted. */
     public boolean lists() {
         return rehearsal.filter(each -> each.reinsertion().isEmpty()).isPresent();
+    }
+
+    boolean skipsUncertainRows() {
+        return rehearsal
+                .filter(each -> each.account().skipped().containsKey(SkipReason.UNCERTAIN))
+                .isPresent();
     }
 
     public String summary() {

@@ -133,14 +133,12 @@ public final class RecoveryPlanner {
             SlotDatabase database = target.database(connection);
             long oldestOpen = database.read(Optional.empty()).server().oldestOpen();
             OffsetHistory history = OffsetHistory.read(target);
-            // A checkpoint also covers the records that Kafka has removed since.
-            boolean trustsPast =
-                    !options.full() && !options.removed().equals(Optional.of(RecoveryOptions.Removed.REPLAY));
+
             selection = new Selection(
                     SelectionScope.of(connection, target.slot(), scope.tables(), options.since(), oldestOpen),
                     new RecoveryKafka(scope.client(), scope.topics(), progress),
                     new PriorEvidence(
-                            trustsPast,
+                            options.trustsPast(),
                             database.unfinishedList(),
                             ListPosition.of(history.offset()),
                             history.rewind()));

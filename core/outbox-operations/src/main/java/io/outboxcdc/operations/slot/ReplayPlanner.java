@@ -5,6 +5,7 @@ import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.internal.selection.AbsencePolicy;
 import io.outboxcdc.operations.internal.selection.Compared;
 import io.outboxcdc.operations.internal.selection.MissingEvents;
+import io.outboxcdc.operations.internal.selection.PassedEvidence;
 import io.outboxcdc.operations.internal.selection.Selection;
 import io.outboxcdc.operations.listing.ListSupport;
 import io.outboxcdc.operations.slot.RecoveryPlanner.Planned;
@@ -30,7 +31,7 @@ record ReplayPlanner(
         OutboxTables tables = target.scope().tables();
         Optional<Compared> earlier = confirmed.flatMap(Planned::compared);
         Optional<Planned> valid = earlier.isPresent() && earlier.get().readNewRecords() ? confirmed : Optional.empty();
-        Compared compared = valid.isPresent() ? earlier.orElseThrow() : selection.compare();
+        Compared compared = valid.isPresent() ? earlier.orElseThrow() : selection.compare(passed(facts));
         MissingEvents missing = compared.missingEvents(absencePolicy(found, facts));
         SlotReplay replay =
                 new SlotReplay(connection, target.slot(), found.server().oldestOpen(), tables, options.maxWritePause());
@@ -79,6 +80,18 @@ record ReplayPlanner(
         }
         return new ListSupport(connection, target.scope().tables())
                 .obstacle(target.connector().client());
+    }
+
+    /**
+     * The offset proves nothing if events went missing beside a running task, or Kafka has lost records. For an own table, only the
+     * task's failure tells of such a loss.
+     */
+    private Optional<PassedEvidence> passed(RecoveryFacts facts) throws SQLException {
+        boolean contradicted = facts.slot() == RecoveryFacts.SlotStatus.ACTIVE
+                || facts.failure().contains("recover-from-kafka-data-loss");
+        return options.trustsPast() && !contradicted
+                ? OffsetHistory.read(target).passed(target.scope().tables().pipeline())
+                : Optional.empty();
     }
 
     private AbsencePolicy absencePolicy(SlotContext found, RecoveryFacts facts) throws SQLException {

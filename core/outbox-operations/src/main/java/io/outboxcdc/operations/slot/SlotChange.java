@@ -71,7 +71,7 @@ public record SlotChange(
         Optional<List<String>> topics = Optional.empty();
         if (kafka.isPresent()) {
             SelectionScope scope = SelectionScope.of(connection, slot, tables, Optional.of(since), oldestOpen);
-            Compared compared = new Selection(scope, kafka.get(), PriorEvidence.NONE).compare();
+            Compared compared = new Selection(scope, kafka.get(), PriorEvidence.NONE).compare(Optional.empty());
             replay.limitTo(compared.missingEvents(AbsencePolicy.of(AbsencePolicy.Mode.REPLAY_ALL)));
             topics = Optional.of(compared.topics());
         }

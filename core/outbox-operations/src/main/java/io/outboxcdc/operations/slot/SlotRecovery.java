@@ -12,7 +12,9 @@ import io.outboxcdc.sql.internal.task.ListPosition;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -77,8 +79,11 @@ public final class SlotRecovery {
         RecoveryPlan plan = planned.plan();
         keepStopped(planned);
         SlotChange.refuse(slot, plan.refusalsOnceStarted());
-        Loss loss =
-                plan.losses().isEmpty() ? Loss.NONE : new Loss(0, Optional.empty(), String.join("; ", plan.losses()));
+        List<String> losses = new ArrayList<>(plan.losses());
+        if (plan.skipsUncertainRows()) {
+            losses.add("rows whose records Kafka may have removed are skipped");
+        }
+        Loss loss = losses.isEmpty() ? Loss.NONE : new Loss(0, Optional.empty(), String.join("; ", losses));
         return plan.lists() ? list(planned, loss) : reinsert(planned, loss);
     }
 
@@ -103,11 +108,18 @@ public final class SlotRecovery {
             throw SlotChange.incomplete(slot, e, () -> Optional.of(connector.read()));
         }
         String step = "Replacing the connector's offsets. The list has " + Words.count(start.events(), "event") + ".";
+        Map<String, Object> offset = OffsetHistory.read(planner.target())
+                .carriedTo(
+                        created.offsetAt(start),
+                        planner.target().scope().tables().pipeline(),
+                        planned.plan());
         if (start.isFinished()) {
-            changeOffsets(planned, step, this::deleteOffsets);
+            // Without a registration, only the offset records that all earlier rows are accounted for.
+            boolean registers = !database.registry().outboxes().isEmpty();
+            changeOffsets(planned, step, registers ? this::deleteOffsets : () -> connector.replaceOffsets(offset));
             database.register(publication);
         } else {
-            changeOffsets(planned, step, () -> connector.replaceOffsets(created.offsetAt(start)));
+            changeOffsets(planned, step, () -> connector.replaceOffsets(offset));
             database.registerAfterList(publication);
         }
         return new SlotReplay.Result(start.events(), listing.duplicates(), Optional.of(created.start()));

@@ -1,6 +1,8 @@
 package io.outboxcdc.operations.topic;
 
-import io.outboxcdc.admin.kafka.RecordText;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.admin.kafka.TopicScanner;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
@@ -12,6 +14,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -24,10 +27,7 @@ public final class ContentDigest implements Deserializer<byte[]> {
     private static final int BYTES = 8;
     private static final int UUID_LENGTH = 36;
 
-    /** Text that looks like a converter's wrapping has no digest, because {@link RecordText#unwrap} would change it. */
-    private static final String OF_COLUMN = """
-            (SELECT substr(sha256(convert_to(content, 'UTF8')), 1, %d) FROM (SELECT %s::text OFFSET 0) AS cell (content)
-             WHERE content NOT LIKE '"%%' AND content NOT LIKE '{"schema%%')""";
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final MessageDigest sha256;
 
@@ -46,12 +46,16 @@ public final class ContentDigest implements Deserializer<byte[]> {
 
     /** SQL for the digest of a column. */
     public static String sql(String column) {
-        return OF_COLUMN.formatted(BYTES, column);
+        return "substr(sha256(convert_to(%s::text, 'UTF8')), 1, %d)".formatted(column, BYTES);
     }
 
     /** Whether both digests are known, and differ. */
     public static boolean differ(byte @Nullable [] ofRecord, byte @Nullable [] ofColumn) {
-        return ofRecord != null && ofRecord.length > 0 && ofColumn != null && !Arrays.equals(ofRecord, ofColumn);
+        return ofRecord != null
+                && ofRecord.length > 0
+                && ofColumn != null
+                && !Arrays.equals(ofRecord, 0, BYTES, ofColumn, 0, BYTES)
+                && !Arrays.equals(ofRecord, ofRecord.length - BYTES, ofRecord.length, ofColumn, 0, BYTES);
     }
 
     @Override
@@ -76,6 +80,26 @@ public final class ContentDigest implements Deserializer<byte[]> {
         if (text.chars().anyMatch(character -> character < '\t' || character == '\uFFFD')) {
             return NONE;
         }
-        return Arrays.copyOf(sha256.digest(RecordText.unwrap(text).getBytes(UTF_8)), BYTES);
+        byte[] plain = Arrays.copyOf(sha256.digest(data), BYTES);
+        // Quotes or an envelope come from JsonConverter, or from the column itself, so such text has a digest for each
+        // reading.
+        return unwrapped(text)
+                .map(inner -> ByteBuffer.allocate(2 * BYTES)
+                        .put(plain)
+                        .put(sha256.digest(inner.getBytes(UTF_8)), 0, BYTES)
+                        .array())
+                .orElse(plain);
+    }
+
+    private static Optional<String> unwrapped(String text) {
+        if (!text.startsWith("\"") && !text.startsWith("{\"schema")) {
+            return Optional.empty();
+        }
+        try {
+            JsonNode json = JSON.readTree(text);
+            return Optional.of((json.isObject() ? json.path("payload") : json).asText());
+        } catch (JsonProcessingException notJson) {
+            return Optional.empty();
+        }
     }
 }

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,7 @@ public final class Absences {
     private static final int MAX_REASONS = 5;
 
     private final Supplier<Logs> reader;
-    private final Map<String, Exposure> exposures = new HashMap<>();
+    private final IdentityHashMap<Route, Exposure> exposures = new IdentityHashMap<>();
     private final Map<Outcome, Long> counts = new EnumMap<>(Outcome.class);
     private final Map<Outcome, Set<String>> reasons = new EnumMap<>(Outcome.class);
     private final Map<Fact, Long> decided = new EnumMap<>(Fact.class);
@@ -117,7 +118,7 @@ public final class Absences {
     }
 
     private Exposure exposure(Route route) {
-        return exposures.computeIfAbsent(route.topics() + " " + route.exact() + " " + route.facts(), first -> {
+        return exposures.computeIfAbsent(route, first -> {
             Predicate<String> deadLetters = topic -> Destination.matches(logs().deadLetters(), topic);
             TopicCleanup events = TopicCleanup.of(logs().cleanup(), route, deadLetters);
             TopicCleanup letters = TopicCleanup.of(logs().cleanup(), deadLetters);

@@ -30,6 +30,7 @@ final class EventIds implements AutoCloseable {
     /** Upper half of an integer's key. Its version bits are 0, which no generated UUID has. */
     private static final long INTEGER = 0x6f75_7462_6f78_0001L;
 
+    private static final int MAX_INTEGER_LENGTH = 19;
     private static final Pattern CANONICAL_INTEGER = Pattern.compile("0|-?[1-9][0-9]{0,17}");
 
     /** Findings mostly come in key order, so a lookup reads only a few of the 32 files. */
@@ -43,7 +44,7 @@ final class EventIds implements AutoCloseable {
     }
 
     UUID key(String id) {
-        if (CANONICAL_INTEGER.matcher(id).matches()) {
+        if (id.length() <= MAX_INTEGER_LENGTH && CANONICAL_INTEGER.matcher(id).matches()) {
             return new UUID(INTEGER, Long.parseLong(id));
         }
         return EventId.parse(id).orElseGet(() -> store(id.getBytes(UTF_8)));

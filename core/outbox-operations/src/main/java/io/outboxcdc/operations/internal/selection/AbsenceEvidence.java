@@ -10,6 +10,7 @@ import io.outboxcdc.operations.topic.EventTopics;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -19,7 +20,22 @@ import java.util.stream.Collectors;
  * @param searched the topics that were read
  */
 record AbsenceEvidence(
-        SelectionScope scope, RecoveryKafka kafka, EventTopics searched, List<Route> routes, AuditEvidence audit) {
+        SelectionScope scope,
+        RecoveryKafka kafka,
+        EventTopics searched,
+        List<Route> routes,
+        AuditEvidence audit,
+        Optional<PassedRange> passed) {
+    /** Removes the surveyed rows whose delivered records have expired, and returns their number. */
+    long removeExpired() throws SQLException, InterruptedException {
+        List<Route> readable = routes.stream()
+                .filter(route -> !route.facts().containsKey(Fact.NOT_SEARCHED))
+                .toList();
+        return passed.isEmpty()
+                ? 0
+                : new ExpiredRows(scope, passed.get()).remove(CleanupTable.of(readable, readCleanup()), audit);
+    }
+
     RemovedRecords under(AbsencePolicy policy) throws SQLException, InterruptedException {
         if (policy.mode() == AbsencePolicy.Mode.REPLAY_ALL) {
             return RemovedRecords.NONE;
@@ -27,7 +43,7 @@ record AbsenceEvidence(
         Map<Fact, String> facts = audit.about(RemovedRecords.ROW);
         if (policy.mode() == AbsencePolicy.Mode.REPLAY_REMOVED) {
             facts.keySet().retainAll(Set.of(Fact.ACCEPTED));
-            return new RemovedRecords(CleanupTable.EMPTY, facts, policy);
+            return new RemovedRecords(CleanupTable.EMPTY, facts, policy, Optional.empty());
         }
         Map<String, TopicCleanup> byTopic = readCleanup();
         if (audit.vouches()) {
@@ -37,7 +53,7 @@ record AbsenceEvidence(
                     .toList();
             facts.put(Fact.NO_TOPIC, RemovedRecords.ROW.type() + Sql.isAnyOf(retired, "text"));
         }
-        return new RemovedRecords(CleanupTable.of(routes, byTopic), facts, policy);
+        return new RemovedRecords(CleanupTable.of(routes, byTopic), facts, policy, passed);
     }
 
     private Map<String, TopicCleanup> readCleanup() throws SQLException, InterruptedException {

@@ -6,6 +6,7 @@ import io.outboxcdc.operations.checkpoint.Checkpoints;
 import io.outboxcdc.operations.delivery.DeliveryRule;
 import io.outboxcdc.operations.delivery.Fact;
 import io.outboxcdc.operations.delivery.Outcome;
+import io.outboxcdc.operations.replay.InsertOrder;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrder;
 import io.outboxcdc.operations.table.MappedTable;
@@ -44,7 +45,8 @@ final class AffectedRows {
 
     /**
      * Adds the delivered events that follow a gap in their aggregate. It misses none, because a repair can only move a row's times
-     * forward. It also adds the newest delivered event, from which {@link RemovedRecords} learns how far delivery had come.
+     * forward, and creation times are ignored if a sequence gives the order.
+     * It also adds the newest delivered event, from which {@link RemovedRecords} learns how far delivery had come.
      */
     private static final String FOLLOWING = """
             DROP TABLE IF EXISTS pg_temp.following;
@@ -53,7 +55,7 @@ final class AffectedRows {
                 AND NOT EXISTS (SELECT FROM examined WHERE id = event.id)),
             gap AS (SELECT coalesce(aggregate_type, '') AS type, coalesce(aggregate_id, '') AS key, min(least(committed, written)) AS first
                 FROM %s GROUP BY 1, 2),
-            event AS (SELECT delivered.*, key IS NOT NULL AND (greatest(committed, written) < first) IS NOT TRUE AS after_gap
+            event AS (SELECT delivered.*, key IS NOT NULL AND (greatest(committed, written) < first AND (committed IS NOT NULL OR ?)) IS NOT TRUE AS after_gap
                 FROM delivered LEFT JOIN gap ON (type, key) = (coalesce(aggregate_type, ''), coalesce(aggregate_id, '')))
             SELECT id FROM examined WHERE NOT absent
             UNION ALL SELECT id FROM event WHERE after_gap
@@ -65,6 +67,14 @@ final class AffectedRows {
             SELECT count(DISTINCT id) FROM pg_temp.surveyed JOIN pg_temp.evidence USING (id)
             WHERE own AND kind = 'DEAD_LETTER' AND letter_xact = xact::text AND NOT EXISTS (SELECT FROM pg_temp.affected WHERE id = surveyed.id)""";
 
+    /** Whether there are several ids for each page of the outboxes, so that a scan costs less than their lookups. */
+    private static final String MANY = """
+            SELECT count(*) > greatest(10000, (
+                SELECT 3 * sum(pg_relation_size(coalesce(relid, root))) / 8192
+                FROM unnest(?::text[]::regclass[]) AS root LEFT JOIN pg_partition_tree(root) ON true))
+            FROM (%s) AS ids""";
+
+    private static final String AFFECTED_IDS = "SELECT id FROM pg_temp.affected";
     private static final String ABSENT_IDS = "SELECT id FROM pg_temp.examined WHERE absent";
     private static final String FOLLOWING_IDS = "SELECT id FROM pg_temp.following";
 
@@ -74,6 +84,7 @@ final class AffectedRows {
     private final ProgressLog progress;
     private @Nullable ReplayQueue rows;
     private boolean all;
+    private boolean many;
 
     AffectedRows(SelectionScope scope, ProgressLog progress) {
         this.connection = scope.connection();
@@ -110,7 +121,8 @@ final class AffectedRows {
 
     /** Queues the rows with the ids of a query, or all rows if ids cannot identify them. */
     void select(ReplayQueue queue, String ids) throws SQLException {
-        queue.select(order -> own.apply(order) + " AND " + among(order.table(), ids));
+        boolean scan = areMany(ids);
+        queue.select(order -> own.apply(order) + " AND " + among(order.table(), ids, scan));
         queue.analyze();
     }
 
@@ -124,12 +136,17 @@ final class AffectedRows {
         return Map.of(SkipReason.RECORD, others - letters, SkipReason.DEAD_LETTER, letters);
     }
 
+    /** Leaves the passed events out of the verification, which cannot tell their removed records from lost ones. */
+    void removePassed() throws SQLException {
+        Sql.execute(connection, "DELETE FROM pg_temp.affected WHERE id IN (TABLE pg_temp.passed_id)");
+    }
+
     void add(String ids) throws SQLException {
         Sql.execute(connection, "INSERT INTO affected " + ids);
     }
 
     String condition(MappedTable table) {
-        return among(table, "SELECT id FROM pg_temp.affected");
+        return among(table, AFFECTED_IDS, many);
     }
 
     /** The condition that a queued row is not affected. */
@@ -154,17 +171,36 @@ final class AffectedRows {
                 Sql.number(connection, "SELECT count(*) FROM examined WHERE absent"),
                 Sql.number(connection, "SELECT count(*) FROM " + RowSurvey.TABLE + " WHERE " + surveyed));
         select(absent, ABSENT_IDS);
-        Sql.execute(connection, FOLLOWING.formatted(absent.table(), recent));
+        Sql.execute(connection, FOLLOWING.formatted(absent.table(), recent), timesGiveTheOrder());
         add(ABSENT_IDS + " UNION ALL " + FOLLOWING_IDS);
         Sql.execute(connection, "ANALYZE affected");
+        many = areMany(AFFECTED_IDS);
         String written =
                 "SELECT row_xact, written - interval '" + MappedTable.clockMargin(tables) + "' FROM " + absent.table();
         return used.isEmpty() ? used : used.beforeRows(connection, written).orElse(used);
     }
 
-    private String among(MappedTable table, String ids) {
+    private boolean timesGiveTheOrder() throws SQLException {
+        for (MappedTable table : tables) {
+            if (InsertOrder.of(connection, table).basis() == InsertOrder.Basis.SEQUENCE) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The planner has no statistics for converted ids, and would look up a million of them in the index, in random order. */
+    private boolean areMany(String ids) throws SQLException {
+        Object names = tables.stream().map(table -> table.id().sql()).toArray(String[]::new);
+        return Sql.isTrue(connection, MANY.formatted(ids), names);
+    }
+
+    private String among(MappedTable table, String ids, boolean scan) {
         if (all) {
             return "true";
+        }
+        if (scan) {
+            return table.idText() + " IN (" + ids + ")";
         }
         // The ids come from these tables, so with one type they need no check.
         return tables.size() == 1 ? table.ownIdAmong(ids) : table.idAmong(ids);

@@ -18,6 +18,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +48,8 @@ final class Incident {
     private EventTopics searched;
     private Set<String> offline = Set.of();
 
+    private Optional<PassedRange> passed = Optional.empty();
+    private long expired;
     private boolean scanned;
     private Optional<Selected> kept = Optional.empty();
 
@@ -69,6 +72,10 @@ final class Incident {
             verified =
                     validate(Checkpoints.ofCurrentRouting(connection, scope.tables(), scope.slot(), outbox.pipeline()));
         }
+    }
+
+    void relyOn(Optional<PassedRange> range) {
+        passed = range;
     }
 
     SelectionScope scope() {
@@ -98,7 +105,7 @@ final class Incident {
             return AuditEvidence.read(connection, outbox, List.of(scope.slot()), log, trustsCheckpoints);
         });
         do {
-            if (!scanned) {
+            if (!scanned || expired > 0) {
                 kafka.progress().say("reading the outbox");
                 survey.scan(verified);
                 if (!checkpoints().isEmpty() && evidence.listedIds().isPresent()) {
@@ -122,6 +129,7 @@ final class Incident {
             }
             kafka.progress().say("comparing " + Words.count(survey.size(), "row") + " with Kafka");
             removeCopies();
+            expired = absenceEvidence().removeExpired();
         } while (!keepsCheckpoints(affected.find(checkpoints())));
         return topicsRead;
     }
@@ -150,7 +158,9 @@ final class Incident {
 
     /** Counts the surveyed rows that are not among the queued candidates. */
     Map<SkipReason, Long> skippedBesides(ReplayQueue queue) throws SQLException {
-        return affected.countOthers(queue);
+        Map<SkipReason, Long> skipped = new HashMap<>(affected.countOthers(queue));
+        skipped.put(SkipReason.PASSED, expired);
+        return skipped;
     }
 
     /** Adds the rows that were committed since the first scan. Call it once the connector has stopped and the slot exists. */
@@ -196,7 +206,7 @@ final class Incident {
     }
 
     AbsenceEvidence absenceEvidence() {
-        return new AbsenceEvidence(scope, kafka, searched, routes, evidence);
+        return new AbsenceEvidence(scope, kafka, searched, routes, evidence, passed);
     }
 
     /** Whether verifying only the affected rows is less work than verifying all. */
@@ -209,13 +219,14 @@ final class Incident {
         if (!scanned) {
             compare();
         }
+        affected.removePassed();
         String note =
                 "Only rows that were missing, duplicated, dead-lettered or replayed were compared again. To check the order of all, run outboxctl verify.";
         if (!checkpoints().isEmpty()) {
             return Optional.of(
                     new Focus(affected::condition, checkpoints().starts(), Instant.MIN, List.of(note), prior.rewind()));
         }
-        return hasRows("true")
+        return expired > 0 || hasRows("true")
                 ? Optional.of(new Focus(affected::condition, Map.of(), Instant.MIN, List.of(note), prior.rewind()))
                 : Optional.empty();
     }

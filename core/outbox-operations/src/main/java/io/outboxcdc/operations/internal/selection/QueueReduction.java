@@ -79,7 +79,7 @@ final class QueueReduction {
         }
         HoldChanges holds = removeWithheld();
         addFiltered();
-        RemovedCounts absent = removed.skip(connection, this::count);
+        RemovedCounts absent = removed.skip(scope, this::count);
         removeDelivered();
         ReusedIds reused = new ReusedIds();
         Sql.forEach(connection, REUSED, row -> reused.add(row.getString("id")));

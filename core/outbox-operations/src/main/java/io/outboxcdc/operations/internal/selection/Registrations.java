@@ -27,6 +27,33 @@ record Registrations(SelectionScope scope) {
     private static final String RECOVERED =
             "EXISTS (SELECT FROM %s WHERE slot_name = r.slot_name AND action IN ('recreate', 'replay') AND logged_at < registered_at)";
 
+    /** If a logged operation may have lost events, only the rows since the latest registration are accounted for. */
+    private static final String COMPLETE_SINCE = """
+            SELECT CASE WHEN EXISTS (SELECT FROM %s WHERE slot_name = r.slot_name AND lost <> 'no event' AND logged_at <= registered_at)
+                        THEN registered_at
+                        ELSE coalesce(nullif((to_jsonb(r) ->> 'first_registered_at')::timestamptz, '-infinity'), registered_at) END AS since
+            FROM %s AS r WHERE slot_name = ? AND registered_lsn - '0/0' = ?""";
+
+    /**
+     * If the slot was registered at this position, the time since which every row is in the slot or was accounted for by a recovery.
+     */
+    Optional<Instant> completeSince(long position) throws SQLException {
+        List<Instant> times = new ArrayList<>();
+        for (TableId outbox : registered()) {
+            TableId log = Sql.related(outbox, "slot_log");
+            if (Sql.exists(scope.connection(), log, "to_lsn")) {
+                times.addAll(Sql.list(
+                        scope.connection(),
+                        COMPLETE_SINCE.formatted(
+                                log.sql(), Sql.related(outbox, "slot").sql()),
+                        row -> row.getObject("since", OffsetDateTime.class).toInstant(),
+                        scope.slot(),
+                        position));
+            }
+        }
+        return times.size() == scope.tables().size() ? times.stream().max(Instant::compareTo) : Optional.empty();
+    }
+
     boolean lostByKafka() throws SQLException {
         for (TableId outbox : registered()) {
             if (SlotRegistrations.read(scope.connection(), outbox, scope.slot())

@@ -5,11 +5,13 @@ import io.outboxcdc.operations.checkpoint.AuditEvidence;
 import io.outboxcdc.operations.delivery.DeliveryRule;
 import io.outboxcdc.operations.delivery.Fact;
 import io.outboxcdc.operations.replay.RowOrder;
+import io.outboxcdc.operations.table.Transactions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 
@@ -19,9 +21,10 @@ import java.util.stream.Stream;
  *
  * @param audit the conditions of {@link AuditEvidence} for a {@link #ROW}
  */
-record RemovedRecords(CleanupTable cleanup, Map<Fact, String> audit, AbsencePolicy policy) {
-    static final RemovedRecords NONE =
-            new RemovedRecords(CleanupTable.EMPTY, Map.of(), AbsencePolicy.of(AbsencePolicy.Mode.REPLAY_ALL));
+record RemovedRecords(
+        CleanupTable cleanup, Map<Fact, String> audit, AbsencePolicy policy, Optional<PassedRange> passed) {
+    static final RemovedRecords NONE = new RemovedRecords(
+            CleanupTable.EMPTY, Map.of(), AbsencePolicy.of(AbsencePolicy.Mode.REPLAY_ALL), Optional.empty());
     static final AuditEvidence.Row ROW =
             new AuditEvidence.Row("absent_row.id", "absent_row.aggregate_type", "row_xact", "written");
 
@@ -49,12 +52,16 @@ record RemovedRecords(CleanupTable cleanup, Map<Fact, String> audit, AbsencePoli
      * heartbeat can carry the worker's clock, and with a margin for the clocks of two servers.
      */
     private static final String BEFORE_WITNESS = """
-            (compacted OR expired)
+            (compacted OR expired) AND %s
                 AND (commit_time <= delivered_until OR commit_time + interval '10 seconds' < %s AND commit_time < last_witness)""";
+
+    /** Compaction removes a record only for a later one. {@link ExpiredRows} has dealt with expiry. */
+    private static final String PASSED_AND_COMPACTED =
+            " OR superseded AND compacted AND %s AND NOT EXISTS (SELECT FROM pg_temp.hold_copy WHERE id = absent_row.id)";
 
     /** Kafka cannot have removed what the connector had not reached. */
     private static final String MAY_BE_REMOVED =
-            "expired AND (superseded OR (coalesce(commit_time, committed) > %s) IS NOT TRUE)";
+            "expired AND (superseded OR (coalesce(commit_time, committed) > %s OR commit_time IS NULL AND %s) IS NOT TRUE)";
 
     private static final String VERDICT =
             "CREATE TEMPORARY VIEW absence_verdict AS SELECT at, id, %s AS outcome, %s AS passed, %s AS stays_open FROM absent_row OFFSET 0";
@@ -67,18 +74,20 @@ record RemovedRecords(CleanupTable cleanup, Map<Fact, String> audit, AbsencePoli
                                 WHEN passed THEN 'PASSED'
                                 ELSE 'VERIFIED' END AS reason
             FROM pg_temp.absence_verdict WHERE stays_open OR outcome <> 'MISSING';
-            ANALYZE pg_temp.explained""";
+            ANALYZE pg_temp.explained;
+            INSERT INTO pg_temp.passed_id SELECT id FROM pg_temp.explained WHERE reason = 'PASSED'""";
 
     private static final String REMOVE =
             "DELETE FROM queued WHERE at IN (SELECT at FROM pg_temp.explained WHERE reason <> 'UNCERTAIN' OR ?)";
 
     /** Removes the skipped rows from the queue, and passes their numbers to {@code skipped}. */
-    RemovedCounts skip(Connection connection, ObjLongConsumer<SkipReason> skipped) throws SQLException {
+    RemovedCounts skip(SelectionScope scope, ObjLongConsumer<SkipReason> skipped) throws SQLException {
         if (audit.isEmpty() && cleanup.isEmpty()) {
             return RemovedCounts.NONE;
         }
+        Connection connection = scope.connection();
         cleanup.load(connection);
-        Map<Fact, String> facts = facts();
+        Map<Fact, String> facts = facts(Transactions.since("row_xact", PassedRange.firstPublished(scope)));
         Sql.execute(connection, ABSENT);
         Sql.execute(connection, VERDICT.formatted(DeliveryRule.sql(facts), facts.get(Fact.PASSED), staysOpen()));
         Sql.execute(connection, EXPLAIN);
@@ -97,12 +106,21 @@ record RemovedRecords(CleanupTable cleanup, Map<Fact, String> audit, AbsencePoli
                 sum(counts, SkipReason.UNCERTAIN));
     }
 
-    private Map<Fact, String> facts() {
+    private Map<Fact, String> facts(String published) {
         String offsetTime = policy.offsetTime().map(Sql::timestamp).orElse("NULL::timestamptz");
         Map<Fact, String> facts = new HashMap<>(audit);
-        facts.put(Fact.PASSED, policy.contiguous() ? BEFORE_WITNESS.formatted(offsetTime) : "false");
+        facts.put(
+                Fact.PASSED,
+                (policy.contiguous() ? BEFORE_WITNESS.formatted(published, offsetTime) : "false")
+                        + passed.map(range -> PASSED_AND_COMPACTED.formatted(range.contains("row_xact", "written")))
+                                .orElse(""));
         facts.put(Fact.COMPACTED, "superseded AND compacted IS NOT FALSE");
-        facts.put(Fact.REMOVED, MAY_BE_REMOVED.formatted(offsetTime));
+        facts.put(
+                Fact.REMOVED,
+                MAY_BE_REMOVED.formatted(
+                        offsetTime,
+                        passed.map(range -> range.precedes("row_xact", "written"))
+                                .orElse("false")));
         return facts;
     }
 

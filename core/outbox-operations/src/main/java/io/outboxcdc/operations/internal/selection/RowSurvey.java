@@ -8,6 +8,7 @@ import io.outboxcdc.operations.replay.RowOrder;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.ReplayCount;
 import io.outboxcdc.operations.table.Transactions;
+import io.outboxcdc.sql.internal.task.PassedTransactions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -33,7 +34,8 @@ final class RowSurvey {
     static final String NEW_IDS = "SELECT id FROM pg_temp.new_ids";
 
     private static final String CREATE = """
-            DROP TABLE IF EXISTS pg_temp.surveyed;
+            DROP TABLE IF EXISTS pg_temp.surveyed, pg_temp.surveyed_type;
+            CREATE TEMPORARY TABLE surveyed_type (target int, aggregate_type text);
             CREATE TEMPORARY TABLE surveyed (
                 written timestamptz,   -- the creation time of the row
                 committed timestamptz, -- NULL if the server does not know it
@@ -56,6 +58,10 @@ final class RowSurvey {
             DROP TABLE IF EXISTS pg_temp.new_ids;
             CREATE TEMPORARY TABLE new_ids AS SELECT id FROM surveyed WHERE %s;
             ANALYZE pg_temp.new_ids""";
+
+    private static final String INSERT = """
+            WITH added AS (INSERT INTO pg_temp.surveyed %s RETURNING target, aggregate_type)
+            INSERT INTO pg_temp.surveyed_type SELECT DISTINCT * FROM added""";
 
     private static final String ADDED = "SELECT id FROM pg_temp.added_ids";
 
@@ -80,7 +86,7 @@ final class RowSurvey {
      * includes replayed rows and rows that share an id, for which the audit may have accepted an older record.
      */
     void scan(VerifiedHistory verified) throws SQLException {
-        oldestOpen = Sql.number(connection, "SELECT pg_snapshot_xmin(pg_current_snapshot())");
+        oldestOpen = Sql.number(connection, "SELECT " + PassedTransactions.OLDEST_RUNNING);
         mayOmitSharedIds = !verified.checkpoints().isEmpty() && !hasUniqueIds();
         replace(
                 CREATE,
@@ -117,7 +123,7 @@ final class RowSurvey {
     /** A query for the aggregate types of a table. */
     String types(MappedTable table) {
         return outboxes.contains(table)
-                ? "SELECT DISTINCT aggregate_type FROM " + TABLE + " WHERE target = " + outboxes.indexOf(table)
+                ? "SELECT DISTINCT aggregate_type FROM pg_temp.surveyed_type WHERE target = " + outboxes.indexOf(table)
                 : table.types("true");
     }
 
@@ -180,7 +186,7 @@ final class RowSurvey {
                             condition.apply(source)));
         }
         // One snapshot for all tables, so that no event is seen without the earlier ones of its aggregate.
-        Sql.execute(connection, "INSERT INTO " + TABLE + " " + String.join(" UNION ALL ", queries));
+        Sql.execute(connection, INSERT.formatted(String.join(" UNION ALL ", queries)));
         Sql.execute(connection, "ANALYZE " + TABLE);
     }
 

@@ -29,8 +29,9 @@ public final class Selection {
         return new MissingEvents(scope, Optional.empty(), RemovedRecords.NONE);
     }
 
-    /** Reads Kafka, and the outbox unless that has been done. */
-    public Compared compare() throws SQLException, InterruptedException {
+    /** Reads Kafka, and the outbox unless that has been done. {@code passed} excuses the records that Kafka has removed. */
+    public Compared compare(Optional<PassedEvidence> passed) throws SQLException, InterruptedException {
+        incident.relyOn(passed.isPresent() ? PassedRange.of(incident.scope(), passed.get()) : Optional.empty());
         return new Compared(incident, incident.compare());
     }
 

@@ -1,0 +1,91 @@
+package io.outboxcdc.sql.internal.task;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * The transactions that the connector has delivered without a gap, as a label of its offset. With it, a recovery can tell an expired
+ * record from a missing one on a server without commit timestamps.
+ *
+ * @param from the first transaction, and the position and time at which reading began
+ * @param until every older transaction had ended by its position and time, and the offset is past that position
+ * @param routing see {@link #routingOf}
+ */
+public record PassedTransactions(Bound from, Bound until, long routing) {
+    public static final String LABEL = "outbox_passed";
+
+    /**
+     * SQL for the oldest transaction that may still write to this database, in the statement's snapshot. A subtransaction has a
+     * higher id than its parent.
+     */
+    public static final String OLDEST_RUNNING = """
+            least(pg_snapshot_xmax(pg_current_snapshot())::text::bigint, (
+                SELECT min(running::text::bigint) FROM pg_snapshot_xip(pg_current_snapshot()) AS running
+                WHERE NOT EXISTS (SELECT FROM pg_stat_activity WHERE backend_xid = running::xid AND datname <> current_database())))""";
+
+    private static final Pattern FORMAT = Pattern.compile("[0-9a-z]{1,12}(:[0-9a-z]{1,12}){7}");
+
+    /** A full transaction id, with a WAL position and the server's time in epoch microseconds. */
+    public record Bound(long xid, long lsn, long micros) {
+        /** Precedes every transaction. */
+        public static final Bound ORIGIN = new Bound(0, 0, 0);
+
+        public Instant time() {
+            return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
+        }
+    }
+
+    /** A digest of the connector settings that can keep a row from Kafka. */
+    public static long routingOf(Map<String, String> connector) {
+        return Integer.toUnsignedLong(Objects.hash(
+                RoutingDigest.of(connector), connector.get("slot.name"), connector.get("publication.name")));
+    }
+
+    /** Empty if the offset has no label, was stored under another routing, or has been moved, which may have skipped events. */
+    public static Optional<PassedTransactions> of(Map<String, ?> offset, long routing) {
+        if (!(offset.get(LABEL) instanceof String label)
+                || !FORMAT.matcher(label).matches()) {
+            return Optional.empty();
+        }
+        long[] numbers = Stream.of(label.split(":", -1))
+                .mapToLong(number -> Long.parseLong(number, Character.MAX_RADIX))
+                .toArray();
+        Bound from = new Bound(numbers[0], numbers[1], numbers[2]);
+        Bound until = new Bound(numbers[3], numbers[4], numbers[5]);
+        return numbers[6] == routing && numbers[7] == position(offset)
+                ? Optional.of(new PassedTransactions(from, until, routing))
+                : Optional.empty();
+    }
+
+    /** The position up to which an offset covers every commit. */
+    public static long position(Map<String, ?> offset) {
+        return offset.get("lsn_commit") instanceof Number lsn ? lsn.longValue() : 0;
+    }
+
+    /** A copy of the offset with this label, which is valid only at the offset's position. */
+    public Map<String, Object> addedTo(Map<String, ?> offset) {
+        Map<String, Object> labelled = new HashMap<>(offset);
+        labelled.put(
+                LABEL,
+                LongStream.of(
+                                from.xid,
+                                from.lsn,
+                                from.micros,
+                                until.xid,
+                                until.lsn,
+                                until.micros,
+                                routing,
+                                position(offset))
+                        .mapToObj(number -> Long.toString(number, Character.MAX_RADIX))
+                        .collect(Collectors.joining(":")));
+        return labelled;
+    }
+}

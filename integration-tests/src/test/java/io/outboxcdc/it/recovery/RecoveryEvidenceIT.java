@@ -1,0 +1,128 @@
+package io.outboxcdc.it.recovery;
+
+import io.outboxcdc.it.fixture.ExpiredRecords;
+import io.outboxcdc.it.fixture.OutboxTable;
+import io.outboxcdc.it.fixture.Outboxctl;
+import io.outboxcdc.it.fixture.RepairPipeline;
+import io.outboxcdc.it.fixture.RepairPipeline.Layout;
+import io.outboxcdc.it.fixture.SequencedEvents;
+import io.outboxcdc.it.fixture.StackWithoutCommitTimes;
+import io.outboxcdc.it.fixture.TestHome;
+import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.it.fixture.Topics;
+import io.outboxcdc.it.sql.BaseBackup;
+import io.outboxcdc.it.sql.PostgresVersion;
+import io.outboxcdc.it.sql.TestServer;
+import io.outboxcdc.stack.LocalStack;
+import io.outboxcdc.stack.PostgresAddress;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Recoveries without commit timestamps or the audit, counted from Kafka. */
+@Tag("ci")
+class RecoveryEvidenceIT {
+    private static final String WRITE =
+            "INSERT INTO outbox (aggregate_type, aggregate_id, payload) SELECT 'order', 'same', '\"%s ' || n || '\"' FROM generate_series(1, %d) n";
+
+    private static StackWithoutCommitTimes servers;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws IOException {
+        servers = StackWithoutCommitTimes.start(TestHome.options(), folder.resolve("primary"));
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        servers.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SHIPPED", "OWN_TABLE"})
+    void expiredRecordsAreNotRepeatedByOneRecoveryAfterAnother(Layout layout) throws Exception {
+        LocalStack stack = servers.stack();
+        String name = layout.name().toLowerCase(Locale.ROOT);
+        try (RepairPipeline own = new RepairPipeline(stack, name, layout, Map.of());
+                SequencedEvents events = new SequencedEvents(stack, own.address, name + ".event.order", 10, 100)) {
+            own.execute("SELECT pg_current_xact_id()");
+            own.awaitConfirmed(own.shards.get(0));
+            events.write(100);
+            for (int expired : List.of(100, 130)) {
+                events.awaitArrived(expired, RepairPipeline.SOON);
+                ExpiredRecords.awaitPassed(stack, own.address, name, "true");
+                ExpiredRecords.purge(stack, name + ".event.order");
+                own.stop(own.shards.get(0));
+                own.execute("SELECT pg_drop_replication_slot(?)", name);
+                events.write(30);
+
+                RepairPipeline.Result result = own.run(
+                                "slot recover" + (layout == Layout.OWN_TABLE ? " --accept-loss" : ""))
+                        .expect(0);
+
+                assertThat(result.number("/not_replayed/PASSED")).isEqualTo(expired);
+            }
+            events.assertAllArriveOnce();
+            stack.connect().delete(name);
+        }
+    }
+
+    @Test
+    void eventsWhoseIdsAFailoverReusedAreFoundAndDelivered(@TempDir Path folder) throws Exception {
+        LocalStack stack = servers.stack();
+        String topic = "reused.event.order";
+        try (RepairPipeline own = new RepairPipeline(stack, "reused", Layout.OWN_TABLE, Map.of());
+                Topics topics = new Topics(stack.bootstrapServers())) {
+            own.execute("ALTER TABLE outbox DROP id, ADD id bigserial PRIMARY KEY");
+            own.execute(WRITE.formatted("shared", 100));
+            // Without this, the copy's sequence would skip the values that were logged in advance.
+            own.execute("SELECT setval('outbox_id_seq', 100)");
+            BaseBackup.take(servers.server(), folder.resolve("copy"));
+            own.execute(WRITE.formatted("abandoned", 200));
+            own.awaitConfirmed(own.shards.get(0));
+            own.stop(own.shards.get(0));
+            BaseBackup.makeStandby(folder.resolve("copy"), "");
+            try (TestServer promoted = TestServer.start(
+                    PostgresVersion.PG18, folder.resolve("copy"), StackWithoutCommitTimes.SETTINGS, Map.of())) {
+                promoted.run("SELECT pg_promote()");
+                PostgresAddress address = new PostgresAddress("localhost", promoted.port(), "reused", "postgres", "");
+                new OutboxTable(address).execute(WRITE.formatted("new", 500));
+                own.deploy(own.shards.get(0), Map.of("database.port", Integer.toString(promoted.port())));
+
+                assertThat(run(address, 3, "find 150")).contains("ID_REUSED");
+                assertThat(run(address, 3, "verify --grace=0s"))
+                        .containsPattern("lost +500")
+                        .contains("101-300");
+                assertThat(run(address, 0, "slot recover --yes --accept-loss")).contains("ID_REUSED", "101-300");
+
+                assertThat(topics.records(topic).stream().skip(300).map(record -> new String(record.value(), UTF_8)))
+                        .containsExactlyElementsOf(IntStream.rangeClosed(1, 500)
+                                .mapToObj("\"new %d\""::formatted)
+                                .toList());
+                run(address, 0, "verify");
+                stack.connect().delete("reused");
+            }
+        }
+    }
+
+    private static String run(PostgresAddress database, int exitCode, String line) throws Exception {
+        return Outboxctl.startWith(
+                        TestStacks.environment(servers.stack(), database.jdbcUrl()),
+                        (line + " --connector=reused").split(" "))
+                .expect(exitCode, TestStacks.SOON)
+                .everything();
+    }
+}

@@ -1,0 +1,57 @@
+package io.outboxcdc.router.internal.connector.continuity;
+
+import io.outboxcdc.sql.internal.task.PassedTransactions;
+import io.outboxcdc.sql.internal.task.PassedTransactions.Bound;
+
+import java.util.AbstractMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Labels each offset of a stream with the newest sample that the offset has passed. Thread-safe. */
+final class PassedLabel {
+    private static final int MAX_SAMPLES = 256;
+
+    private final PassedTransactions initial;
+    private final long start;
+    private final NavigableMap<Long, Bound> samples = new TreeMap<>();
+
+    PassedLabel(PassedTransactions initial, long start) {
+        this.initial = initial;
+        this.start = start;
+    }
+
+    /** Thins out the samples instead of dropping the oldest, which the offsets of a long backlog still need. */
+    synchronized void add(Bound sample) {
+        if (samples.size() == MAX_SAMPLES) {
+            List<Long> positions = List.copyOf(samples.keySet());
+            for (int i = 0; i < positions.size(); i += 2) {
+                samples.remove(positions.get(i));
+            }
+        }
+        samples.put(sample.lsn(), sample);
+    }
+
+    /** A view, because every record has an offset and Connect reads only the last of a batch. */
+    Map<String, ?> addedTo(Map<String, ?> offset) {
+        return new AbstractMap<String, Object>() {
+            @Override
+            public Set<Map.Entry<String, Object>> entrySet() {
+                Map<String, Object> plain = new HashMap<>();
+                offset.forEach(plain::put);
+                return at(PassedTransactions.position(plain)).addedTo(plain).entrySet();
+            }
+        };
+    }
+
+    /** An offset at the stream's start can be inside a recovery list or a snapshot, and has passed nothing new. */
+    private synchronized PassedTransactions at(long position) {
+        Map.Entry<Long, Bound> passed = samples.floorEntry(position);
+        return passed == null || position <= start
+                ? initial
+                : new PassedTransactions(initial.from(), passed.getValue(), initial.routing());
+    }
+}

@@ -1,0 +1,130 @@
+package io.outboxcdc.router.internal.connector.continuity;
+
+import io.outboxcdc.router.internal.smt.decode.Envelope;
+import io.outboxcdc.sql.internal.task.PassedTransactions;
+import io.outboxcdc.sql.internal.task.PassedTransactions.Bound;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Samples the oldest running transaction, and then the WAL position, for one stream's {@link PassedLabel}. It connects only while
+ * the stream has read rows that no sample covers. A failure only leaves the label where it is. Thread-safe.
+ */
+final class TransactionSampler {
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionSampler.class);
+    private static final long INTERVAL_SECONDS = 2;
+
+    /**
+     * The statement's snapshot precedes its reading of the position.  After a failover, the address can lead to another server than the stream's.
+     */
+    private static final String SAMPLE = """
+            SELECT pg_snapshot_xmax(pg_current_snapshot())::text::bigint AS next, %s AS oldest,
+                pg_current_wal_insert_lsn() - '0/0' AS lsn, (extract(epoch FROM clock_timestamp()) * 1000000)::bigint AS micros
+            WHERE extract(epoch FROM pg_postmaster_start_time())::text = ?""".formatted(PassedTransactions.OLDEST_RUNNING);
+
+    /** No transaction from {@code next} on had ended. */
+    private record Sample(long next, Bound oldest) {}
+
+    private final StreamSettings settings;
+    private final String server;
+    private final long routing;
+    private final ScheduledExecutorService executor;
+    private final AtomicBoolean rowsRead = new AtomicBoolean();
+    private volatile Optional<PassedLabel> label = Optional.empty();
+    private long wanted;
+    private long covered = -1;
+    private boolean failing;
+
+    /** Continues the stored label if the stream resumes exactly at its offset. */
+    TransactionSampler(StreamSettings settings, Map<String, String> config, StartCheck check) {
+        this.settings = settings;
+        this.server = check.server().startedAt();
+        this.routing = PassedTransactions.routingOf(config);
+        this.executor = Executors.newSingleThreadScheduledExecutor(work -> {
+            Thread thread = new Thread(work, "outbox-sampler-" + settings.slot());
+            thread.setDaemon(true);
+            return thread;
+        });
+        boolean maySkip = settings.slotMayLead()
+                || config.getOrDefault("errors.tolerance", "").strip().equalsIgnoreCase("all");
+        if (maySkip || settings.embedded() || check.server().standby() || server.isEmpty()) {
+            executor.shutdown();
+        } else if (check.decision() instanceof Decision.Resume resume) {
+            label = PassedTransactions.of(check.stored(), routing)
+                    .map(passed -> new PassedLabel(passed, resume.position()));
+        }
+    }
+
+    /** Takes the first sample, and schedules the others. Call it once the stream reads its slot from {@code position}. */
+    @SuppressWarnings("FutureReturnValueIgnored") // stop() cancels it
+    void start(Session session, long position) throws SQLException {
+        if (!executor.isShutdown()) {
+            sample(session, position);
+            executor.scheduleWithFixedDelay(
+                    () -> refresh(position), INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    void polled(List<SourceRecord> records) {
+        if (records.stream().anyMatch(record -> Envelope.isChange(record.valueSchema()))) {
+            rowsRead.set(true);
+        }
+    }
+
+    Map<String, ?> labelled(Map<String, ?> offset) {
+        return label.isPresent() ? label.get().addedTo(offset) : offset;
+    }
+
+    void stop() {
+        executor.shutdown();
+    }
+
+    private synchronized void refresh(long position) {
+        if (rowsRead.getAndSet(false)) {
+            wanted = 0;
+        } else if (wanted != 0 && covered >= wanted) {
+            return;
+        }
+        try (Session session = Session.impatient(settings)) {
+            sample(session, position);
+            failing = false;
+        } catch (SQLException | RuntimeException e) {
+            if (!failing && !executor.isShutdown()) {
+                LOG.warn("Cannot sample the transactions that slot {} has passed. Retrying.", settings.slot(), e);
+            }
+            failing = true;
+        }
+    }
+
+    private synchronized void sample(Session session, long position) throws SQLException {
+        Optional<Sample> found = session.ifAllowed(
+                SAMPLE,
+                row -> new Sample(
+                        row.getLong("next"),
+                        new Bound(row.getLong("oldest"), row.getLong("lsn"), row.getLong("micros"))),
+                server);
+        if (found.isEmpty()) {
+            // The server refuses the query, or is another one. Try again only after further rows.
+            wanted = covered;
+            return;
+        }
+        Sample sample = found.get();
+        if (label.isEmpty()) {
+            Bound from = new Bound(sample.next(), position, sample.oldest().micros());
+            label = Optional.of(new PassedLabel(new PassedTransactions(from, Bound.ORIGIN, routing), position));
+        }
+        label.get().add(sample.oldest());
+        wanted = wanted <= 0 ? sample.next() : wanted;
+        covered = sample.oldest().xid();
+    }
+}
