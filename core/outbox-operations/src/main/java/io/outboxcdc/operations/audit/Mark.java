@@ -6,6 +6,7 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.table.UnfinishedList;
+import io.outboxcdc.sql.internal.task.WalEnd;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -30,9 +31,9 @@ record Mark(long xid, Instant time, String server, Optional<String> closedAt) {
      * so it needs no check of its own.
      */
     private static final String CLOSE = """
-            SELECT pg_current_wal_insert_lsn()::text WHERE NOT EXISTS (
+            SELECT %s::text WHERE NOT EXISTS (
                 SELECT FROM pg_snapshot_xip(pg_current_snapshot()) AS running WHERE running::text::bigint < ?
-                AND NOT EXISTS (SELECT FROM pg_stat_activity WHERE backend_xid = running::xid AND datname <> current_database()))""";
+                AND NOT EXISTS (SELECT FROM pg_stat_activity WHERE backend_xid = running::xid AND datname <> current_database()))""".formatted(WalEnd.SQL);
 
     private static final String OLDEST_WRITER = """
             SELECT name FROM (

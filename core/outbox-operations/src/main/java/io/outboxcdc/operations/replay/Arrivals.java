@@ -17,6 +17,7 @@ import io.outboxcdc.operations.topic.HeaderText;
 import io.outboxcdc.operations.topic.RecordTable;
 import io.outboxcdc.operations.topic.RecordTable.Field;
 import io.outboxcdc.operations.verify.KafkaTopicLog;
+import io.outboxcdc.sql.internal.task.WalEnd;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -112,7 +113,7 @@ public final class Arrivals implements AutoCloseable {
             throws SQLException, InterruptedException {
         long start = System.nanoTime();
         connection.setAutoCommit(true);
-        String position = Sql.text(connection, "SELECT pg_current_wal_insert_lsn()::text");
+        String position = Sql.text(connection, "SELECT " + WalEnd.SQL + "::text");
         String[] shards = new ShardReader(connection).slots(slots).toArray(String[]::new);
         Sql.execute(
                 connection,

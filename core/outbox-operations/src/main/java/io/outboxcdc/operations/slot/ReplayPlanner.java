@@ -98,7 +98,7 @@ record ReplayPlanner(
         if (options.removed().equals(Optional.of(RecoveryOptions.Removed.REPLAY))) {
             return AbsencePolicy.of(AbsencePolicy.Mode.REPLAY_REMOVED);
         }
-        // Our task's offset has no processed change on a quiet database, but keeps the time of the last commit.
+        // On a quiet database, our task's offset has no processed change, but still has a time of the server.
         Optional<Instant> offsetTime = found.connector()
                 .flatMap(SlotContext.Connector::offset)
                 .filter(offset ->

@@ -9,6 +9,7 @@ import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.ReplayCount;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.sql.internal.Poolers;
+import io.outboxcdc.sql.internal.task.WalEnd;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -122,7 +123,8 @@ public final class OutboxDatabase implements AutoCloseable {
                 "SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.US\"Z\"')"));
         String position = Sql.text(
                 connection,
-                "SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_insert_lsn() END)::text");
+                "SELECT (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE " + WalEnd.SQL
+                        + " END)::text");
         long beforeXid = Sql.number(connection, "SELECT pg_snapshot_xmin(pg_current_snapshot())");
         List<String> published = new ArrayList<>();
         for (OutboxColumns table : tables) {

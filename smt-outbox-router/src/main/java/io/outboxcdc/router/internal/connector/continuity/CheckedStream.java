@@ -29,6 +29,7 @@ final class CheckedStream {
     private final StreamSettings settings;
     private final SlotAttachment attachment;
     private final QuietOffsets quiet;
+    private final TransactionSampler sampler;
     private final ReceiptWriter receipts;
     private final Map<String, Object> labels;
     private final Supplier<Map<String, ?>> currentLabels = this::currentLabels;
@@ -45,10 +46,12 @@ final class CheckedStream {
             ReceiptWriter receipts,
             Map<String, Object> labels,
             long start,
-            QuietOffsets quiet) {
+            QuietOffsets quiet,
+            TransactionSampler sampler) {
         this.settings = settings;
         this.attachment = new SlotAttachment(settings, server);
         this.quiet = quiet;
+        this.sampler = sampler;
         this.receipts = receipts;
         this.labels = labels;
         this.start = start;
@@ -79,6 +82,7 @@ final class CheckedStream {
                 start = slot.confirmed();
             }
             if (streams) {
+                sampler.start(session, start);
                 receipts.start(session, start);
                 verified = true;
             }
@@ -93,6 +97,7 @@ final class CheckedStream {
     List<SourceRecord> advanced(List<SourceRecord> records) {
         if (verified && !records.isEmpty()) {
             batches.incrementAndGet();
+            sampler.polled(records);
         }
         return quiet.advanced(records, start, verified ? attachment.quiet() : QuietRange.NONE, attachment.restart());
     }
@@ -104,7 +109,7 @@ final class CheckedStream {
     }
 
     Map<String, ?> labelled(Map<String, ?> offset) {
-        return new LabelledOffset(offset, currentLabels, start);
+        return sampler.labelled(new LabelledOffset(offset, currentLabels, start));
     }
 
     private Map<String, ?> currentLabels() {
@@ -135,6 +140,7 @@ final class CheckedStream {
     }
 
     void recordPosition() {
+        sampler.stop();
         receipts.stop(verified ? Math.max(start, confirmed) : 0, lastStored);
     }
 }

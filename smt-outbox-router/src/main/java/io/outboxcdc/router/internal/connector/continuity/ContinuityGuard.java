@@ -120,8 +120,9 @@ public final class ContinuityGuard {
                 Optional.ofNullable(config.getString("topic.heartbeat.name"))
                         .filter(name -> !name.isBlank())
                         .orElse(config.getString("topic.heartbeat.prefix", "__debezium-heartbeat") + "."));
-        stream = Optional.of(
-                new CheckedStream(settings, check.server(), receipts, labels, position, new QuietOffsets(resumed)));
+        TransactionSampler sampler = new TransactionSampler(settings, config.asMap(), check);
+        stream = Optional.of(new CheckedStream(
+                settings, check.server(), receipts, labels, position, new QuietOffsets(resumed), sampler));
         boolean unfinished = SourceOffset.isOfUnfinishedSnapshot(stored) && !snapshotTaken();
         boolean snapshot = unfinished || snapshotter.shouldSnapshotData(!stored.isEmpty(), false);
         // Only an existing slot can overlap the snapshot. At position 0, Debezium creates the slot, which then begins

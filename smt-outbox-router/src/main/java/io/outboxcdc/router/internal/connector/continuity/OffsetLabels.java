@@ -4,6 +4,7 @@ import io.outboxcdc.router.internal.connector.acks.AcksLabel;
 import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import io.outboxcdc.sql.internal.task.GapRule;
 import io.outboxcdc.sql.internal.task.ListPosition;
+import io.outboxcdc.sql.internal.task.PassedTransactions;
 import io.outboxcdc.sql.internal.task.QuietLabels;
 
 import java.time.Duration;
@@ -81,7 +82,9 @@ record OffsetLabels(Map<String, ?> offset) {
 
     Map<String, Object> removed() {
         Map<String, Object> plain = new HashMap<>(offset);
-        plain.keySet().removeAll(List.of(SYSTEM_ID, TIMELINE, STREAM, SLOT_MAY_LEAD, AcksLabel.NAME));
+        plain.keySet()
+                .removeAll(
+                        List.of(SYSTEM_ID, TIMELINE, STREAM, SLOT_MAY_LEAD, AcksLabel.NAME, PassedTransactions.LABEL));
         plain.keySet().removeAll(ABANDONED);
         plain.keySet().removeAll(QuietLabels.OF_POSITION);
         return plain;

@@ -3,6 +3,7 @@ package io.outboxcdc.router.internal.connector.continuity;
 import io.outboxcdc.router.internal.smt.decode.Envelope;
 import io.outboxcdc.sql.internal.task.PassedTransactions;
 import io.outboxcdc.sql.internal.task.PassedTransactions.Bound;
+import io.outboxcdc.sql.internal.task.WalEnd;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,8 +30,8 @@ final class TransactionSampler {
      */
     private static final String SAMPLE = """
             SELECT pg_snapshot_xmax(pg_current_snapshot())::text::bigint AS next, %s AS oldest,
-                pg_current_wal_insert_lsn() - '0/0' AS lsn, (extract(epoch FROM clock_timestamp()) * 1000000)::bigint AS micros
-            WHERE extract(epoch FROM pg_postmaster_start_time())::text = ?""".formatted(PassedTransactions.OLDEST_RUNNING);
+                %s - '0/0' AS lsn, (extract(epoch FROM clock_timestamp()) * 1000000)::bigint AS micros
+            WHERE extract(epoch FROM pg_postmaster_start_time())::text = ?""".formatted(PassedTransactions.OLDEST_RUNNING, WalEnd.SQL);
 
     /** No transaction from {@code next} on had ended. */
     private record Sample(long next, Bound oldest) {}
