@@ -1,5 +1,7 @@
 package io.outboxcdc.service;
 
+import org.postgresql.PGProperty;
+
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -32,39 +34,43 @@ final class Libpq {
             "PGSSLKEY",
             "sslkey");
 
-    private static final Map<String, String> OTHER_VARIABLES = Map.of(
-            "PGHOST",
-            "host",
-            "PGPORT",
-            "port",
-            "PGDATABASE",
-            "dbname",
-            "PGOPTIONS",
-            "options",
-            "PGAPPNAME",
-            "application_name",
-            "PGCONNECT_TIMEOUT",
-            "connect_timeout",
-            "PGCHANNELBINDING",
-            "channel_binding",
-            "PGTARGETSESSIONATTRS",
-            "target_session_attrs",
-            "PGSERVICE",
-            "service");
+    private static final Map<String, String> OTHER_VARIABLES = Map.ofEntries(
+            Map.entry("PGHOST", "host"),
+            Map.entry("PGHOSTADDR", "hostaddr"),
+            Map.entry("PGPORT", "port"),
+            Map.entry("PGDATABASE", "dbname"),
+            Map.entry("PGOPTIONS", "options"),
+            Map.entry("PGAPPNAME", "application_name"),
+            Map.entry("PGCONNECT_TIMEOUT", "connect_timeout"),
+            Map.entry("PGCHANNELBINDING", "channel_binding"),
+            Map.entry("PGTARGETSESSIONATTRS", "target_session_attrs"),
+            Map.entry("PGLOADBALANCEHOSTS", "load_balance_hosts"),
+            Map.entry("PGREQUIREAUTH", "require_auth"),
+            Map.entry("PGGSSENCMODE", "gssencmode"),
+            Map.entry("PGKRBSRVNAME", "krbsrvname"),
+            Map.entry("PGSSLNEGOTIATION", "sslnegotiation"),
+            Map.entry("PGSSLCRL", "sslcrl"),
+            Map.entry("PGSSLCRLDIR", "sslcrldir"),
+            Map.entry("PGSSLMINPROTOCOLVERSION", "ssl_min_protocol_version"),
+            Map.entry("PGSERVICE", "service"));
 
-    private static final Map<String, String> DRIVER_NAMES = Map.of(
-            "application_name",
-            "ApplicationName",
-            "connect_timeout",
-            "connectTimeout",
-            "channel_binding",
-            "channelBinding",
-            "gssencmode",
-            "gssEncMode",
-            "sslnegotiation",
-            "sslNegotiation",
-            "target_session_attrs",
-            "targetServerType");
+    private static final Map<String, String> DRIVER_NAMES = Map.ofEntries(
+            Map.entry("application_name", "ApplicationName"),
+            Map.entry("connect_timeout", "connectTimeout"),
+            Map.entry("channel_binding", "channelBinding"),
+            Map.entry("gssencmode", "gssEncMode"),
+            Map.entry("keepalives", "tcpKeepAlive"),
+            Map.entry("krbsrvname", "kerberosServerName"),
+            Map.entry("load_balance_hosts", "loadBalanceHosts"),
+            Map.entry("require_auth", "requireAuth"),
+            Map.entry("sslnegotiation", "sslNegotiation"),
+            Map.entry("target_session_attrs", "targetServerType"));
+
+    /** The keywords that the driver has no equivalent for. */
+    private static final Pattern UNSUPPORTED = Pattern.compile(
+            "hostaddr|passfile|fallback_application_name|keepalives_(idle|interval|count)|tcp_user_timeout|require(ssl|peer)"
+                    + "|ssl(compression|certmode|crl|crldir|sni|keylogfile)|(ssl_)?(min|max)_protocol_version|gssdelegation"
+                    + "|scram_(client|server)_key|oauth_(issuer|client_id|client_secret|scope)");
 
     private static final Map<String, String> SERVER_TYPES = Map.of(
             "read-write",
@@ -103,18 +109,40 @@ final class Libpq {
                 .filter(parameter -> !parameter.isEmpty())
                 .map(parameter -> parameter.split("=", 2))
                 .forEach(pair -> settings.put(pair[0], pair.length > 1 ? decode(pair[1]) : ""));
+        if (settings.containsKey("hostaddr") && !settings.containsKey("host")) {
+            settings.put("host", settings.remove("hostaddr"));
+        }
         List<String> servers = settings.containsKey("service") && !settings.containsKey("host")
                 ? List.of()
                 : servers(settings.getOrDefault("host", "localhost"), settings.getOrDefault("port", "5432"));
         String database = settings.getOrDefault("dbname", "");
         settings.keySet().removeAll(Set.of("host", "port", "dbname"));
         settings.computeIfPresent("target_session_attrs", (name, value) -> SERVER_TYPES.getOrDefault(value, value));
+        settings.computeIfPresent("keepalives", (name, value) -> String.valueOf(!value.equals("0")));
+        settings.computeIfPresent("load_balance_hosts", (name, value) -> String.valueOf(value.equals("random")));
         Map<String, String> parameters = new HashMap<>();
         settings.forEach((name, value) -> parameters.put(DRIVER_NAMES.getOrDefault(name, name), value));
         // With "///" the driver would connect to localhost instead of the service's host.
         return Optional.of(new PostgresUrl(servers, database, parameters)
                 .jdbcUrl()
                 .replace(":///", database.isEmpty() ? "://" : ":"));
+    }
+
+    /**
+     * A warning if the driver silently ignores this parameter. An unknown name gets none, because it may belong to a driver
+     * plugin, or be part of a password with an unescaped ampersand.
+     */
+    static Optional<String> warning(String parameter) {
+        String ignored = "The JDBC driver ignores the connection setting " + parameter + ".";
+        if (UNSUPPORTED.matcher(parameter).matches()) {
+            return Optional.of(ignored);
+        }
+        String meant = DRIVER_NAMES.getOrDefault(parameter, parameter);
+        return Arrays.stream(PGProperty.values())
+                .map(PGProperty::getName)
+                .filter(name -> name.equalsIgnoreCase(meant) && !name.equals(parameter))
+                .findFirst()
+                .map(name -> ignored + " Use " + name + ".");
     }
 
     private static List<String> servers(String hostList, String portList) {

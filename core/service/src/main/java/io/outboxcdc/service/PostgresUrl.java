@@ -67,6 +67,7 @@ public record PostgresUrl(List<String> servers, String database, Map<String, Str
         parameters.keySet().removeAll(Set.of("PGHOST", "PGPORT", "PGDBNAME"));
         parameters.replace("password", "", defaults.getProperty("password"));
         parameters.remove("password", "");
+        parameters.keySet().forEach(name -> Libpq.warning(name).ifPresent(DriverLog::warnOnce));
         return new PostgresUrl(
                 IntStream.range(0, hosts.length)
                         .mapToObj(i -> hosts[i] + ":" + ports[i])

@@ -26,6 +26,8 @@ class PostgresUrlTest {
     "jdbc:postgresql://a,b:2/shop?currentSchema=x&ssl"         | a:5432,b:2/shop?currentSchema=x&ssl=
     jdbc:postgresql://db/shop?password=a;password=b?           | db:5432/shop?password=a%3Bpassword%3Db%3F
     jdbc:postgresql://db/shop?sslpassword=key&user=me@corp     | db:5432/shop?sslpassword=key&user=me%40corp
+    postgres:///shop?hostaddr=::1&require_auth=md5             | [::1]:5432/shop?requireAuth=md5
+    postgres://db/shop?keepalives=0&load_balance_hosts=random  | db:5432/shop?loadBalanceHosts=true&tcpKeepAlive=false
     jdbc:postgresql:shop                                       | localhost:5432/shop
     """)
     void everySpellingBecomesAJdbcUrl(String given, String expected) {
@@ -88,5 +90,14 @@ class PostgresUrlTest {
     @ValueSource(strings = {"", "jdbc:postgresql:shop", "jdbc:postgresql://a:1,b:2/shop?user=bob@azure"})
     void othersHaveNone(String url) {
         assertThat(PostgresUrl.hasPassword(url)).isFalse();
+    }
+
+    @Test
+    void onlyAKnownSettingThatTheDriverIgnoresIsNamed() {
+        assertThat(Libpq.warning("sslcrl").orElseThrow()).contains("sslcrl");
+        assertThat(Libpq.warning("target_session_attrs").orElseThrow()).contains("targetServerType");
+        assertThat(Libpq.warning("sslMode").orElseThrow()).contains("sslmode");
+        assertThat(Libpq.warning("sslmode")).isEmpty();
+        assertThat(Libpq.warning("cloudSqlInstance")).isEmpty();
     }
 }

@@ -3,8 +3,10 @@ package io.outboxcdc.it.sql;
 import io.outboxcdc.health.internal.read.PostgresReader;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.relay.database.Database;
+import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +28,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -174,6 +177,52 @@ class ConnectionInputIT extends EachPostgresVersion {
         } finally {
             pooler.destroy();
             pooler.waitFor();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "target_session_attrs=read-write, true",
+        "targetServerType=primary, true",
+        "target_session_attrs=prefer-standby, true",
+        "target_session_attrs=standby, false",
+        "options=-c%20row_security%3Doff&target_session_attrs=primary, true"
+    })
+    void theMonitorConnectsToTheKindOfServerThatIsAskedFor(String query, boolean connects) throws Exception {
+        assertThat(monitorFailure("postgres", query).isEmpty()).isEqualTo(connects);
+    }
+
+    @Test
+    void aLoginWithoutPgMonitorIsGivenOnlyTheGrantThatItNeeds() throws Exception {
+        database.run("CREATE ROLE plain_login LOGIN");
+        try {
+            String failure = monitorFailure("plain_login", "").orElseThrow();
+            assertThat(failure).doesNotContain("schema apply");
+
+            database.run(failure.substring(failure.indexOf("GRANT")));
+
+            assertThat(monitorFailure("plain_login", "")).isEmpty();
+        } finally {
+            database.run("DROP ROLE plain_login");
+        }
+    }
+
+    @Test
+    @Tag("ci")
+    void aSettingThatTheDriverIgnoresIsNamedOnce() throws Exception {
+        assertThat(TestMonitors.once(folder, 0, "--check", "--jdbc-url", uri("postgres", "sslcrl=revoked")))
+                .containsOnlyOnce("sslcrl");
+    }
+
+    private String uri(String user, String query) {
+        return "postgres://%s@127.0.0.1:%d/%s?%s".formatted(user, database.port(), database.name(), query);
+    }
+
+    private Optional<String> monitorFailure(String user, String query) throws ConfigurationException {
+        ConfigurationFile file = ConfigurationFile.of("test", Map.of(), Map.of("JDBC_URL", uri(user, query)));
+        try (PostgresReader reader = new PostgresReader(
+                ConfigurationReader.read(file, Set.of()).databases().get(0))) {
+            return reader.read().reason();
         }
     }
 

@@ -19,17 +19,28 @@ import java.util.Map;
 record MonitorSession(Connection connection, boolean pooled) {
     private static final String TIMEOUT_SECONDS = "3";
 
-    /** With row_security off, a policy causes an error instead of hiding rows. */
-    private static final List<String> SETTINGS =
-            List.of("statement_timeout=2000", "lock_timeout=500", "search_path=pg_catalog,public", "row_security=off");
+    /** With row_security off, a policy causes an error instead of hiding rows. Compiling a catalog query takes longer than running it. */
+    private static final List<String> SETTINGS = List.of(
+            "statement_timeout=2000",
+            "lock_timeout=500",
+            "search_path=pg_catalog,public",
+            "row_security=off",
+            "jit=off");
+
+    /** Also false if the URL has startup options of its own, which replace these. */
+    private static final String HAS_SETTINGS =
+            "current_setting('row_security') = 'off' AND current_setting('lock_timeout') = '500ms'";
 
     static MonitorSession open(String jdbcUrl, DatabaseTarget target) throws SQLException {
         Connection connection = connect(jdbcUrl, target);
         try {
-            boolean pooled = Sql.text(connection, "SHOW row_security").equals("on");
+            boolean pooled = !Sql.isTrue(connection, HAS_SETTINGS);
             if (pooled) {
                 // The next transaction may run on a server connection that lacks the prepared statement.
                 connection.unwrap(PGConnection.class).setPrepareThreshold(0);
+            } else {
+                // As a startup option, this would make the driver take every server for a standby.
+                Sql.execute(connection, "SET default_transaction_read_only = on");
             }
             return new MonitorSession(connection, pooled);
         } catch (SQLException | RuntimeException e) {
@@ -70,7 +81,7 @@ record MonitorSession(Connection connection, boolean pooled) {
         properties.put("connectTimeout", TIMEOUT_SECONDS);
         properties.put("socketTimeout", TIMEOUT_SECONDS);
         properties.put("tcpKeepAlive", "true");
-        properties.put("options", "-c default_transaction_read_only=on -c " + String.join(" -c ", SETTINGS));
+        properties.put("options", "-c " + String.join(" -c ", SETTINGS));
         try {
             return DatabaseAddress.open(jdbcUrl, properties);
         } catch (SQLException e) {

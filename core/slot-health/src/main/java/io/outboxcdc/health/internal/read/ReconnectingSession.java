@@ -1,5 +1,6 @@
 package io.outboxcdc.health.internal.read;
 
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.model.TableId;
@@ -55,9 +56,7 @@ final class ReconnectingSession implements AutoCloseable {
                     ConnectionFailure.why(e) + (e.getSQLState() == null ? "" : " (SQLSTATE " + e.getSQLState() + ")");
             lastFailure = lastFailure.lines().findFirst().orElse(lastFailure);
             if (SqlErrors.lacksPrivilege(e)) {
-                lastFailure +=
-                        "; the monitor's user needs pg_monitor and the privileges that sql/50_grants.sql grants to outbox_monitor. Ask an administrator to run outboxctl schema apply and: GRANT pg_monitor TO "
-                                + TableId.quote(target.user()) + ";";
+                lastFailure += "; " + missingPrivilege();
             }
             if (e.getSQLState() != null && e.getSQLState().startsWith(LOGIN_REFUSED)) {
                 lastFailure += "; check the monitor's user and password, and pg_hba.conf";
@@ -84,6 +83,23 @@ final class ReconnectingSession implements AutoCloseable {
             }
             throw e;
         }
+    }
+
+    private String missingPrivilege() {
+        String user = TableId.quote(target.user());
+        if (session == null) {
+            return "ask an administrator to grant " + user + " CONNECT on the database";
+        }
+        try {
+            if (session.read(open -> Sql.isTrue(open, "pg_has_role('pg_monitor', 'USAGE')"))) {
+                return "to read an outbox, " + user
+                        + " needs the privileges that sql/50_grants.sql grants to outbox_monitor."
+                        + " Ask an administrator to run outboxctl schema apply, or to grant that role";
+            }
+        } catch (SQLException e) {
+            LOG.debug("Failed to read the roles of {}.", target, e);
+        }
+        return "ask an administrator to run: GRANT pg_monitor TO " + user + ";";
     }
 
     private <T> Reading<T> failed() {
