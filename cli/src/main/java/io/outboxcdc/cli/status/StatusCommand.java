@@ -12,6 +12,7 @@ import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.health.internal.verdict.StatusObserver;
 import io.outboxcdc.health.internal.verdict.StatusRequest;
+import io.outboxcdc.health.internal.verdict.UnidentifiedPipeline;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -89,7 +90,7 @@ public final class StatusCommand extends PipelineCommand {
         Optional<ConnectTarget> cluster =
                 connect.isGiven() ? Optional.of(connect.target(Set.of(), client)) : Optional.empty();
         output.err().println("Observing " + address + " ...");
-        try (StatusObserver observer = new StatusObserver(new StatusRequest(
+        StatusRequest request = new StatusRequest(
                 address,
                 cluster,
                 client,
@@ -97,10 +98,19 @@ public final class StatusCommand extends PipelineCommand {
                 Optional.ofNullable(slot),
                 Optional.ofNullable(table),
                 timeout.value(),
-                accepted))) {
-            return observe(observer);
-        } catch (IllegalArgumentException e) {
-            throw new CommandFailure(String.valueOf(e.getMessage()));
+                accepted);
+        while (true) {
+            try (StatusObserver observer = new StatusObserver(request)) {
+                return observe(observer);
+            } catch (UnidentifiedPipeline e) {
+                interruption.endsInOrder();
+                int exitCode = StatusReport.print(output, e);
+                if (!watch || output.out().checkError() || interruption.await(StatusObserver.OUTAGE)) {
+                    return exitCode;
+                }
+            } catch (IllegalArgumentException e) {
+                throw new CommandFailure(String.valueOf(e.getMessage()));
+            }
         }
     }
 

@@ -12,8 +12,10 @@ import io.outboxcdc.health.internal.verdict.Health;
 import io.outboxcdc.health.internal.verdict.HealthReport;
 import io.outboxcdc.health.internal.verdict.Stage;
 import io.outboxcdc.health.internal.verdict.StatusObserver;
+import io.outboxcdc.health.internal.verdict.UnidentifiedPipeline;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,7 +42,7 @@ final class StatusReport {
         Map<String, Object> figures = new LinkedHashMap<>();
         List<String> lines =
                 new ArrayList<>(List.of(verdict + " at " + sample.now().truncatedTo(ChronoUnit.SECONDS)));
-        stages.forEach(stage -> lines.add("  %-10s %-14s %s".formatted(stage.name(), stage.health(), stage.detail())));
+        stages.forEach(stage -> lines.add(line(stage)));
         if (sample.slot().isPresent()) {
             TimeLag lag = slot.measures().lag();
             figures.put("lag_seconds", lag.seconds());
@@ -101,6 +103,27 @@ final class StatusReport {
         int exitCode = verdict == Health.HEALTHY ? 0 : verdict == Health.UNKNOWN ? 4 : 3;
         return output.finish(
                 verdict.name().toLowerCase(Locale.ROOT), sample.server().value().isEmpty() ? 1 : exitCode);
+    }
+
+    /** Prints what is known without a slot, and returns the exit code. */
+    static int print(CommandOutput output, UnidentifiedPipeline pipeline) {
+        String cause = String.valueOf(pipeline.getMessage());
+        output.put("conditions", List.of());
+        output.put("warnings", pipeline.warnings());
+        output.put("stages", pipeline.stages());
+        output.put("figures", Map.of());
+        output.put("cause", cause);
+        if (!output.isJson()) {
+            output.say(Health.UNKNOWN + " at " + Instant.now().truncatedTo(ChronoUnit.SECONDS));
+            pipeline.stages().forEach(stage -> output.say(line(stage)));
+            pipeline.warnings().forEach(warning -> output.say("  Warning    " + warning));
+            output.say(cause);
+        }
+        return output.finish("unknown", pipeline.stages().get(0).health() == Health.UNKNOWN ? 1 : 4);
+    }
+
+    private static String line(Stage stage) {
+        return "  %-10s %-14s %s".formatted(stage.name(), stage.health(), stage.detail());
     }
 
     /** A lower bound of a few seconds only tells how long this command has been sampling. */

@@ -88,11 +88,12 @@ public final class StatusObserver implements AutoCloseable {
     private int samples;
     private int failures;
 
-    /** Throws {@link IllegalArgumentException} if the request identifies no slot. */
+    /** Throws {@link IllegalArgumentException} or {@link UnidentifiedPipeline} if the request identifies no slot. */
     public StatusObserver(StatusRequest request) {
         Reading<Map<String, ConnectorFacts>> deployed = request.cluster()
                 .map(cluster -> new ConnectReader(cluster, request.timeout().orElse(OUTAGE)).read())
                 .orElse(Reading.known(Map.of()));
+        deployed.reason().ifPresent(reason -> UnidentifiedPipeline.requireEvidence(request, reason));
         List<ExpectedSlot> slots = request.expectedSlots(deployed.value().orElse(Map.of()));
         address = request.database();
         DatabaseTarget database = new DatabaseTarget(
