@@ -51,6 +51,12 @@ public abstract class ControlCommand extends DatabaseCommand {
             results.add(result);
             output.say("Connector " + name + " is " + result.state() + "."
                     + (result.state().equals("RUNNING") ? "" : " " + consequence(result)));
+            if (result.state().equals("DELETED") && !result.slot().isEmpty()) {
+                output.say(
+                        "If no connector will read the slot again, drop it with any undelivered events: SELECT pg_drop_replication_slot('"
+                                + result.slot().replace("'", "''") + "');");
+                output.say("To remove the whole pipeline, follow docs/how-to/remove-a-pipeline.md instead.");
+            }
         }
         output.put("connectors", results);
         return output.finish("done", 0);

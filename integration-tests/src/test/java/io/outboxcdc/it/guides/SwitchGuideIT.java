@@ -105,6 +105,14 @@ class SwitchGuideIT {
                     .containsOnly(
                             "Placed{\"payload\":\"a\",\"type\":\"Placed\"}",
                             "Placed{\"payload\":null,\"type\":\"Placed\"}");
+
+            String deleted = CommandResult.of(
+                            TestStacks.environment(stack), "stop", "--connector=shop", "--delete-connector", "--yes")
+                    .expect(0);
+            await().atMost(SOON).until(() -> !database.slotIsRead("debezium"));
+            database.execute(deleted.substring(deleted.indexOf("SELECT"), deleted.indexOf(");") + 1));
+            assertThat(database.number("SELECT count(*) FROM pg_replication_slots"))
+                    .isZero();
         } finally {
             writing = false;
         }
