@@ -5,6 +5,7 @@ import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.state.Cadence;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.WorkerSettings;
 import io.outboxcdc.admin.model.Pipeline;
@@ -34,11 +35,14 @@ final class DeliveryCheck {
     private final DeploymentRequest request;
     private final Pipeline pipeline;
     private final boolean expected;
+    private final boolean newTask;
 
     DeliveryCheck(ConnectClient connect, DeploymentRequest request, Deployment.Plan plan) {
         this.connect = connect;
         this.request = request;
         this.pipeline = Pipeline.of(request.settings());
+        this.newTask = !plan.changes().isEmpty()
+                || plan.existing().filter(ConnectorFacts::saysRunning).isEmpty();
         WorkerSettings worker = plan.existing()
                 .flatMap(found -> found.offset().value())
                 .flatMap(stored -> stored)
@@ -67,7 +71,7 @@ final class DeliveryCheck {
         Supplier<Optional<?>> connection = ofSlot(
                         (address, slot) -> TaskWait.ofSlot(address, slot, ReplicationSlot::activePid))
                 .orElse(() -> Optional.of("not observed"));
-        if (wait.untilProgress(position) && wait.untilSteady(connection)) {
+        if (wait.untilProgress(position) && (!newTask || wait.untilSteady(connection))) {
             return List.of();
         }
         String problem = connector + " is RUNNING, but its position has not advanced in " + limit.toSeconds() + " s";
