@@ -51,7 +51,7 @@ final class ListHoldsCommand extends DatabaseCommand {
         OutboxTables outbox = pipeline.read();
         try (Connection connection = address.connect()) {
             List<TableId> tables = MappedTable.ids(outbox.selected(connection));
-            HoldTables holds = HoldTables.of(connection, tables::contains, true);
+            HoldTables holds = HoldTables.of(connection, tables, true);
             List<String> slots = pipeline.slots(outbox);
             List<HoldTables.Held> held = id == null
                     ? holds.list(connection, slots, Optional.empty(), EVENTS_EACH, limit.value(), 0)

@@ -102,10 +102,14 @@ public final class CatalogReader {
 
     private List<CatalogTable> tables(TableSelection selection) throws SQLException {
         String publication = selection.pipeline().publication().orElse("");
-        boolean all = !selection.pipeline().namesAllTables();
-        String[] names = selection.named().map(TableId::name).toArray(String[]::new);
-        Map<Long, List<Relation>> trees =
-                byTable(CatalogSql.RELATIONS, CatalogReader::relation, publication, all, names);
+        Optional<String[]> names = selection.candidateNames();
+        Map<Long, List<Relation>> trees = names.isPresent()
+                ? byTable(
+                        CatalogSql.NAMED_TABLES + CatalogSql.RELATIONS,
+                        CatalogReader::relation,
+                        publication,
+                        names.get())
+                : byTable(CatalogSql.ALL_TABLES + CatalogSql.RELATIONS, CatalogReader::relation, publication);
         long[] oids = trees.entrySet().stream()
                 .filter(tree -> tree.getValue().stream().anyMatch(selection::isCandidate))
                 .mapToLong(Map.Entry::getKey)

@@ -32,21 +32,51 @@ final class CatalogSql {
             FROM pub p
             """;
 
-    /** Every partition tree, and the plain tables: all of them, or those with the given names. */
+    /** Precedes {@link #RELATIONS}, and selects every table. */
+    static final String ALL_TABLES = ", selected AS (SELECT * FROM pg_class)";
+
+    /**
+     * Precedes {@link #RELATIONS}, and selects tables and their ancestors by name, or by a prefix that ends in a percent sign.
+     * Debezium ignores case, but the catalog's index does not, so this extends each existing spelling by one letter at a time.
+     * OFFSET 0 keeps the planner from replacing index lookups with a scan.
+     */
+    static final String NAMED_TABLES = """
+            , spelling (prefix, rest) AS (
+                SELECT '' COLLATE "C", unnest(?::text[]) COLLATE "C"
+                UNION
+                SELECT longer, substr(rest, 2)
+                FROM spelling, LATERAL (VALUES (prefix || lower(left(rest, 1))), (prefix || upper(left(rest, 1)))) AS v (longer)
+                WHERE rest <> ''
+                    AND starts_with((SELECT relname FROM pg_class WHERE relname >= longer::name ORDER BY relname LIMIT 1), longer)),
+            matching (name, prefix, rest) AS (
+                SELECT prefix::name, prefix, rest FROM spelling WHERE rest IN ('', '%')
+                UNION ALL
+                SELECT relname, prefix, rest
+                FROM matching, LATERAL (SELECT relname FROM pg_class WHERE relname > name ORDER BY relname LIMIT 1) AS following
+                WHERE rest = '%' AND starts_with(relname, prefix)),
+            ancestry (oid) AS (
+                SELECT oid FROM pg_class WHERE relname = ANY (ARRAY(SELECT name FROM matching))
+                UNION
+                SELECT inhparent FROM ancestry, LATERAL (SELECT inhparent FROM pg_inherits WHERE inhrelid = ancestry.oid OFFSET 0) i),
+            selected AS (SELECT * FROM pg_class WHERE oid = ANY (ARRAY(SELECT oid FROM ancestry)))
+            """;
+
+    /** The selected tables, each with its partitions. */
     static final String RELATIONS = """
             , tree AS (
-                SELECT oid, ARRAY[oid] AS path, ARRAY[relnamespace] AS namespaces FROM pg_class
-                WHERE relkind IN ('r', 'p') AND NOT relispartition AND relpersistence <> 't'
-                    AND (relkind = 'p' OR ? OR lower(relname) IN (SELECT lower(unnest(?::name[]))))
+                SELECT oid, relname, relnamespace, relkind, relpersistence, ARRAY[oid] AS path, ARRAY[relnamespace] AS namespaces
+                FROM selected WHERE relkind IN ('r', 'p') AND NOT relispartition AND relpersistence <> 't'
                 UNION ALL
-                SELECT c.oid, t.path || c.oid, t.namespaces || c.relnamespace
-                FROM tree t JOIN pg_inherits i ON i.inhparent = t.oid JOIN pg_class c ON c.oid = i.inhrelid AND c.relispartition)
-            SELECT t.path[1] AS root, n.nspname, c.relname, c.relkind = 'p' AS partitioned, c.relpersistence = 'p' AS logged,
+                SELECT c.oid, c.relname, c.relnamespace, c.relkind, c.relpersistence, t.path || c.oid, t.namespaces || c.relnamespace
+                FROM tree t, LATERAL (SELECT * FROM pg_class
+                    WHERE oid = ANY (ARRAY(SELECT inhrelid FROM pg_inherits WHERE inhparent = t.oid)) OFFSET 0) c
+                WHERE t.relkind = 'p' AND c.relispartition)
+            SELECT t.path[1] AS root, n.nspname, t.relname, t.relkind = 'p' AS partitioned, t.relpersistence = 'p' AS logged,
                 (SELECT puballtables FROM pub) OR t.namespaces && ARRAY(SELECT pnnspid FROM schemas)
                     OR t.path && ARRAY(SELECT prrelid FROM members JOIN pub ON prpubid = pub.oid) AS published
-            FROM tree t JOIN pg_class c USING (oid) JOIN pg_namespace n ON n.oid = c.relnamespace
+            FROM tree t JOIN pg_namespace n ON n.oid = t.relnamespace
             WHERE n.nspname NOT IN ('pg_catalog', 'information_schema')
-            ORDER BY cardinality(t.path), n.nspname, c.relname
+            ORDER BY cardinality(t.path), n.nspname, t.relname
             """;
 
     /**

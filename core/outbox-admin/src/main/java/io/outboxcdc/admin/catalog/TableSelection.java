@@ -5,15 +5,36 @@ import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Decides which tables of a database are a pipeline's outboxes. */
 record TableSelection(Pipeline pipeline, List<TableId> expected) {
 
+    /** A pattern without alternatives that spells out the schema and the start of the table's name. */
+    private static final Pattern PREFIXED = Pattern.compile("\\^?[\\w-]+(?:\\\\?\\.|\\[\\.])([\\w-]+)(?![?*{])[^|]*");
+
     Stream<TableId> named() {
         return Stream.concat(expected.stream(), pipeline.namedTables().stream().filter(pipeline::isOutbox));
+    }
+
+    /** The names for {@link CatalogSql#NAMED_TABLES}; empty if any table can be a candidate. */
+    Optional<String[]> candidateNames() {
+        List<String> names = new ArrayList<>(named().map(TableId::name).toList());
+        if (!pipeline.namesAllTables()) {
+            for (String pattern : pipeline.tablePatterns()) {
+                Matcher prefix = PREFIXED.matcher(pattern);
+                if (!prefix.matches()) {
+                    return Optional.empty();
+                }
+                names.add(prefix.group(1) + "%");
+            }
+        }
+        return Optional.of(names.toArray(String[]::new));
     }
 
     boolean isCandidate(Relation relation) {

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A pipeline, derived from its connector's configuration with the defaults and rules of Debezium and the routers. A name is
@@ -250,6 +251,14 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
                 .map(name -> new TableId(name.group(1), name.group(2)))
                 .filter(table -> routerOf(table).isPresent())
                 .distinct()
+                .toList();
+    }
+
+    /** The patterns of the include lists. A router without a list contributes one that matches every table. */
+    public List<String> tablePatterns() {
+        return routers.stream()
+                .map(router -> includeList(router).patterns(TABLES))
+                .flatMap(list -> list.isEmpty() ? Stream.of(".*") : list.stream())
                 .toList();
     }
 

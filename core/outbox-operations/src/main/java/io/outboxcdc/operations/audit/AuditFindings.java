@@ -96,7 +96,7 @@ record AuditFindings(AuditStore store, AuditScope scope) {
         if (!store.findings().has(store.connection(), OPEN)) {
             return;
         }
-        HoldTables holds = HoldTables.of(store.connection(), scope.ids()::contains, false);
+        HoldTables holds = HoldTables.of(store.connection(), scope.ids(), false);
         if (!holds.isEmpty()) {
             Sql.execute(
                     store.connection(),

@@ -32,7 +32,7 @@ record ReleasedEvents(AuditStore store, AuditScope scope, Window window) {
         if (window.isEmpty() || !store.findings().has(store.connection(), "state = 'held'")) {
             return;
         }
-        HoldTables holds = HoldTables.of(store.connection(), scope.ids()::contains, true);
+        HoldTables holds = HoldTables.of(store.connection(), scope.ids(), true);
         String released = holds.isEmpty()
                 ? ""
                 : " AND NOT EXISTS (SELECT FROM " + holds.waiting(List.of(store.pipeline()))

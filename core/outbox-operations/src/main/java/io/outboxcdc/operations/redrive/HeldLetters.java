@@ -49,7 +49,7 @@ record HeldLetters(LetterSource source, HoldTables holds) {
                 source,
                 HoldTables.of(
                         source.connection(),
-                        source.tableIds()::contains,
+                        source.tableIds(),
                         source.outbox().pipeline().holdsAggregates()));
     }
 

@@ -120,7 +120,7 @@ public final class Arrivals implements AutoCloseable {
                 "CREATE TEMPORARY TABLE awaited AS SELECT id, count(*) AS expected, 0 AS events, 0 AS letters FROM ("
                         + ids
                         + ") AS given (id) GROUP BY id; CREATE INDEX ON awaited USING hash (id); ANALYZE awaited");
-        HoldTables holds = HoldTables.of(connection, MappedTable.ids(outbox.selected(connection))::contains, false);
+        HoldTables holds = HoldTables.of(connection, MappedTable.ids(outbox.selected(connection)), false);
         String held = holds.isEmpty()
                 ? "false"
                 : "EXISTS (SELECT FROM " + holds.waiting(slots)

@@ -51,7 +51,7 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
                         + order.table().published(),
                 marker::refusal);
         queue.analyze();
-        HoldTables holds = HoldTables.of(connection, MappedTable.ids(tables)::contains, false);
+        HoldTables holds = HoldTables.of(connection, MappedTable.ids(tables), false);
         if (!holds.isEmpty()) {
             Sql.execute(connection, MARK_HELD.formatted(queue.table(), holds.waiting(slots)));
         }

@@ -47,8 +47,7 @@ final class StoredHoldSteps {
                 continue;
             }
             JsonNode offset = stored.path("offset");
-            for (TableId outbox :
-                    HoldTables.of(connection, outboxes::contains, false).outboxes()) {
+            for (TableId outbox : HoldTables.of(connection, outboxes, false).outboxes()) {
                 Sql.execute(
                         connection,
                         COMMIT.formatted(

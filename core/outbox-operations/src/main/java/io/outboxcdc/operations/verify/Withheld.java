@@ -58,8 +58,8 @@ final class Withheld {
         this.connection = connection;
         this.beforeXid = beforeXid;
         this.outboxes = tables.stream().map(MappedTable::id).distinct().toList();
-        HoldTables holds = HoldTables.of(
-                connection, outboxes::contains, options.tables().pipeline().holdsAggregates());
+        HoldTables holds =
+                HoldTables.of(connection, outboxes, options.tables().pipeline().holdsAggregates());
         held = digests(
                 holds.isEmpty()
                         ? List.of()

@@ -9,6 +9,7 @@ import io.outboxcdc.sql.internal.task.ShardNames;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.temporal.ChronoUnit;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -44,6 +45,21 @@ public record HoldTables(List<TableId> outboxes) {
                 Sql.list(connection, FIND, row -> new TableId(row.getString(1), row.getString(2)), holds).stream()
                         .filter(isOutbox)
                         .toList());
+    }
+
+    /** The same among known outboxes, without a scan of the catalog. */
+    public static HoldTables of(Connection connection, Collection<TableId> outboxes, boolean holds)
+            throws SQLException {
+        String[] views = outboxes.stream()
+                .map(outbox -> Sql.related(outbox, "waiting").name())
+                .toArray(String[]::new);
+        List<TableId> found = Sql.list(
+                connection,
+                FIND + " AND relname = ANY (?::name[])",
+                row -> new TableId(row.getString(1), row.getString(2)),
+                holds,
+                views);
+        return new HoldTables(found.stream().filter(outboxes::contains).toList());
     }
 
     public boolean isEmpty() {

@@ -61,7 +61,7 @@ record HeldRows(SelectionScope scope, List<TableId> outboxes) {
     /** Copies the holds as they are now. */
     static HeldRows of(SelectionScope scope) throws SQLException {
         Connection connection = scope.connection();
-        List<TableId> outboxes = HoldTables.of(connection, MappedTable.ids(scope.tables())::contains, false)
+        List<TableId> outboxes = HoldTables.of(connection, MappedTable.ids(scope.tables()), false)
                 .outboxes();
         Sql.execute(connection, CREATE);
         for (TableId outbox : outboxes) {

@@ -35,6 +35,7 @@ public record RowSecurity(String table, String role, boolean hidesRows) {
             FROM (SELECT ?::text, ?::text, ?::text, ?::text) AS given (schema_name, outbox, suffixes, roles)
             JOIN pg_namespace n ON n.nspname = schema_name
             JOIN pg_class t ON t.relnamespace = n.oid AND t.relrowsecurity AND starts_with(t.relname, outbox)
+                AND t.relname BETWEEN outbox::name AND (outbox || '~')::name
                 AND substr(t.relname, length(outbox) + 1) ~ ('^(' || suffixes || ')$')
             JOIN pg_roles r ON coalesce(r.rolname ~ roles, r.rolname = current_user)
             WHERE NOT (r.rolsuper OR r.rolbypassrls) AND has_any_column_privilege(r.oid, t.oid, 'SELECT')

@@ -31,6 +31,7 @@ public final class PostgresReader implements AutoCloseable {
     private final DatabaseTarget configured;
     private final ReconnectingSession connection;
     private final List<StandbyReader> standbys;
+    private final SuffixSearch search = new SuffixSearch();
     private final Replies replies = new Replies();
     private final Map<String, OutboxFacts> outboxes = new HashMap<>();
     private final Publications publications;
@@ -54,7 +55,7 @@ public final class PostgresReader implements AutoCloseable {
     public Reading<ServerFacts> read() {
         Reading<ServerFacts> facts = connection.attempt(open -> {
             if (configured.discovers()) {
-                target = configured.watching(RegisteredSlots.addTo(configured, open));
+                target = configured.watching(RegisteredSlots.addTo(configured, open, search));
             }
             publications.watch(target.slots());
             List<TableId> tables = target.slots().stream()
@@ -66,7 +67,7 @@ public final class PostgresReader implements AutoCloseable {
                 readOutboxes(open);
             }
             return new ServerReading(open, target, replies, capabilities)
-                    .read(publications, Map.copyOf(outboxes), new RelayReading(open).read(tables));
+                    .read(publications, Map.copyOf(outboxes), new RelayReading(open, search).read(tables));
         });
         if (facts.value().filter(ServerFacts::inRecovery).isPresent()) {
             // After a failover, the address may resolve to the new primary.

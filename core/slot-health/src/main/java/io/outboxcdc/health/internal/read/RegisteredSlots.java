@@ -19,17 +19,20 @@ final class RegisteredSlots {
         FROM pg_class c
         JOIN pg_namespace n ON n.oid = c.relnamespace
         JOIN pg_attribute a ON a.attrelid = c.oid AND a.attname = 'registered_lsn'
-        WHERE c.relkind = 'r' AND right(c.relname, 5) = '_slot' AND NOT pg_is_in_recovery()
+        WHERE c.relkind = 'r' AND c.relname = ANY (?::name[]) AND NOT pg_is_in_recovery()
           AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')
         ORDER BY 1, 2""";
 
     private RegisteredSlots() {}
 
     /** The target's own slots, then the other registered ones. */
-    static List<ExpectedSlot> addTo(DatabaseTarget target, Connection connection) throws SQLException {
+    static List<ExpectedSlot> addTo(DatabaseTarget target, Connection connection, SuffixSearch search)
+            throws SQLException {
         Map<String, ExpectedSlot> slots = new LinkedHashMap<>();
         target.slots().forEach(slot -> slots.put(slot.slot(), slot));
-        for (TableId outbox : Sql.list(connection, OUTBOXES, row -> new TableId(row.getString(1), row.getString(2)))) {
+        Object registries = search.names(connection, "_slot");
+        for (TableId outbox :
+                Sql.list(connection, OUTBOXES, row -> new TableId(row.getString(1), row.getString(2)), registries)) {
             String query = "SELECT slot_name, publication_name FROM "
                     + Sql.related(outbox, "slot").sql() + " ORDER BY 1";
             for (Map.Entry<String, String> row :

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Reads the polling relay's backlog, where {@code sql/65_polling.sql} was applied. */
-record RelayReading(Connection connection) {
+record RelayReading(Connection connection, SuffixSearch search) {
 
     /**
      * The relay that is furthest behind; empty without relay tables. A failure affects only this reading.
@@ -27,7 +27,8 @@ record RelayReading(Connection connection) {
             List<Map.Entry<TableId, Boolean>> tables = Sql.list(
                     connection,
                     ServerSql.RELAY_TABLES,
-                    row -> Map.entry(new TableId(row.getString(1), row.getString(2)), row.getBoolean(3)));
+                    row -> Map.entry(new TableId(row.getString(1), row.getString(2)), row.getBoolean(3)),
+                    (Object) search.names(connection, "_shard"));
             List<RelayFacts> relays = new ArrayList<>();
             for (Map.Entry<TableId, Boolean> table : tables) {
                 if (table.getValue()) {

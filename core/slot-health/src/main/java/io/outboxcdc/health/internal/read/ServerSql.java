@@ -76,12 +76,12 @@ final class ServerSql {
     static final String OUTBOX = """
             WITH tables AS (
                 SELECT c.oid, c.relname, c.relkind, pg_get_expr(c.relpartbound, c.oid) AS bounds
-                FROM pg_partition_tree($table) t JOIN pg_class c ON c.oid = t.relid
+                FROM pg_class c WHERE c.oid = ANY (ARRAY(SELECT relid::oid FROM pg_partition_tree($table)))
                 UNION
                 SELECT c.oid, c.relname, c.relkind, NULL FROM pg_class c WHERE c.oid = $table)
-            SELECT t.relname AS name, t.bounds, coalesce(s.n_live_tup, 0) AS rows, s.n_tup_ins AS inserted,
+            SELECT t.relname AS name, t.bounds, pg_stat_get_live_tuples(t.oid) AS rows, pg_stat_get_tuples_inserted(t.oid) AS inserted,
                 CASE WHEN t.relkind = 'p' THEN 0 ELSE coalesce(pg_total_relation_size(t.oid), 0) END AS bytes
-            FROM tables t LEFT JOIN pg_stat_all_tables s ON s.relid = t.oid
+            FROM tables t
             ORDER BY t.bounds NULLS FIRST, t.relname
             """.replace("$table", TABLE);
 
@@ -128,7 +128,7 @@ final class ServerSql {
             FROM pg_class s JOIN pg_namespace n ON n.oid = s.relnamespace
             JOIN pg_class r ON r.relnamespace = n.oid AND r.relname = (left(s.relname, -length('_shard')) || '_relay')::name
             JOIN pg_attribute a ON a.attrelid = r.oid AND a.attname = 'alive_until'
-            WHERE s.relname LIKE '%_shard' ORDER BY readable DESC, 1, 2
+            WHERE s.relname = ANY (?::name[]) ORDER BY readable DESC, 1, 2
             """;
 
     /**

@@ -50,11 +50,12 @@ public final class UnresolvedCounts implements AutoCloseable {
 
     private static final String OUTBOX_SCHEMAS = """
             SELECT nspname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace JOIN pg_attribute ON attrelid = c.oid
-            WHERE right(relname, 5) = '_slot' AND attname = 'registered_lsn'""";
+            WHERE relname = ANY (?::name[]) AND attname = 'registered_lsn'""";
 
     private volatile DatabaseTarget database;
     private final Function<ExpectedSlot, Map<String, String>> kafka;
     private final ReconnectingSession connection;
+    private final SuffixSearch search = new SuffixSearch();
     private final ExecutorService thread = Executors.newSingleThreadExecutor(Daemons.named("unresolved-counts"));
     private final Map<Map<String, String>, TopicScanner> scanners = new HashMap<>();
     private final Map<String, DeadLetterReader> readers = new HashMap<>();
@@ -162,7 +163,7 @@ public final class UnresolvedCounts implements AutoCloseable {
         parkedByPipeline.put(
                 database.name(), logged("parked messages", messages.flatMap(found -> ParkedCount.of(found, Set.of()))));
         List<String> schemas = connection
-                .attempt(open -> Sql.texts(open, OUTBOX_SCHEMAS))
+                .attempt(open -> Sql.texts(open, OUTBOX_SCHEMAS, (Object) search.names(open, "_slot")))
                 .value()
                 .orElse(List.of());
         for (ExpectedSlot slot : database.slots()) {
@@ -216,8 +217,8 @@ public final class UnresolvedCounts implements AutoCloseable {
             putHeld(
                     database.name(),
                     "",
-                    connection.attempt(
-                            open -> HoldTables.of(open, any -> true, false).count(open, List.of())));
+                    connection.attempt(open -> HoldTables.of(open, search.outboxes(open, "_waiting"), false)
+                            .count(open, List.of())));
         }
         for (ExpectedSlot slot : database.slots()) {
             PublicationFacts facts = bySlot.get(slot.slot());
@@ -227,7 +228,7 @@ public final class UnresolvedCounts implements AutoCloseable {
                         slot.slot(),
                         connection.attempt(open -> HoldTables.of(
                                         open,
-                                        facts.tables(slot)::contains,
+                                        facts.tables(slot),
                                         facts.pipeline().holdsAggregates())
                                 .count(open, List.of(slot.slot()))));
             }
