@@ -50,13 +50,16 @@ class MonitorMemoryBenchmarkIT {
                         TestHome.path() + "/monitoring/src/main/docker/slot-monitor")) {
             server.run(
                     "SELECT pg_create_logical_replication_slot('slot' || n, 'pgoutput') FROM generate_series(1, 10) n");
+            for (LoggedProcess monitor : List.of(plain, archive, image)) {
+                monitor.awaitUntil(
+                        () -> TestMonitors.page(url(monitor), "api/status").contains("slot10"));
+            }
             Instant end = Instant.now().plus(RUN);
             await().forever().pollInterval(Duration.ofSeconds(1)).until(() -> {
                 server.run("SELECT pg_logical_emit_message(true, 'load', repeat('x', 100000))");
                 for (LoggedProcess monitor : List.of(plain, archive, image)) {
-                    URI url = URI.create(monitor.awaitOutput("runs at (\\S+)").group(1));
                     for (String path : PATHS) {
-                        assertThat(TestMonitors.page(url, path)).isNotEmpty();
+                        assertThat(TestMonitors.page(url(monitor), path)).isNotEmpty();
                     }
                 }
                 return Instant.now().isAfter(end);
@@ -81,5 +84,9 @@ class MonitorMemoryBenchmarkIT {
     private static long peak(LoggedProcess monitor) throws IOException {
         String status = Files.readString(Path.of("/proc/" + monitor.process().pid() + "/status"));
         return Long.parseLong(status.replaceFirst("(?s).*VmHWM:\\s*(\\d+).*", "$1")) / 1024;
+    }
+
+    private static URI url(LoggedProcess monitor) {
+        return URI.create(monitor.awaitOutput("runs at (\\S+)").group(1));
     }
 }
