@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.health.internal.read.KafkaReader;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.MonitorProcess;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.WatchedPipeline;
@@ -112,6 +113,7 @@ class MonitorActionsIT {
     void aHeartbeatMovesAnIdleSlotThatHoldsMuchWal() throws Exception {
         ObjectNode good = watched.connectorConfig();
         ObjectNode without = good.deepCopy();
+        ConnectorVariant.debeziumsClass(Map.of()).forEach(without::put);
         without.remove("heartbeat.action.query");
         watched.reconfigure(without);
         try (MonitorProcess monitor = monitor("action.heartbeat=on", "action.heartbeat.size=4MB")) {
@@ -157,6 +159,7 @@ class MonitorActionsIT {
     void aStalledConnectorIsRestartedWhenTimeIsShort() throws Exception {
         ObjectNode good = watched.connectorConfig();
         ObjectNode without = good.deepCopy();
+        ConnectorVariant.debeziumsClass(Map.of()).forEach(without::put);
         without.remove("heartbeat.action.query");
         watched.reconfigure(without);
         try (MonitorProcess monitor = monitor("action.restart=on", "database.shop.wal.volume=500MB")) {

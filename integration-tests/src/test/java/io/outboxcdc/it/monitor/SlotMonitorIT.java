@@ -3,6 +3,7 @@ package io.outboxcdc.it.monitor;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.WatchedPipeline;
 import io.outboxcdc.monitor.SlotMonitor;
@@ -186,6 +187,27 @@ class SlotMonitorIT {
         }
     }
 
+    @Test
+    @Tag("ci")
+    void aPausedTaskThatHasReleasedItsSlotIsStillTheCause() {
+        watched.connect().pause(OutboxPipeline.CONNECTOR);
+        try {
+            await().atMost(SOON).until(() -> taskState().equals("PAUSED"));
+            await().atMost(SOON).pollInterval(Duration.ofSeconds(2)).until(() -> {
+                watched.outbox()
+                        .insertAll(IntStream.range(0, 4000)
+                                .boxed()
+                                .collect(Collectors.toMap(row -> UUID.randomUUID(), row -> OutboxRow.of("paused"))));
+                return nobodyReads();
+            });
+
+            await().atMost(SOON).until(() -> metric(watched.monitor(), "active.*") == 0);
+            awaitState("STALLED_DOWNSTREAM", "is PAUSED");
+        } finally {
+            watched.connect().resume(OutboxPipeline.CONNECTOR);
+        }
+    }
+
     /** The connector tries again without end, while a login that is refused for good would fail its task. */
     @Test
     void aDeadTaskIsDetectedAlthoughConnectReportsRunning() {
@@ -322,7 +344,7 @@ class SlotMonitorIT {
         String made = watched.one("SELECT pg_current_wal_lsn()");
         // PostgreSQL looks a publication up as it was when a row was written.
         await().atMost(SOON)
-                .until(() -> watched.one("SELECT confirmed_flush_lsn > '" + made + "' FROM pg_replication_slots")
+                .until(() -> watched.one("SELECT confirmed_flush_lsn >= '" + made + "' FROM pg_replication_slots")
                         .equals("t"));
         try {
             watched.reconfigure(good.deepCopy().put("publication.name", "orders"));
@@ -474,6 +496,7 @@ class SlotMonitorIT {
     void aQuietOutboxBesideABusyTableWithoutHeartbeatsGetsOnlyAdvice() throws SQLException {
         ObjectNode good = watched.connectorConfig();
         ObjectNode without = good.deepCopy();
+        ConnectorVariant.debeziumsClass(Map.of()).forEach(without::put);
         without.remove("heartbeat.action.query");
         watched.reconfigure(without);
         try {

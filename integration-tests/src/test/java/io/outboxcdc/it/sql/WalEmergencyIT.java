@@ -1,9 +1,13 @@
 package io.outboxcdc.it.sql;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.microsoft.playwright.BrowserType;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Playwright;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.read.InactiveSlots;
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.WalIncident.Client;
 import io.outboxcdc.sql.SqlScripts;
@@ -106,7 +110,7 @@ class WalEmergencyIT {
             incident.awaitAlert("OutboxDiskFullInMinutes", "ALTER SYSTEM");
             JsonNode first = TestMonitors.detail(incident.monitor.url()).at("/alerts/0");
             String advice = first.path("detail").asText();
-            System.out.println(advice);
+
             assertThat(first.path("summary").asText()).containsPattern("full in \\d+ (s|min)");
             assertThat(advice)
                     .contains("localhost:" + incident.primary.port(), "database postgres", "slot " + SLOT)
@@ -162,6 +166,34 @@ class WalEmergencyIT {
             assertThat(CommandResult.of(Map.of("JDBC_URL", incident.url("outbox_monitor")), "status", "--wait=1s")
                             .expect(4))
                     .contains("UNKNOWN");
+        }
+    }
+
+    @Test
+    @RequiresProgram("chromium")
+    void thePageDoesNotCountHealthySlotsForAFaultOfTheServer() throws Exception {
+        try (WalIncident incident = new WalIncident(folder, PostgresVersion.PG18);
+                Playwright playwright = Playwright.create(
+                        new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")))) {
+            WalCause.ARCHIVER_HANGS.begin.on(incident);
+            incident.writeEvents();
+            incident.primary.run(
+                    "CHECKPOINT",
+                    "SELECT pg_create_physical_replication_slot('spare_' || n) FROM generate_series(1, 3) n");
+            incident.ageWal();
+            incident.watch();
+            incident.awaitAlert("OutboxWalHeldMuch", "archiver");
+            Page page = playwright
+                    .chromium()
+                    .launch(new BrowserType.LaunchOptions().setExecutablePath(Path.of("/usr/bin/chromium")))
+                    .newPage();
+
+            page.navigate(incident.monitor.url().toString());
+
+            assertThat(page.locator("#notices code").innerText()).startsWith("ALTER SYSTEM");
+            assertThat(page.locator("#verdict").innerText())
+                    .contains("Degraded", "archiver")
+                    .doesNotContain("of 3");
         }
     }
 

@@ -178,10 +178,15 @@ public final class Actions {
     }
 
     private void heartbeat(Instant now, SlotStatus status) {
+        // Every other client of the database receives the message too, and some fail on it.
+        boolean needsMessages = status.observation()
+                .connectorFacts()
+                .filter(connector -> !connector.followsKeepalives())
+                .isPresent();
         // A slot with unsent WAL can need a heartbeat too: a connector that is searching for its offset needs a new
         // message to finish.
         boolean idle = status.observation().isSlotActive()
-                && status.expected().isReadByConnector()
+                && needsMessages
                 && IDLE.contains(status.finding().state());
         String key = status.expected().key();
         boolean lately = Duration.between(heartbeats.getOrDefault(key, Instant.EPOCH), now)

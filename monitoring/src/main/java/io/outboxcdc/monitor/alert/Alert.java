@@ -5,12 +5,12 @@ import io.outboxcdc.health.internal.state.Remedy;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * A firing or resolved alert.
@@ -63,12 +63,17 @@ public record Alert(
     /** Removes the details that an earlier alert about the same subject already has, because one fault raises several alerts. */
     public static List<Alert> withoutRepeats(List<Alert> alerts) {
         Set<String> said = new HashSet<>();
-        return alerts.stream()
-                .map(alert -> alert.saying(alert.detail
-                        .lines()
-                        .filter(sentence -> said.add(alert.labels + sentence))
-                        .collect(Collectors.joining("\n"))))
-                .toList();
+        List<Alert> shortened = new ArrayList<>();
+        for (Alert alert : alerts) {
+            // Within one alert, two remedies can need the same statement.
+            List<String> lines = alert.detail
+                    .lines()
+                    .filter(line -> !said.contains(alert.labels + line))
+                    .toList();
+            lines.forEach(line -> said.add(alert.labels + line));
+            shortened.add(alert.saying(String.join("\n", lines)));
+        }
+        return shortened;
     }
 
     private Alert saying(String other) {

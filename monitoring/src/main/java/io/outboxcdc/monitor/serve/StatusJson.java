@@ -48,7 +48,7 @@ final class StatusJson {
         view.snapshot().clusters().forEach(cluster -> connectors(connectors, cluster));
         json.put("verdict", view.health().verdict().name());
         json.set("pipelines", JSON.valueToTree(view.health().pipelines()));
-        json.set("notices", JSON.valueToTree(view.snapshot().notices()));
+
         json.set("conditions", JSON.valueToTree(view.health().alerts()));
     }
 
@@ -118,6 +118,7 @@ final class StatusJson {
         detail.put("time", view.snapshot().time().toEpochMilli());
         Overview overview = new Overview(view);
         health(detail, view);
+        detail.set("notices", JSON.valueToTree(view.snapshot().notices()));
         new PipelineRows(view).addTo(detail.putArray("overview"));
         detail.set("wal", JSON.valueToTree(SlotSummary.all(view.snapshot())));
         ArrayNode slots = detail.putArray("slots");

@@ -38,6 +38,17 @@ class AlertTest {
                 .isEqualTo("The latest heartbeat is 11 min old. " + STATE);
     }
 
+    @Test
+    void aForecastLeadsAndEachStatementKeepsItsLine() {
+        String detail =
+                "At the current rate, the disk is full in 3 min.\nRun:\nCHECKPOINT;\nOr:\nSELECT 1;\nCHECKPOINT;";
+
+        Alert alert = Alert.withoutRepeats(List.of(alert(AlertRule.DISK_FULL_IN_HOURS, "crm", detail)))
+                .get(0);
+
+        assertThat(alert.line()).endsWith("{slot=crm}: " + detail.replaceFirst("\n", " "));
+    }
+
     private static Alert alert(AlertRule rule, String slot, String detail) {
         return new Alert(rule, Map.of("slot", slot), detail, "", Instant.EPOCH, Optional.empty());
     }

@@ -95,7 +95,8 @@ final class ConnectorCauses {
                     + connector.get().offset().reason().get() + "), so check Kafka first";
         }
         if (sample.isSlotReleased()) {
-            return "its queue is full, because the broker, a topic or the schema registry accepts no records";
+            return "its queue is full, because the broker, a topic or the schema registry accepts no records"
+                    + (sample.connectorFacts().isEmpty() ? ", or a recovery's events come first" : "");
         }
         if (!sample.expected().isReadByConnector()) {
             return "it does not process what the server sends";
@@ -109,8 +110,8 @@ final class ConnectorCauses {
             return "Kafka Connect cannot be queried: " + sample.connectFailure().get();
         }
         return sample.heartbeatsArrive()
-                ? "its heartbeats reach Kafka, but its position does not advance: either heartbeat.action.query fails,"
-                        + " or an event topic rejects writes"
+                ? "its heartbeats reach Kafka, but its position does not advance: an event topic rejects writes"
+                        + (followsKeepalives(sample) ? "" : ", or heartbeat.action.query fails")
                 : "the changes it received have not reached " + (sample.usesDebeziumServer() ? "the broker" : "Kafka");
     }
 
@@ -120,7 +121,9 @@ final class ConnectorCauses {
                 .map(alias -> "transform " + alias
                         + " drops the heartbeats, and without them an idle outbox confirms nothing")
                 .orElse(
-                        "the connector has no heartbeat.action.query or heartbeat.interval.ms, and without both an idle outbox confirms nothing");
+                        followsKeepalives(sample)
+                                ? "the connector has no heartbeat.interval.ms, and without it an idle outbox confirms nothing"
+                                : "the connector has no heartbeat.action.query or heartbeat.interval.ms, and without both an idle outbox confirms nothing");
     }
 
     static String readsAnother(Observation sample) {
@@ -145,5 +148,9 @@ final class ConnectorCauses {
 
     static String name(Observation sample) {
         return sample.expected().connector().map(ConnectorRef::toString).orElse("(none)");
+    }
+
+    private static boolean followsKeepalives(Observation sample) {
+        return sample.connectorFacts().filter(ConnectorFacts::followsKeepalives).isPresent();
     }
 }

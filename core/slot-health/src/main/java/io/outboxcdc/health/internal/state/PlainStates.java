@@ -57,7 +57,7 @@ final class PlainStates {
                 sample.waitsForDecoding()
                         ? finding.next()
                         : "Check " + client + " and its log."
-                                + (sample.retention().isCostly() ? " " + drop : "");
+                                + (sample.retention().isCostly() && !sample.isSlotReleased() ? " " + drop : "");
             case RETAINING_WAL -> finding.next() + " " + drop;
             default -> finding.next();
         };

@@ -106,6 +106,9 @@ public record Stage(String name, Health health, String detail) {
             return new Stage(
                     "Connector", HEALTHY, "RUNNING; " + sample.recovery().get().describe());
         }
+        if (!stalled && sample.isSlotReleased()) {
+            return new Stage("Connector", DEGRADED, "RUNNING, but its queue is full");
+        }
         if (!stalled && connector.lacksHeartbeats() && sample.isQuiet()) {
             return new Stage("Connector", NOT_MONITORED, "RUNNING, without heartbeats");
         }

@@ -31,6 +31,20 @@ class EscalationPolicyTest {
     }
 
     @Test
+    void theAdvisedLimitIsNotFollowedByAdviceToRaiseIt() {
+        Observation limited = healthy()
+                .disk(100 * MB, 100 * MB)
+                .slotLimit(88 * MB)
+                .retained(95 * MB)
+                .walStatus("unreserved")
+                .build();
+
+        assertThat(new StateDecision(Thresholds.USUAL).of(limited).next())
+                .contains("\nCHECKPOINT;")
+                .doesNotContain("Raise");
+    }
+
+    @Test
     void nothingEscalatesWhileTimeRemainsOrTheDiskSizeIsUnknown() {
         assertThat(EscalationPolicy.limitAdvice(
                         healthy().disk(100 * MB, 100 * MB).server(), SOON + 1))
