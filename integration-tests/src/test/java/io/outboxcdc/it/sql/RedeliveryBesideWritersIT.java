@@ -28,7 +28,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 /** A replay blocks writers for a bounded time, and discards nothing that only the slot holds. */
 @Tag("ci")
 class RedeliveryBesideWritersIT extends EachPostgresVersion {
-    private static final OutboxTables TABLES = OutboxTables.of(Optional.of(Pipeline.of(Map.of(
+    private final OutboxTables tables = OutboxTables.of(Optional.of(Pipeline.of(Map.of("connector.class", connectorClass(),
             "plugin.name",
             "pgoutput",
             "publication.name",
@@ -219,7 +219,9 @@ class RedeliveryBesideWritersIT extends EachPostgresVersion {
         }
     }
 
-    private void referenceOrders() throws SQLException {
+    String connectorClass() { return "io.debezium.connector.postgresql.PostgresConnector"; }
+
+private void referenceOrders() throws SQLException {
         database.run(
                 "CREATE TABLE orders (id text PRIMARY KEY)",
                 "INSERT INTO orders VALUES ('7')",
@@ -264,7 +266,7 @@ class RedeliveryBesideWritersIT extends EachPostgresVersion {
 
     private SlotReplay.Result replay(Duration maxWritePause) throws SQLException {
         try (Connection connection = database.connect()) {
-            return new SlotReplay(connection, "outbox", Long.MAX_VALUE, TABLES, maxWritePause)
+            return new SlotReplay(connection, "outbox", Long.MAX_VALUE, tables, maxWritePause)
                     .perform(Instant.EPOCH, "outbox", Recovery.address(database), step -> {});
         }
     }
