@@ -74,13 +74,18 @@ class MinimalConnectorIT {
         stack.connectProcess().start();
     }
 
-    private void deploy(LocalStack stack) throws Exception {
+    /** The README's connector, with the stack's database. */
+    static String readmeJson(LocalStack stack) throws IOException {
         Map<String, String> settings = ConnectorVariant.settings(ReadmeIT.block("{"));
         settings.put("database.port", String.valueOf(stack.postgres().port()));
         settings.put("database.dbname", stack.postgres().database());
         settings.put("database.password", stack.cdcPassword());
+        return ConnectorVariant.json(settings);
+    }
+
+    private void deploy(LocalStack stack) throws Exception {
         Path copy = Files.createDirectories(folder.resolve("connector-configs/minimal"));
-        Files.writeString(copy.resolve("outbox-connector.json"), ConnectorVariant.json(settings));
+        Files.writeString(copy.resolve("outbox-connector.json"), readmeJson(stack));
 
         String response = Shell.run(
                 "cd \"$FOLDER\"; " + ReadmeIT.block("curl -sS -X PUT"),

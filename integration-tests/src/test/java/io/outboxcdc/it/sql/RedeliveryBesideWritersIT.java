@@ -28,7 +28,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 /** A replay blocks writers for a bounded time, and discards nothing that only the slot holds. */
 @Tag("ci")
 class RedeliveryBesideWritersIT extends EachPostgresVersion {
-    private final OutboxTables tables = OutboxTables.of(Optional.of(Pipeline.of(Map.of("connector.class", connectorClass(),
+    private final OutboxTables tables = OutboxTables.of(Optional.of(Pipeline.of(Map.of(
+            "connector.class",
+            connectorClass(),
             "plugin.name",
             "pgoutput",
             "publication.name",
@@ -219,9 +221,11 @@ class RedeliveryBesideWritersIT extends EachPostgresVersion {
         }
     }
 
-    String connectorClass() { return "io.debezium.connector.postgresql.PostgresConnector"; }
+    String connectorClass() {
+        return "io.debezium.connector.postgresql.PostgresConnector";
+    }
 
-private void referenceOrders() throws SQLException {
+    private void referenceOrders() throws SQLException {
         database.run(
                 "CREATE TABLE orders (id text PRIMARY KEY)",
                 "INSERT INTO orders VALUES ('7')",

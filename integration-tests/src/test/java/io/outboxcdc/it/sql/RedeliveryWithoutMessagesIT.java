@@ -4,5 +4,7 @@ package io.outboxcdc.it.sql;
 class RedeliveryWithoutMessagesIT extends RedeliveryBesideWritersIT {
 
     @Override
-    String connectorClass() { return "io.outboxcdc.router.OutboxConnector"; }
+    String connectorClass() {
+        return "io.outboxcdc.router.OutboxConnector";
+    }
 }
