@@ -13,17 +13,17 @@ import io.outboxcdc.service.ProgramArguments;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /** Starts the monitor from its configuration file. */
 public final class Main {
 
-    private static final Flag CHECK = Flag.withoutValue("--check", "validates the configuration and exits");
     private static final Flag ONCE = Flag.withoutValue("--once", "prints the slots and exits");
     private static final Flag JSON = Flag.withoutValue("--json", "makes --once print JSON");
     private static final Flag OUTPUT = new Flag("--output", "text|json", "the format of --once", Main::requireFormat);
 
-    static final List<Flag> FLAGS =
-            List.of(OptionFlags.WAL_VOLUME, OptionFlags.PORT, OptionFlags.WEBHOOK_URL, CHECK, ONCE, JSON, OUTPUT);
+    static final List<Flag> FLAGS = List.of(
+            OptionFlags.WAL_VOLUME, OptionFlags.PORT, OptionFlags.WEBHOOK_URL, Program.CHECK, ONCE, JSON, OUTPUT);
 
     private static final String FOOTER = """
 
@@ -34,11 +34,12 @@ public final class Main {
 
     /** Takes a configuration file or connection flags, and runs until it is stopped. */
     public static void main(String[] arguments) throws InterruptedException {
-        Program.run("slot-monitor", FOOTER, arguments, List.of(Endpoint.values()), FLAGS, Main::start);
+        Program.runCommand("slot-monitor", FOOTER, arguments, List.of(Endpoint.values()), FLAGS, Main::start);
     }
 
     @SuppressWarnings("SystemOut") // the command's result
-    private static Program.Running start(ProgramArguments arguments) throws ConfigurationException, IOException {
+    private static Optional<Program.Running> start(ProgramArguments arguments)
+            throws ConfigurationException, IOException {
         if (!arguments.has(ONCE) && (arguments.has(JSON) || arguments.has(OUTPUT))) {
             System.err.println("--json and --output need --once.");
             System.exit(Program.USAGE);
@@ -46,10 +47,10 @@ public final class Main {
         ConfigurationFile file = OptionFlags.configuration(arguments);
         boolean namesSlots = ConfigurationReader.namesSlots(file);
         Configuration given = ConfigurationReader.read(file, AlertRule.names());
-        if (arguments.has(CHECK)) {
+        if (arguments.has(Program.CHECK)) {
             new StateFile(given.stateFile()).requireFolder();
             System.out.println("The configuration is valid.");
-            System.exit(0);
+            return Optional.empty();
         }
         Configuration configuration = namesSlots ? given : SlotDiscovery.apply(given);
         if (arguments.has(ONCE)) {
@@ -58,7 +59,7 @@ public final class Main {
             System.exit(SingleCheck.run(configuration, json, System.out, System.err));
         }
         SlotMonitor monitor = SlotMonitor.start(configuration);
-        return new Program.Running("The slot monitor runs at " + monitor.url(), monitor::close);
+        return Optional.of(new Program.Running("The slot monitor runs at " + monitor.url(), monitor::close));
     }
 
     private static void requireFormat(String format) {

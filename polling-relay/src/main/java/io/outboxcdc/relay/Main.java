@@ -15,20 +15,14 @@ public final class Main {
 
     /** Takes a configuration file or connection flags, and runs until it is stopped. */
     public static void main(String[] arguments) throws InterruptedException {
-        Program.run(
-                "polling-relay",
-                "",
-                arguments,
-                List.of(Endpoint.JDBC_URL, Endpoint.KAFKA_BOOTSTRAP_SERVERS),
-                List.of(),
-                parsed -> {
-                    try {
-                        PollingRelay relay = PollingRelay.start(ConfigurationReader.read(parsed.configuration()));
-                        return new Program.Running(
-                                "The relay is running; its metrics are at " + relay.url() + "metrics", relay::close);
-                    } catch (KafkaException e) {
-                        throw new IOException(e.getMessage(), e);
-                    }
-                });
+        Program.run("polling-relay", arguments, List.of(Endpoint.JDBC_URL, Endpoint.KAFKA_BOOTSTRAP_SERVERS), file -> {
+            try {
+                PollingRelay relay = PollingRelay.start(ConfigurationReader.read(file));
+                return new Program.Running(
+                        "The relay is running; its metrics are at " + relay.url() + "metrics", relay::close);
+            } catch (KafkaException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+        });
     }
 }

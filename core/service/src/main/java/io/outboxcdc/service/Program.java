@@ -3,6 +3,7 @@ package io.outboxcdc.service;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
@@ -12,6 +13,8 @@ public final class Program {
 
     /** The exit code for invalid arguments. */
     public static final int USAGE = 2;
+
+    public static final Flag CHECK = Flag.withoutValue("--check", "validates the configuration and exits");
 
     private Program() {}
 
@@ -23,12 +26,57 @@ public final class Program {
      */
     public record Running(String greeting, Runnable end) {}
 
-    /** Starts a program from its command line. */
+    /** Starts a program from its configuration. */
     @FunctionalInterface
     public interface Start {
 
         /** The message of a checked exception is printed without a stack trace, so it must state the cause and the fix. */
-        Running from(ProgramArguments arguments) throws ConfigurationException, IOException, SQLException;
+        Running from(ConfigurationFile configuration) throws ConfigurationException, IOException, SQLException;
+    }
+
+    /** Acts on a command line. It returns the started program, or nothing if its work is done. */
+    @FunctionalInterface
+    public interface Command {
+        Optional<Running> run(ProgramArguments arguments) throws ConfigurationException, IOException, SQLException;
+    }
+
+    /** Validates a configuration without contacting a server. */
+    @FunctionalInterface
+    public interface Check {
+        void of(ConfigurationFile configuration) throws ConfigurationException, IOException;
+    }
+
+    /** Like the other {@code run}, for a program without {@code --check}. */
+    public static void run(String program, String[] arguments, List<Endpoint> endpoints, Start start)
+            throws InterruptedException {
+        run(program, arguments, endpoints, Optional.empty(), start);
+    }
+
+    /** Like the other {@code run}, for a program without options of its own. */
+    public static void run(
+            String program, String[] arguments, List<Endpoint> endpoints, Optional<Check> check, Start start)
+            throws InterruptedException {
+        run(program, "", arguments, endpoints, check, start);
+    }
+
+    /** Like {@link #runCommand}, for a program that needs only its configuration. */
+    @SuppressWarnings("SystemOut") // before there is a log
+    public static void run(
+            String program,
+            String ownUsage,
+            String[] arguments,
+            List<Endpoint> endpoints,
+            Optional<Check> check,
+            Start start)
+            throws InterruptedException {
+        runCommand(program, ownUsage, arguments, endpoints, check.isPresent() ? List.of(CHECK) : List.of(), parsed -> {
+            if (!parsed.has(CHECK)) {
+                return Optional.of(start.from(parsed.configuration()));
+            }
+            check.orElseThrow().of(parsed.configuration());
+            System.out.println("The configuration is valid.");
+            return Optional.empty();
+        });
     }
 
     /**
@@ -38,8 +86,13 @@ public final class Program {
      * @param footer follows the options in the help
      */
     @SuppressWarnings("SystemOut") // before there is a log
-    public static void run(
-            String program, String footer, String[] arguments, List<Endpoint> endpoints, List<Flag> flags, Start start)
+    public static void runCommand(
+            String program,
+            String footer,
+            String[] arguments,
+            List<Endpoint> endpoints,
+            List<Flag> flags,
+            Command command)
             throws InterruptedException {
         DriverLog.withholdUrls();
         String usage = ProgramArguments.usage(program, endpoints, flags) + footer;
@@ -60,7 +113,11 @@ public final class Program {
             return;
         }
         try {
-            Running running = start.from(parsed);
+            Optional<Running> started = command.run(parsed);
+            if (started.isEmpty()) {
+                return;
+            }
+            Running running = started.get();
             Runtime.getRuntime().addShutdownHook(new Thread(running.end, "shutdown"));
             System.out.println(running.greeting);
             new CountDownLatch(1).await();
