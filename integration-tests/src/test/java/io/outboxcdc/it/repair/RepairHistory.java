@@ -7,8 +7,10 @@ import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
 import org.awaitility.Awaitility;
 
+import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Delivered events that precede a sequence, and whose records have expired. The model does not know them, so a recovery that repeats
@@ -34,16 +36,22 @@ record RepairHistory(RepairPipeline pipeline) {
         ExpiredRecords.purge(pipeline.stack, pipeline.name + ".event.order");
     }
 
+    /** Only after a step that voids the offset's evidence may the command ask. It then gets an outbox without the history. */
+    RepairPipeline.Result recover(String command, String connector, Optional<String> interruptAt, List<String> steps)
+            throws IOException, SQLException {
+        RepairPipeline.Result result = pipeline.run(command, connector, interruptAt);
+        if (result.exitCode() != 1 || !result.text().contains("--removed-records=skip") || !lostItsEvidence(steps)) {
+            return result;
+        }
+        deleteRows("aggregate_id LIKE 'old%'");
+        return pipeline.run(command + " --removed-records=replay", connector, interruptAt);
+    }
+
     /** Whether a step has changed the routing or the publication, or may have led to the reinsertion of an own table's rows. */
-    boolean lostItsEvidence(List<String> steps) {
+    private boolean lostItsEvidence(List<String> steps) {
         return steps.stream()
                 .anyMatch(step -> step.equals("accept BAD_CAST")
                         || step.contains(pipeline.layout == Layout.OWN_TABLE ? "interrupted at" : "added column"));
-    }
-
-    /** Deletes the history, so that a recovery may replay every row without a record. */
-    void forget() throws SQLException {
-        deleteRows("aggregate_id LIKE 'old%'");
     }
 
     private void deleteRows(String condition) throws SQLException {

@@ -278,15 +278,9 @@ final class RepairSequence {
                 "recover " + shard + at.map(step -> ", interrupted at " + step).orElse(""));
         String command = "slot recover --wait=0s" + (pipeline.layout == Layout.OWN_TABLE ? " --accept-loss" : "");
         String connector = pipeline.shards.get(shard).connector(pipeline.name);
-        Result result = pipeline.run(command, connector, at);
-        RepairHistory history = new RepairHistory(pipeline);
-        if (result.exitCode() == 1
-                && result.text().contains("--removed-records=skip")
-                && SeededSettings.expiresUnaudited(seed)
-                && history.lostItsEvidence(steps)) {
-            history.forget();
-            result = pipeline.run(command + " --removed-records=replay", connector, at);
-        }
+        Result result = SeededSettings.expiresUnaudited(seed)
+                ? new RepairHistory(pipeline).recover(command, connector, at, steps)
+                : pipeline.run(command, connector, at);
         if (at.isPresent()) {
             result.expect(-1);
             model.slots.set(shard, SlotState.HALF_RECOVERED);

@@ -1,16 +1,22 @@
 package io.outboxcdc.it.sql;
 
+import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.delivery.Rewind;
 import io.outboxcdc.operations.internal.selection.AbsencePolicy;
 import io.outboxcdc.operations.internal.selection.MissingEvents;
 import io.outboxcdc.operations.internal.selection.PriorEvidence;
 import io.outboxcdc.operations.internal.selection.Selected;
+import io.outboxcdc.operations.listing.ListWriter;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.table.UnfinishedList;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -111,6 +117,26 @@ class SequenceIdsIT extends AuditedDatabase {
         assertThat(missing()).isEmpty();
     }
 
+    @Test
+    void anInterruptedRecoveryKeepsAReusedIdThatOnlyItsOffsetRevealed() throws Exception {
+        create("timestamptz");
+        Instant failover = Instant.now().minusMillis(100);
+        kafka.publish(ORDERS, "1", "a", "new", failover);
+        database.run(INSERT);
+
+        try (Connection connection = database.connect()) {
+            MissingEvents first = missing(connection, Optional.of(new Rewind(failover, true)));
+            connection.setAutoCommit(false);
+            new ListWriter(connection, first.scope().outbox(), "outbox", "outbox")
+                    .append(first.selectCompared().rows(), new ProgressLog(new PrintWriter(Writer.nullWriter())));
+            connection.setAutoCommit(true);
+            MissingEvents second = missing(connection, Optional.empty());
+            connection.setAutoCommit(false);
+
+            assertThat(second.selectCompared().rows().size()).isOne();
+        }
+    }
+
     private void create(String time) throws SQLException {
         // A record that is a moment older than its row must still follow the server's start.
         database.run(
@@ -121,8 +147,8 @@ class SequenceIdsIT extends AuditedDatabase {
     }
 
     private MissingEvents missing(Connection connection, Optional<Rewind> rewind) throws Exception {
-        return kafka.selection(
-                        connection, connector, new PriorEvidence(true, Optional.empty(), Optional.empty(), rewind))
+        Optional<UnfinishedList> list = UnfinishedList.find(connection, List.of(OutboxTables.DEFAULT_TABLE), "outbox");
+        return kafka.selection(connection, connector, new PriorEvidence(true, list, Optional.empty(), rewind))
                 .compare(Optional.empty())
                 .missingEvents(AbsencePolicy.of(AbsencePolicy.Mode.MANUAL));
     }

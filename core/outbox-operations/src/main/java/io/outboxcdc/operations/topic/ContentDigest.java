@@ -60,7 +60,12 @@ public final class ContentDigest implements Deserializer<byte[]> {
 
     @Override
     public byte[] deserialize(String topic, Headers headers, ByteBuffer data) {
-        if (HeaderText.of(headers, HeaderText.ID).orElse("").length() >= UUID_LENGTH) {
+        // The raw length spares most pipelines the decoding of a header for each key and value.
+        Header id = headers.lastHeader(HeaderText.ID);
+        if (id == null
+                || id.value() == null
+                || id.value().length == UUID_LENGTH
+                || HeaderText.of(headers, HeaderText.ID).orElse("").length() >= UUID_LENGTH) {
             return NONE;
         }
         for (Header header : headers) {

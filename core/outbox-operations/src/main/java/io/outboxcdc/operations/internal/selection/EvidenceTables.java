@@ -3,6 +3,7 @@ package io.outboxcdc.operations.internal.selection;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.operations.delivery.Routes;
 import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.ReplayCount;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.HeaderText;
@@ -69,6 +70,17 @@ record EvidenceTables(Connection connection) {
 
     void addPending(String ids) throws SQLException {
         Sql.execute(connection, "INSERT INTO pg_temp.pending_id " + ids + "; ANALYZE pg_temp.pending_id");
+    }
+
+    /**
+     * Adds the unpublished events of an earlier list. Their records do not count if ids can be reused: that recovery may have known
+     * of a failover, and has replaced the offset that showed it.
+     */
+    void addListed(String ids, List<MappedTable> tables) throws SQLException {
+        addPending(ids);
+        if (tables.stream().anyMatch(MappedTable::mayReuseIds)) {
+            Sql.execute(connection, "DELETE FROM pg_temp.evidence WHERE id IN (TABLE pg_temp.pending_id)");
+        }
     }
 
     void addReused(Set<String> ids) throws SQLException {

@@ -121,7 +121,7 @@ final class Incident {
             searched = topicsOfRows();
             topicsRead = kafka.read(searched, log -> published.read(log, searched, stretchesWithRows()));
             if (listedIds.isPresent()) {
-                known.addPending(listedIds.get());
+                known.addListed(listedIds.get(), scope.tables());
             }
             if (!checkpoints().isEmpty()) {
                 // The audit may have accepted the dead letter of a row that was corrected or reinserted since.

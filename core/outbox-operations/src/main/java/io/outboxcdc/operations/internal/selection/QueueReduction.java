@@ -5,6 +5,7 @@ import io.outboxcdc.operations.delivery.ReusedIds;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrder;
 import io.outboxcdc.operations.replay.Skipped;
+import io.outboxcdc.operations.table.MappedTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -74,7 +75,9 @@ final class QueueReduction {
     /** Runs in the caller's transaction. Delivered rows are removed last, because only the rows that remain until then are gaps. */
     Selected run(RemovedRecords removed) throws SQLException {
         Sql.execute(connection, "CREATE TEMPORARY VIEW queued AS SELECT ctid AS at, * FROM " + queue.table());
-        if (scope.tables().stream().allMatch(table -> table.mayReuseIds() || table.hasUuids())) {
+        boolean reusable = scope.tables().stream().anyMatch(MappedTable::mayReuseIds);
+        // The rows of a table with other ids were not looked up.
+        if (reusable && scope.tables().stream().allMatch(table -> table.mayReuseIds() || table.hasUuids())) {
             Sql.execute(connection, FORGET_EARLIER_RECORDS);
         }
         HoldChanges holds = removeWithheld();
@@ -82,7 +85,9 @@ final class QueueReduction {
         RemovedCounts absent = removed.skip(scope, this::count);
         removeDelivered();
         ReusedIds reused = new ReusedIds();
-        Sql.forEach(connection, REUSED, row -> reused.add(row.getString("id")));
+        if (reusable) {
+            Sql.forEach(connection, REUSED, row -> reused.add(row.getString("id")));
+        }
         Selected selected = new Selected(
                 queue,
                 Sql.number(connection, DUPLICATES),
