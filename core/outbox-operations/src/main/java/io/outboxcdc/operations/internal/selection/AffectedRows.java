@@ -136,9 +136,9 @@ final class AffectedRows {
         return Map.of(SkipReason.RECORD, others - letters, SkipReason.DEAD_LETTER, letters);
     }
 
-    /** Leaves the passed events out of the verification, which cannot tell their removed records from lost ones. */
-    void removePassed() throws SQLException {
-        Sql.execute(connection, "DELETE FROM pg_temp.affected WHERE id IN (TABLE pg_temp.passed_id)");
+    /** Leaves the settled events out of the verification, which cannot tell their removed records from lost ones. */
+    void removeSettled() throws SQLException {
+        Sql.execute(connection, "DELETE FROM pg_temp.affected WHERE id IN (TABLE pg_temp.settled_id)");
     }
 
     void add(String ids) throws SQLException {

@@ -22,7 +22,7 @@ record EvidenceTables(Connection connection) {
     static final String LETTER_IDS = "SELECT id FROM pg_temp.evidence WHERE kind = 'DEAD_LETTER'";
 
     private static final String CREATE = """
-            DROP TABLE IF EXISTS pg_temp.evidence, pg_temp.pending_id, pg_temp.passed_id, pg_temp.reused_id CASCADE;
+            DROP TABLE IF EXISTS pg_temp.evidence, pg_temp.pending_id, pg_temp.settled_id, pg_temp.reused_id CASCADE;
             CREATE TEMPORARY TABLE evidence (
                 id text,
                 kind text,            -- RECORD, DEAD_LETTER, VERIFIED, IN_SLOT or FILTERED; none of them is a gap
@@ -34,8 +34,8 @@ record EvidenceTables(Connection connection) {
             CREATE TEMPORARY VIEW delivery AS SELECT * FROM pg_temp.evidence WHERE kind IN ('RECORD', 'VERIFIED', 'IN_SLOT');
             -- The events that an unfinished list or the slot had yet to deliver. Nothing excuses their absence.
             CREATE TEMPORARY TABLE pending_id (id text);
-            -- The queued events that were skipped as PASSED, and that a verification would not find either.
-            CREATE TEMPORARY TABLE passed_id (id text);
+            -- The skipped events whose delivery is established, but whose records a verification may not find.
+            CREATE TEMPORARY TABLE settled_id (id text);
             CREATE TEMPORARY TABLE reused_id (id text)""";
 
     /** The EXISTS saves reading the surveyed rows if every route accepts every record. */

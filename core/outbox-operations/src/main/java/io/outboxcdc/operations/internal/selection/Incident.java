@@ -219,7 +219,7 @@ final class Incident {
         if (!scanned) {
             compare();
         }
-        affected.removePassed();
+        affected.removeSettled();
         String note =
                 "Only rows that were missing, duplicated, dead-lettered or replayed were compared again. To check the order of all, run outboxctl verify.";
         if (!checkpoints().isEmpty()) {

@@ -135,6 +135,7 @@ final class QueueReduction {
     private void removeDelivered() throws SQLException {
         Sql.execute(connection, FIND_KNOWN.formatted(queue.idsAmong("SELECT id FROM pg_temp.known_row")));
         Sql.counts(connection, REMOVE_DELIVERED).forEach((reason, rows) -> count(SkipReason.valueOf(reason), rows));
+        Sql.execute(connection, "DELETE FROM pg_temp.settled_id WHERE id IN (SELECT id FROM queued)");
         // A view that outlived the transaction would keep maintenance from dropping a partition.
         Sql.execute(connection, "DROP TABLE pg_temp.known_row CASCADE");
     }

@@ -75,7 +75,13 @@ record RemovedRecords(
                                 ELSE 'VERIFIED' END AS reason
             FROM pg_temp.absence_verdict WHERE stays_open OR outcome <> 'MISSING';
             ANALYZE pg_temp.explained;
-            INSERT INTO pg_temp.passed_id SELECT id FROM pg_temp.explained WHERE reason = 'PASSED'""";
+            INSERT INTO pg_temp.settled_id SELECT id FROM pg_temp.explained WHERE reason = 'PASSED'""";
+
+    /** The replay itself lets Kafka compact the records that the plan has read, possibly before the verification. */
+    private static final String SETTLE_COMPACTABLE = """
+            INSERT INTO pg_temp.settled_id SELECT id FROM pg_temp.evidence
+            WHERE id IN (SELECT id FROM queued JOIN pg_temp.cleanup USING (aggregate_type) WHERE compacted)
+            GROUP BY id HAVING count(*) = 1 AND bool_and(kind = 'RECORD')""";
 
     private static final String REMOVE =
             "DELETE FROM queued WHERE at IN (SELECT at FROM pg_temp.explained WHERE reason <> 'UNCERTAIN' OR ?)";
@@ -95,6 +101,7 @@ record RemovedRecords(
                 Sql.counts(connection, "SELECT reason, count(*) FROM pg_temp.explained GROUP BY reason");
         boolean skipsUncertain = policy.mode() == AbsencePolicy.Mode.SKIP_UNCERTAIN;
         Sql.execute(connection, REMOVE, skipsUncertain);
+        Sql.execute(connection, SETTLE_COMPACTABLE);
         Sql.execute(connection, "DROP TABLE pg_temp.explained; DROP VIEW pg_temp.absent_row CASCADE");
         for (SkipReason reason : SkipReason.values()) {
             if (reason != SkipReason.UNCERTAIN || skipsUncertain) {
