@@ -6,6 +6,7 @@ import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestHome;
+import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.it.fixture.WatchedPipeline;
@@ -107,11 +108,13 @@ class DefaultWorkerIT {
     @Test
     @Tag("full")
     @Order(2)
-    void statusIsHealthyThroughoutALaterIntervalAndAStallIsStillReported() throws Exception {
+    void statusIsHealthyThroughoutALaterIntervalAndAStallIsStillReported(@TempDir Path folder) throws Exception {
         String position = watched.outbox().walPosition();
+        String url = TestStacks.environment(pipeline.stack()).get("JDBC_URL");
         do {
             watched.outbox().insert(OutboxRow.of("order"));
-            status().expect(0, SOON);
+            assertThat(status().expect(0, SOON).errors()).doesNotContain("Waiting up to");
+            assertThat(TestMonitors.once(folder, 0, "--jdbc-url", url)).doesNotContain("Waiting up to");
         } while (!watched.outbox().slotHasConfirmed(position));
         assertThat(watched.told()).isEmpty();
 
