@@ -2,7 +2,7 @@ package io.outboxcdc.it.commands;
 
 import io.outboxcdc.it.fixture.ReservedPorts;
 import io.outboxcdc.it.fixture.SqlDatabase;
-import io.outboxcdc.it.sql.EmbeddedServer;
+import io.outboxcdc.it.sql.fixture.EmbeddedServer;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 
 import java.io.IOException;

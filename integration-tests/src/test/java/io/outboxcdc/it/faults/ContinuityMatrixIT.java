@@ -2,9 +2,9 @@ package io.outboxcdc.it.faults;
 
 import io.outboxcdc.devcli.demo.EventReader;
 import io.outboxcdc.it.fixture.Shell;
-import io.outboxcdc.it.sql.BaseBackup;
-import io.outboxcdc.it.sql.PostgresVersion;
-import io.outboxcdc.it.sql.TestServer;
+import io.outboxcdc.it.sql.fixture.BaseBackup;
+import io.outboxcdc.it.sql.fixture.PostgresVersion;
+import io.outboxcdc.it.sql.fixture.TestServer;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

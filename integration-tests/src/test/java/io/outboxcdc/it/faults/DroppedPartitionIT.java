@@ -1,7 +1,7 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.it.sql.PostgresVersion;
-import io.outboxcdc.it.sql.TestServer;
+import io.outboxcdc.it.sql.fixture.PostgresVersion;
+import io.outboxcdc.it.sql.fixture.TestServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

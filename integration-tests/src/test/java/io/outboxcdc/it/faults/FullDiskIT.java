@@ -2,10 +2,10 @@ package io.outboxcdc.it.faults;
 
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestStacks;
-import io.outboxcdc.it.sql.LimitAdvice;
-import io.outboxcdc.it.sql.PostgresVersion;
-import io.outboxcdc.it.sql.SmallWalVolume;
-import io.outboxcdc.it.sql.TestServer;
+import io.outboxcdc.it.sql.fixture.LimitAdvice;
+import io.outboxcdc.it.sql.fixture.PostgresVersion;
+import io.outboxcdc.it.sql.fixture.SmallWalVolume;
+import io.outboxcdc.it.sql.fixture.TestServer;
 import io.outboxcdc.monitor.SlotMonitor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

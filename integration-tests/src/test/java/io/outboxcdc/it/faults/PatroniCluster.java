@@ -5,7 +5,7 @@ import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.ReservedPorts;
 import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.fixture.TestHome;
-import io.outboxcdc.it.sql.TestServer;
+import io.outboxcdc.it.sql.fixture.TestServer;
 import io.outboxcdc.stack.PostgresAddress;
 
 import java.io.IOException;

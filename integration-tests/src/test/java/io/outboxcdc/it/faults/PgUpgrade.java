@@ -1,7 +1,7 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.it.fixture.Shell;
-import io.outboxcdc.it.sql.PostgresVersion;
+import io.outboxcdc.it.sql.fixture.PostgresVersion;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,10 +2,10 @@ package io.outboxcdc.it.faults;
 
 import io.outboxcdc.client.ledger.Verdict;
 import io.outboxcdc.it.fixture.VerifyRun;
-import io.outboxcdc.it.sql.PostgresVersion;
-import io.outboxcdc.it.sql.PublicationGuard;
-import io.outboxcdc.it.sql.ScriptFolder;
-import io.outboxcdc.it.sql.TestServer;
+import io.outboxcdc.it.sql.fixture.PostgresVersion;
+import io.outboxcdc.it.sql.fixture.PublicationGuard;
+import io.outboxcdc.it.sql.fixture.ScriptFolder;
+import io.outboxcdc.it.sql.fixture.TestServer;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;

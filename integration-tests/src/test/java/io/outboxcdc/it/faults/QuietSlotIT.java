@@ -2,9 +2,9 @@ package io.outboxcdc.it.faults;
 
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Topics;
-import io.outboxcdc.it.sql.BaseBackup;
-import io.outboxcdc.it.sql.PostgresVersion;
-import io.outboxcdc.it.sql.TestServer;
+import io.outboxcdc.it.sql.fixture.BaseBackup;
+import io.outboxcdc.it.sql.fixture.PostgresVersion;
+import io.outboxcdc.it.sql.fixture.TestServer;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
 import org.junit.jupiter.api.Tag;

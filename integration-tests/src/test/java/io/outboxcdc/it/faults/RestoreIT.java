@@ -1,8 +1,8 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.it.sql.BaseBackup;
-import io.outboxcdc.it.sql.PostgresVersion;
-import io.outboxcdc.it.sql.TestServer;
+import io.outboxcdc.it.sql.fixture.BaseBackup;
+import io.outboxcdc.it.sql.fixture.PostgresVersion;
+import io.outboxcdc.it.sql.fixture.TestServer;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;

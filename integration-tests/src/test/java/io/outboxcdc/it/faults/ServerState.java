@@ -1,6 +1,6 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.it.sql.TestServer;
+import io.outboxcdc.it.sql.fixture.TestServer;
 
 import java.sql.SQLException;
 import java.time.Duration;

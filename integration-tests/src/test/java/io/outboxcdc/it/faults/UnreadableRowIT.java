@@ -2,8 +2,8 @@ package io.outboxcdc.it.faults;
 
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.it.fixture.OutboxTable;
-import io.outboxcdc.it.sql.PostgresVersion;
-import io.outboxcdc.it.sql.TestServer;
+import io.outboxcdc.it.sql.fixture.PostgresVersion;
+import io.outboxcdc.it.sql.fixture.TestServer;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;

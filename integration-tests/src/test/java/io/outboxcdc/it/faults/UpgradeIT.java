@@ -1,9 +1,9 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.it.fixture.DocumentedBlocks;
-import io.outboxcdc.it.sql.PostgresVersion;
-import io.outboxcdc.it.sql.ScriptFolder;
-import io.outboxcdc.it.sql.TestServer;
+import io.outboxcdc.it.sql.fixture.PostgresVersion;
+import io.outboxcdc.it.sql.fixture.ScriptFolder;
+import io.outboxcdc.it.sql.fixture.TestServer;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.assertj.core.api.ThrowingConsumer;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.outboxcdc.it.inbox;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.outboxcdc.client.inbox.MessageHandler;
-import io.outboxcdc.it.sql.ScriptFolder;
+import io.outboxcdc.it.sql.fixture.ScriptFolder;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,6 @@
 package io.outboxcdc.it.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.KubernetesPage;
 import io.outboxcdc.it.fixture.LoggedProcess;
 import io.outboxcdc.it.fixture.OutboxRow;

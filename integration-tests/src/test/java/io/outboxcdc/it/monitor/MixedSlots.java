@@ -2,9 +2,9 @@ package io.outboxcdc.it.monitor;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.it.fixture.SqlDatabase;
-import io.outboxcdc.it.sql.BaseBackup;
-import io.outboxcdc.it.sql.PostgresVersion;
-import io.outboxcdc.it.sql.TestServer;
+import io.outboxcdc.it.sql.fixture.BaseBackup;
+import io.outboxcdc.it.sql.fixture.PostgresVersion;
+import io.outboxcdc.it.sql.fixture.TestServer;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.PostgresAddress;
 

@@ -41,13 +41,14 @@ record RecoveryPreflight(Connection connection, RecoveryTarget target, SlotConte
 
     List<String> problems(RecoveryOptions options) throws SQLException {
         Pipeline pipeline = target.scope().tables().pipeline();
-List<String> problems = new ArrayList<>(Sql.texts(connection, SERVER_PROBLEMS, target.slot(), !pipeline.usesOutboxConnector()));
+        List<String> problems =
+                new ArrayList<>(Sql.texts(connection, SERVER_PROBLEMS, target.slot(), !pipeline.usesOutboxConnector()));
         for (MappedTable table : target.scope().tables().selected(connection)) {
             problems.addAll(Sql.texts(connection, TABLE_PROBLEMS, table.id().sql()));
         }
         secondConnection().ifPresent(problems::add);
         replicationConnection().ifPresent(problems::add);
-        
+
         if (options.unattended() && choseSnapshots(pipeline)) {
             problems.add("the recovery must set snapshot.mode=no_data. To confirm that, recover without --watch.");
         }

@@ -7,8 +7,8 @@ import io.outboxcdc.it.fixture.ReservedPorts;
 import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestMonitors;
-import io.outboxcdc.it.sql.PostgresVersion;
-import io.outboxcdc.it.sql.TestServer;
+import io.outboxcdc.it.sql.fixture.PostgresVersion;
+import io.outboxcdc.it.sql.fixture.TestServer;
 import org.awaitility.Awaitility;
 
 import java.io.IOException;

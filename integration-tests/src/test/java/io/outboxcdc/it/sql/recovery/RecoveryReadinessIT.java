@@ -1,0 +1,116 @@
+package io.outboxcdc.it.sql.recovery;
+
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.it.sql.fixture.TestDatabase;
+import io.outboxcdc.operations.slot.RecoveryReadiness;
+import io.outboxcdc.sql.SqlScripts;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** {@code doctor} names what would stop an unattended recovery, with the monitor's login and while the slot is intact. */
+@Tag("ci")
+public class RecoveryReadinessIT extends EachPostgresVersion {
+
+    private static final Map<String, String> ROWS_KEPT = Map.of("recovery.rows.kept", "true");
+    private static final String LOGIN = "CREATE ROLE outbox_recovery LOGIN REPLICATION IN ROLE outbox_owner";
+
+    @Test
+    void thePrintedStatementsGiveALoginThatLacksNothing() throws SQLException {
+        database.apply();
+        applyLoginFix();
+
+        database.run(
+                "ALTER ROLE outbox_recovery NOREPLICATION CONNECTION LIMIT 1 VALID UNTIL '2020-01-01'",
+                "REVOKE outbox_owner FROM outbox_recovery");
+        applyLoginFix();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "CREATE ROLE purger; GRANT DELETE ON outbox TO purger",
+                "CREATE ROLE purger LOGIN IN ROLE pg_write_all_data",
+                "CREATE ROLE staff IN ROLE pg_write_all_data; CREATE ROLE purger LOGIN NOINHERIT IN ROLE staff",
+                "CREATE ROLE purger; GRANT TRUNCATE ON ALL TABLES IN SCHEMA public TO purger; REVOKE ALL ON outbox FROM purger",
+                "CREATE TABLE orders (id text PRIMARY KEY); ALTER TABLE outbox ADD CONSTRAINT purger FOREIGN KEY (aggregate_id) REFERENCES orders ON DELETE CASCADE"
+            })
+    void everyWayToDeleteRowsNeedsTheOperatorsStatement(String way) throws SQLException {
+        database.apply(SqlScripts.bundled().with("outbox.partition_by", "day"));
+        database.run(LOGIN + ", pg_write_all_data");
+        assertThat(findings(Map.of())).isEmpty();
+
+        database.run(way);
+
+        assertThat(findings(Map.of())).singleElement().asString().contains("[RECOVERY_NEEDS_OPERATOR]", "purger");
+        assertThat(findings(ROWS_KEPT)).isEmpty();
+    }
+
+    @Test
+    void theStatementCoversAnOwnTableAndNoOtherLoss() throws SQLException {
+        database.apply(SqlScripts.bundled().only("10_roles.sql", "15_event_rules.sql"));
+        database.run(
+                LOGIN,
+                "CREATE TABLE outbox (id serial PRIMARY KEY, aggregate_type text, aggregate_id text, payload text)",
+                "ALTER TABLE outbox OWNER TO outbox_owner",
+                "CREATE TABLE orders (id int)",
+                "CREATE PUBLICATION outbox FOR TABLE outbox, orders");
+
+        assertThat(findings(Map.of())).singleElement().asString().contains("recovery.rows.kept");
+        assertThat(findings(ROWS_KEPT)).isEmpty();
+        assertThat(findings(Map.of("recovery.rows.kept", "true", "table.include.list", "public.outbox,public.orders")))
+                .singleElement()
+                .asString()
+                .contains("[RECOVERY_NEEDS_OPERATOR]", "public.orders");
+    }
+
+    @Test
+    void snapshotsDebeziumsClassAndAnUnregisteredSlotAreNamed() throws SQLException {
+        database.apply();
+        database.run(LOGIN);
+
+        assertThat(findings(Map.of("snapshot.mode", "when_needed")))
+                .extracting(Finding::code)
+                .containsExactly("RECOVERY_NEEDS_OPERATOR");
+        assertThat(findings(Map.of("connector.class", "io.debezium.connector.postgresql.PostgresConnector")))
+                .extracting(Finding::code)
+                .containsExactly("RECOVERY_NEEDS_OPERATOR", "RECOVERY_REINSERTS");
+        database.run("DELETE FROM outbox_slot");
+        assertThat(findings(ROWS_KEPT)).extracting(Finding::code).containsExactly("RECOVERY_NEEDS_OPERATOR");
+    }
+
+    private void applyLoginFix() throws SQLException {
+        List<Finding> findings = findings(Map.of());
+        assertThat(findings).extracting(Finding::code).containsExactly("RECOVERY_LOGIN");
+
+        database.run(findings.get(0).fix());
+
+        assertThat(findings(Map.of())).isEmpty();
+    }
+
+    private List<Finding> findings(Map<String, String> overrides) throws SQLException {
+        return findings(database, "outbox_monitor", overrides);
+    }
+
+    public static List<Finding> findings(TestDatabase database, String login, Map<String, String> overrides)
+            throws SQLException {
+        Map<String, String> settings = ConnectorVariant.shipped("outbox-connector.json");
+        settings.putAll(overrides);
+        try (Connection connection = database.connect(login)) {
+            Sql.execute(connection, "SET default_transaction_read_only = on");
+            return new RecoveryReadiness(connection, Pipeline.of(settings)).findings();
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.outboxcdc.it.sql.relay;
+
+import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.relay.core.BatchNote;
+import io.outboxcdc.relay.core.EventRow;
+import io.outboxcdc.relay.database.CleanUp;
+import io.outboxcdc.relay.database.Database;
+import io.outboxcdc.relay.database.Lease;
+import io.outboxcdc.relay.database.OutboxLayout;
+import io.outboxcdc.relay.database.ShardRows;
+import io.outboxcdc.relay.database.ShardTable;
+import io.outboxcdc.sql.PipelineNames;
+import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.sql.TableName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The relay's statements on a table whose name needs quotes. */
+class RelayStatementsIT extends EachPostgresVersion {
+
+    private static final TableName TABLE = new TableName("public", "Order Events");
+
+    @Test
+    void aRowIsReadMarkedAndDeletedEvenIfAColumnIsNamedLikeTheStandardTable() throws SQLException {
+        String column = "public.outbox %s";
+        Database source = install();
+        database.run(
+                "ALTER TABLE " + TABLE.sql() + " ADD " + TableName.quote(column) + " text DEFAULT 'x'",
+                "INSERT INTO " + TABLE.sql() + " (id, aggregate_type, aggregate_id, payload)"
+                        + " VALUES (gen_random_uuid(), 'order', '7', '{}')");
+        String shard = database.one("SELECT " + TABLE.related("shard_of").sql() + "('7', 4)");
+        try (Connection connection = source.connect()) {
+            OutboxLayout layout = OutboxLayout.read(connection, TABLE, List.of(column), new ArrayList<>())
+                    .orElseThrow();
+            ShardRows rows = new ShardRows(connection, Integer.parseInt(shard), layout);
+            BatchNote note = BatchNote.of(1, rows.read(Set.of(), 10, 1_000, 1_000));
+            rows.countAttempt(note.seqs());
+
+            assertThat(rows.read(Set.of(), 10, 1_000, 1_000)).singleElement().satisfies(row -> {
+                assertThat(row.values()).containsExactly("x");
+                assertThat(row.attempts()).isOne();
+            });
+            assertThat(rows.unmarked(note)).hasSize(1);
+            assertThat(rows.mark(note)).isOne();
+            assertThat(rows.oldest()).isEmpty();
+            assertThat(new CleanUp(source, Duration.ZERO, 10, 1_000_000).run()).isOne();
+        }
+    }
+
+    @Test
+    void aLargeRowThatAnEarlierReleasePublishedSurvivesEvenAHigherLimit() throws SQLException {
+        Database source = install();
+        String publish = "INSERT INTO " + TABLE.sql()
+                + " (aggregate_type, aggregate_id, payload, published_at) VALUES ('order', '%s', to_jsonb(repeat('x', %s)), now())";
+        database.run(publish.formatted("earlier", 20_000), publish.formatted("small", 10));
+        assertThat(new CleanUp(source, Duration.ZERO, 10, 10_000).run()).isOne();
+        database.run(publish.formatted("later", 20_000));
+
+        assertThat(new CleanUp(source, Duration.ZERO, 10, 1_000_000).run()).isOne();
+
+        assertThat(database.query("SELECT aggregate_id FROM " + TABLE.sql())).containsExactly("earlier");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            25 | to_jsonb(repeat(md5(n::text), 125))
+            2  | to_jsonb(repeat('x', 90000))
+            1  | to_jsonb(repeat('x', 200000))
+            2  | '1e60000'
+            40 | '{}'
+            """)
+    void aBatchEndsAtItsUncompressedSizeOrItsRowLimit(int expected, String payload) throws SQLException {
+        Database source = install();
+        database.run(
+                "INSERT INTO %s (aggregate_type, aggregate_id, payload) SELECT 'order', '7', %s FROM generate_series(1, 50) AS n"
+                        .formatted(TABLE.sql(), payload));
+        String shard = database.one("SELECT " + TABLE.related("shard_of").sql() + "('7', 4)");
+        try (Connection connection = source.connect()) {
+            OutboxLayout layout = OutboxLayout.read(connection, TABLE, List.of("payload", "headers"), new ArrayList<>())
+                    .orElseThrow();
+
+            assertThat(new ShardRows(connection, Integer.parseInt(shard), layout)
+                            .read(Set.of(), 40, 100_000, 1_000_000))
+                    .extracting(EventRow::seq)
+                    .isEqualTo(LongStream.rangeClosed(1, expected).boxed().toList());
+        }
+    }
+
+    @Test
+    void aLeaseIsClaimedRenewedAndReleased() throws SQLException {
+        try (Connection connection = install().connect()) {
+            ShardTable shards = new ShardTable(connection, TABLE, "a", Duration.ofMinutes(1));
+
+            assertThat(shards.join()).containsExactly("a");
+            Lease lease = shards.claim(1).get(0);
+            assertThat(shards.renew()).containsExactly(lease);
+            assertThat(ShardTable.batch(connection, TABLE, lease)).hasValue(0);
+            ShardTable.release(connection, TABLE, lease);
+            assertThat(shards.renew()).isEmpty();
+            shards.leave();
+            assertThat(database.one("SELECT count(*) FROM \"Order Events_relay\""))
+                    .isEqualTo("0");
+        }
+    }
+
+    private Database install() throws SQLException {
+        database.install(SqlScripts.bundled()
+                .named(PipelineNames.STANDARD.withOutbox(TABLE))
+                .only("10_roles.sql", "15_event_rules.sql", "20_outbox.sql", "65_polling.sql")
+                .with("outbox.polling", "on"));
+        return new Database(database.url("postgres"), "postgres", "", TABLE);
+    }
+}

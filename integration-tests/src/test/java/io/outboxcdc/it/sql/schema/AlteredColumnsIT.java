@@ -1,0 +1,143 @@
+package io.outboxcdc.it.sql.schema;
+
+import io.outboxcdc.it.sql.fixture.BaseBackup;
+import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.it.sql.fixture.TestDatabase;
+import io.outboxcdc.it.sql.fixture.TestServer;
+import io.outboxcdc.it.sql.fixture.Upkeep;
+import io.outboxcdc.sql.SqlScripts;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A letter can lack a column whose type was dropped. Its row must stay even if nothing lists it in outbox_kept_row. */
+@Tag("ci")
+class AlteredColumnsIT extends EachPostgresVersion {
+    private static final String PUBLISH_ALL_COLUMNS = "ALTER PUBLICATION outbox SET TABLE outbox;";
+    private static final String USE_DOMAIN =
+            PUBLISH_ALL_COLUMNS + "CREATE DOMAIN body AS jsonb; ALTER TABLE outbox ALTER payload TYPE body";
+    private static final String DROP_DOMAIN = "ALTER TABLE outbox ALTER payload TYPE jsonb; DROP DOMAIN body";
+    private static final String BACKFILL = "UPDATE outbox SET event_type = 'Backfilled'";
+    private static final String CONFIRM =
+            "SELECT FROM pg_logical_slot_get_binary_changes('outbox', NULL, NULL, 'proto_version', '1', 'publication_names', 'outbox')";
+    private static final String MAINTAIN = "CALL outbox_maintain()";
+    private static final String COUNT = "SELECT count(*) FROM outbox";
+    private static final String CHECK_KAFKA = "UPDATE outbox_large_row SET checked_for = '{outbox}'";
+
+    @ParameterizedTest
+    @CsvSource({"none, false", "none, true", "day, false", "day, true"})
+    @Tag("smoke")
+    void earlierRowsStayUntilKafkaWasCheckedAfterTheirDelivery(String partitionBy, boolean disable) throws Exception {
+        Upkeep upkeep = Upkeep.of(database, partitionBy);
+        database.run(USE_DOMAIN, MAINTAIN);
+        String table = partitionBy.equals("none") ? "outbox" : upkeep.pastPartition(30);
+        database.run(Upkeep.insertFrom(30), DROP_DOMAIN, "SELECT outbox_drop_partitions()", CHECK_KAFKA);
+        database.run(BACKFILL);
+
+        expire();
+        database.run("UPDATE outbox_large_row SET checked_for = '{another_pipeline}'");
+        expire();
+        assertThat(database.query("SELECT id FROM " + table)).hasSize(1);
+        assertThat(upkeep.round().toString()).contains("outbox_large_row");
+
+        database.run(disable ? "UPDATE outbox_upkeep SET large_row_bytes = NULL" : CHECK_KAFKA);
+        expire();
+        assertThat(database.one(COUNT)).isEqualTo("0");
+        assertThat(upkeep.exists("outbox_past_30")).isFalse();
+    }
+
+    @Test
+    void otherMigrationsKeepNothing() throws Exception {
+        database.apply();
+        database.run(Upkeep.insertFrom(30), "ALTER TABLE outbox ADD tenant text, ALTER headers SET DEFAULT '{}'");
+        database.apply();
+
+        expire();
+
+        assertThat(database.one(COUNT)).isEqualTo("0");
+    }
+
+    /** Nothing in the database shows the change afterwards: backfills and grants overwrite the transaction ids. */
+    @ParameterizedTest
+    @CsvSource({"none, payload, jsonb", "none, aggregate_id, text", "day, payload, jsonb"})
+    void anUpgradeKeepsEarlierRowsButNotLaterOnes(String partitionBy, String column, String type) throws Exception {
+        try (FileSystem released = FileSystems.newFileSystem(Path.of("src/test/resources/released-sql.zip"))) {
+            SqlScripts scripts = SqlScripts.inFolder(released.getPath("sql")).with("outbox.partition_by", partitionBy);
+            database.install(scripts);
+            database.run(USE_DOMAIN.replace("payload", column).replace("jsonb", type));
+            write(partitionBy, 30);
+            database.run(DROP_DOMAIN.replace("payload", column).replace("jsonb", type), BACKFILL);
+            database.install(scripts);
+        }
+        // Detaches the partition. The slot has not confirmed it yet.
+        database.run(MAINTAIN);
+        Upkeep upkeep = Upkeep.of(database, partitionBy);
+        String table = partitionBy.equals("none") ? "outbox" : "outbox_past_30";
+        database.run(BACKFILL);
+        write(partitionBy, 20);
+
+        expire();
+        assertThat(database.query("SELECT event_type FROM " + table)).containsExactly("Backfilled");
+        assertThat(upkeep.exists("outbox_past_20")).isFalse();
+
+        database.run(CHECK_KAFKA, MAINTAIN);
+        assertThat(database.one(COUNT)).isEqualTo("0");
+        assertThat(upkeep.exists("outbox_past_30")).isFalse();
+    }
+
+    /** No maintenance runs while the type exists. After delivery, the standby has whatever the connector recorded. */
+    @ParameterizedTest
+    @CsvSource({"unseen, 1", "seen, 1", "delivered, 0"})
+    void aPromotionKeepsRowsUnlessTheLastChangeWasDelivered(String change, String kept, @TempDir Path folder)
+            throws Exception {
+        Path data = folder.resolve("data");
+        try (TestServer primary = TestServer.start(version, data);
+                Connection connection = primary.connect()) {
+            SqlScripts.inFolder(TestDatabase.SCRIPTS).applyTo(connection);
+            primary.run(
+                    PUBLISH_ALL_COLUMNS, "UPDATE outbox_upkeep SET retention = '60 days'", MAINTAIN, CONFIRM, MAINTAIN);
+            primary.run(USE_DOMAIN, Upkeep.insertFrom(30), DROP_DOMAIN, BACKFILL);
+            if (!change.equals("unseen")) {
+                primary.run(MAINTAIN, MAINTAIN);
+            }
+            if (change.equals("delivered")) {
+                primary.run(CONFIRM, MAINTAIN);
+            }
+        }
+        BaseBackup.makeStandby(data, "");
+        try (TestServer standby = TestServer.start(version, data)) {
+            standby.run("SELECT pg_promote()", "UPDATE outbox_upkeep SET retention = '7 days'");
+
+            standby.run(CONFIRM, MAINTAIN, Upkeep.insertFrom(20), CONFIRM, MAINTAIN, CONFIRM, MAINTAIN);
+            assertThat(standby.one(COUNT))
+                    .as(standby.one("SELECT kept_because FROM outbox_delete_old()"))
+                    .isEqualTo(kept);
+
+            standby.run(CHECK_KAFKA, MAINTAIN);
+            assertThat(standby.one(COUNT)).isEqualTo("0");
+        }
+    }
+
+    private void write(String partitionBy, int daysAgo) throws SQLException {
+        if (!partitionBy.equals("none")) {
+            new Upkeep(database).pastPartition(daysAgo);
+        }
+        database.run(Upkeep.insertFrom(daysAgo));
+    }
+
+    private void expire() throws SQLException {
+        for (int run = 0; run < 3; run++) {
+            database.run(CONFIRM, MAINTAIN);
+        }
+    }
+}

@@ -1,0 +1,174 @@
+package io.outboxcdc.it.sql.schema;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.it.sql.fixture.ConstantWriters;
+import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.sql.PipelineNames;
+import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.sql.TableName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Upgrades from each release's scripts, without repeating their names or settings. */
+@Tag("ci")
+public class SchemaUpgradeIT extends EachPostgresVersion {
+
+    private static final Map<String, String> SETTINGS = Map.of(
+            "outbox.payload_type",
+            "text",
+            "outbox.allow_null_payload",
+            "on",
+            "outbox.max_record_bytes",
+            "5000",
+            "outbox.slot_name",
+            "orders",
+            "outbox.publication_name",
+            "orders_pub",
+            "outbox.table_free",
+            "on",
+            "outbox.message_prefix",
+            "it's\\mine",
+            "outbox.max_message_bytes",
+            "2000",
+            "outbox.polling",
+            "on",
+            "outbox.polling_notify",
+            "off");
+
+    private static final String EFFECTS = """
+            SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conname = 'outbox_event_legal'
+            UNION ALL SELECT slot_name FROM pg_replication_slots
+            UNION ALL SELECT r::text FROM pg_publication_rel r
+            UNION ALL SELECT tgname FROM pg_trigger
+            UNION ALL SELECT line FROM pg_proc, string_to_table(prosrc, chr(10)) AS line
+                WHERE proname = 'outbox_emit' AND line ~ 'content[)] >|emit_message|2147483647'
+            ORDER BY 1""";
+
+    @ParameterizedTest
+    @CsvSource({
+        "0.1.0,command",
+        "0.2.0,command",
+        "0.3.0,command",
+        "0.4.0,command",
+        "0.5.0,command",
+        "0.6.0,command",
+        "0.1.0,scripts",
+        "0.3.0,scripts",
+        "0.4.0,scripts",
+        "0.5.0,scripts",
+        "0.6.0,scripts"
+    })
+    void anInstallationKeepsItsSettings(String release, String means) throws Exception {
+        SqlScripts scripts =
+                released(release).with("outbox.topic_prefix", "a.").with("outbox.publish_created_at", "on");
+        for (Map.Entry<String, String> setting : SETTINGS.entrySet()) {
+            scripts = scripts.with(setting.getKey(), setting.getValue());
+        }
+        database.install(scripts);
+        List<String> effects = database.query(EFFECTS);
+        SchemaRun before = SchemaRun.of(database, "status").exits(3);
+        assertThat(before.at("/outbox/version")).isEqualTo(release);
+        assertThat(before.at("/inbox/status")).isEqualTo("outdated");
+
+        for (int run = 0; run < 2; run++) {
+            if (means.equals("command")) {
+                SchemaRun.of(database, "apply").exits(0);
+            } else {
+                database.apply();
+            }
+        }
+
+        assertThat(database.query(EFFECTS)).isEqualTo(effects);
+        SchemaRun after = SchemaRun.of(database, "status").exits(0);
+        for (Map.Entry<String, String> setting : SETTINGS.entrySet()) {
+            String key = "/settings/" + setting.getKey();
+            assertThat(after.at(key)).isEqualTo(before.at(key)).isEqualTo(setting.getValue());
+        }
+    }
+
+    @Test
+    @Tag("smoke")
+    void ownNamesAndShardsAreFoundInTheDatabase() throws Exception {
+        PipelineNames names =
+                new PipelineNames("my-shop", new TableName("public", "Order Events"), TableName.parse("seen"));
+        database.install(released("0.3.0")
+                .named(names)
+                .with("outbox.shards", version.isAtLeast(15) ? "2" : "1")
+                .with("outbox.slot_name", "other")
+                .with("outbox.publication_name", "other")
+                .with("outbox.partition_by", "day"));
+        List<String> effects = database.query(EFFECTS);
+
+        SchemaRun upgrade = SchemaRun.of(database, "apply").exits(0);
+
+        assertThat(upgrade.at("/settings/outbox.topic_prefix")).isEqualTo("my-shop.event.");
+        assertThat(upgrade.at("/inbox/table")).isEqualTo("public.seen");
+        assertThat(database.query(EFFECTS)).containsAll(effects).isSubsetOf(effects);
+        SchemaRun.of(database, "apply", "--name=my-shop", "--table=typo").exits(1);
+        SchemaRun.of(database, "apply", "--name=second").exits(0);
+        assertThat(SchemaRun.of(database, "apply").exits(1).messages()).contains("my-shop", "second");
+        SchemaRun.of(database, "status", "--name=my-shop").exits(0);
+    }
+
+    @Test
+    void aBlockedUpgradeLetsWritersContinueAndCanBeResumed() throws Exception {
+        database.install(released("0.1.0"));
+        StringWriter progress = new StringWriter();
+        try (Connection blocker = database.connect();
+                ConstantWriters writers = ConstantWriters.start(database, 2, "10s")) {
+            blocker.setAutoCommit(false);
+            Sql.execute(blocker, "SELECT FROM outbox_slot");
+
+            SchemaRun.of(database, "apply", "--wait=0s").exits(1);
+            assertThat(SchemaRun.of(database, "status").exits(3).at("/outbox/pending"))
+                    .contains("20_outbox.sql");
+            CompletableFuture<SchemaRun> rerun = CompletableFuture.supplyAsync(
+                    () -> SchemaRun.of(Map.of("JDBC_URL", database.url("postgres")), progress, "apply"));
+            await().atMost(Duration.ofMinutes(2))
+                    .until(() -> progress.toString().contains("retrying"));
+            writers.awaitProgress();
+            assertThat(SchemaRun.of(database, "apply", "--wait=0s").exits(1).messages())
+                    .doesNotContain("10_roles.sql");
+            blocker.commit();
+
+            rerun.join().exits(0);
+            assertThat(writers.failures()).isEmpty();
+        }
+        SchemaRun.of(database, "status").exits(0);
+        assertThat(database.query("SELECT id FROM outbox")).hasSize(database.insertsInSlot());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.3.0", "0.4.0", "0.5.0", "0.6.0"})
+    void olderScriptsOverANewerInstallationAreNoticed(String release) throws Exception {
+        database.apply();
+
+        database.install(released(release));
+
+        assertThat(SchemaRun.of(database, "status").exits(3).at("/outbox/status"))
+                .isEqualTo("outdated");
+    }
+
+    public static SqlScripts released(String release) throws IOException {
+        String suffix = release.equals("0.1.0") ? "" : "-" + release;
+        try (FileSystem zip = FileSystems.newFileSystem(Path.of("src/test/resources/released-sql" + suffix + ".zip"))) {
+            return SqlScripts.inFolder(zip.getPath("sql"));
+        }
+    }
+}

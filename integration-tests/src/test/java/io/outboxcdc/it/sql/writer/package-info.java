@@ -1,0 +1,5 @@
+/** Writing events, tested on PostgreSQL without Kafka. */
+@NullMarked
+package io.outboxcdc.it.sql.writer;
+
+import org.jspecify.annotations.NullMarked;
