@@ -2,7 +2,7 @@
 -- any time. Does nothing unless the setting outbox.table_free is on or the function is already installed.
 --
 -- Any caller of pg_logical_emit_message could publish, so EXECUTE on it is revoked from PUBLIC and granted to
--- outbox_writer, outbox_cdc (for the heartbeat) and outbox_monitor. Applications call public.outbox_emit, which applies
+-- outbox_writer, outbox_cdc (for a heartbeat query) and outbox_monitor. Applications call public.outbox_emit, which applies
 -- the rules of 15_event_rules.sql and a size limit, and emits within the transaction. Such an event exists only in the
 -- WAL and cannot be replayed once the slot has passed it.
 --
