@@ -126,6 +126,22 @@ class WalEmergencyIT {
     }
 
     @Test
+    void aVolumeThatIsFullOfWalWithoutAHolderIsNotHealthy() throws Exception {
+        try (WalIncident incident = new WalIncident(folder, PostgresVersion.PG18)) {
+            incident.set("wal_keep_size", "1GB");
+            incident.set("max_wal_size", "2MB");
+            incident.primary.run(
+                    "SELECT pg_logical_emit_message(true, 'batch', repeat('x', 1 << 20)) FROM generate_series(1, 100)",
+                    "CHECKPOINT");
+
+            for (long megabytes : List.of(1L, incident.walMegabytes() + 1L)) {
+                assertThat(once(incident, 3, "--wal-volume=" + megabytes + "MB")).contains("OutboxDiskNearlyFull");
+            }
+            assertThat(once(incident, 0, "--wal-volume=2GB")).doesNotContain("OutboxDiskNearlyFull");
+        }
+    }
+
+    @Test
     void aSlotThatItsTaskHasReleasedIsNotTakenForAbandoned() throws Exception {
         try (WalIncident incident = outbox(PostgresVersion.PG18)) {
             DatabaseAddress address = TestMonitors.target("main", incident.url("dba"), "dba", List.of(), List.of())
@@ -235,6 +251,10 @@ class WalEmergencyIT {
 
     private String once(WalIncident incident, int exitCode) throws Exception {
         return TestMonitors.once(folder, exitCode, "--jdbc-url=" + incident.url("dba"));
+    }
+
+    private String once(WalIncident incident, int exitCode, String flag) throws Exception {
+        return TestMonitors.once(folder, exitCode, "--jdbc-url=" + incident.url("dba"), flag);
     }
 
     private static String status(WalIncident incident, int exitCode) {

@@ -63,6 +63,6 @@ public final class Remedy {
         }
         return "If the slot is no longer needed"
                 + (slot.active() || reconnects ? ", stop its client and run:\n" + end : ":") + "\n"
-                + InactiveSlot.dropStatement(slot.name());
+                + InactiveSlot.dropStatement(slot.name()) + "\nCHECKPOINT;";
     }
 }

@@ -189,7 +189,9 @@ public record ServerFacts(
         if (wal.diskFree().isEmpty() || wal.diskTotal().orElse(0) == 0) {
             return 1;
         }
-        double room = wal.diskFree().getAsLong() + Math.max(0, wal.bytes() - heldBytes());
+        // The server recycles at most max_wal_size. More WAL than that is in use, even if no known holder explains it.
+        long recyclable = Math.max(0, Math.min(wal.bytes() - heldBytes(), settings.maxWalBytes()));
+        double room = wal.bytes() > wal.diskTotal().getAsLong() ? 0 : wal.diskFree().getAsLong() + recyclable;
         return Math.min(1, room / wal.diskTotal().getAsLong());
     }
 
