@@ -29,7 +29,7 @@ import java.util.stream.Stream;
         name = "doctor",
         description = {
             "Checks the connector, database and Kafka topics of a pipeline, and prints each finding with its fix.",
-            "Changes nothing unless --probe is given."
+            "Changes no data unless --probe is given."
         },
         footer = {"Example:", "  outboxctl doctor --connector billing --probe"},
         exitCodeListHeading = "Exit codes:%n",

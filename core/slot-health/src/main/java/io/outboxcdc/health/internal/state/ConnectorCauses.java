@@ -96,7 +96,7 @@ final class ConnectorCauses {
         }
         if (sample.isSlotReleased()) {
             return "its queue is full, because the broker, a topic or the schema registry accepts no records"
-                    + (sample.connectorFacts().isEmpty() ? ", or a recovery's events come first" : "");
+                    + (connector.isEmpty() ? ", or the connector is paused or publishes a recovery's events" : "");
         }
         if (!sample.expected().isReadByConnector()) {
             return "it does not process what the server sends";
