@@ -46,7 +46,9 @@ class OtherReadersIT extends WatchedRecovery {
         outbox.execute("SELECT pg_create_logical_replication_slot('witness', 'pgoutput')");
         OutboxTable subscriber = subscribe();
         try {
-            assertThat(run(0, "deploy " + file(Map.of())).everything()).doesNotContain("MESSAGES_SHARED");
+            assertThat(run(0, "deploy --accept=database.password " + file(Map.of()))
+                            .everything())
+                    .doesNotContain("MESSAGES_SHARED");
             delivered(OutboxRow.of("order"));
             int heartbeats = Integer.getInteger("quiet.heartbeats", 5);
             await().atMost(SOON)
@@ -68,7 +70,7 @@ class OtherReadersIT extends WatchedRecovery {
         }
 
         Path withQuery = file(Map.of("heartbeat.action.query", "SELECT pg_logical_emit_message(false, 'beat', '')"));
-        for (String command : List.of("deploy " + withQuery, "doctor --connector=outbox")) {
+        for (String command : List.of("deploy --accept=database.password " + withQuery, "doctor --connector=outbox")) {
             assertThat(run(0, command).everything())
                     .contains("MESSAGES_SHARED", "crm, witness", "message.prefix.exclude.list=beat");
         }

@@ -166,6 +166,7 @@ class RestartPositionsIT extends PipelineTrials {
                     "outbox_acks",
                     "outbox_keepalives",
                     "outbox_batches",
+                    "outbox_passed",
                     "delivery_guard",
                     "exactly_once",
                     "offset_flush_interval_ms"));

@@ -135,7 +135,8 @@ class WalEmergencyIT {
                     "CHECKPOINT");
 
             for (long megabytes : List.of(1L, incident.walMegabytes() + 1L)) {
-                assertThat(once(incident, 3, "--wal-volume=" + megabytes + "MB")).contains("OutboxDiskNearlyFull");
+                assertThat(once(incident, 3, "--wal-volume=" + megabytes + "MB"))
+                        .contains("OutboxDiskNearlyFull");
             }
             assertThat(once(incident, 0, "--wal-volume=2GB")).doesNotContain("OutboxDiskNearlyFull");
         }

@@ -191,7 +191,8 @@ public record ServerFacts(
         }
         // The server recycles at most max_wal_size. More WAL than that is in use, even if no known holder explains it.
         long recyclable = Math.max(0, Math.min(wal.bytes() - heldBytes(), settings.maxWalBytes()));
-        double room = wal.bytes() > wal.diskTotal().getAsLong() ? 0 : wal.diskFree().getAsLong() + recyclable;
+        double room =
+                wal.bytes() > wal.diskTotal().getAsLong() ? 0 : wal.diskFree().getAsLong() + recyclable;
         return Math.min(1, room / wal.diskTotal().getAsLong());
     }
 
