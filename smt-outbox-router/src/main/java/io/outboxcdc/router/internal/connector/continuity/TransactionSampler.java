@@ -5,6 +5,7 @@ import io.outboxcdc.sql.internal.task.PassedTransactions;
 import io.outboxcdc.sql.internal.task.PassedTransactions.Bound;
 import io.outboxcdc.sql.internal.task.WalEnd;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,12 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Samples the oldest running transaction, and then the WAL position, for one stream's {@link PassedLabel}. It connects only while
+ * Samples the oldest running transaction, and then the WAL position, for one stream's {@link PassedLabel}. It is connected only while
  * the stream has read rows that no sample covers. A failure only leaves the label where it is. Thread-safe.
  */
 final class TransactionSampler {
@@ -26,7 +28,7 @@ final class TransactionSampler {
     private static final long INTERVAL_SECONDS = 2;
 
     /**
-     * The statement's snapshot precedes its reading of the position.  After a failover, the address can lead to another server than the stream's.
+     * The statement's snapshot precedes its reading of the position. After a failover, the address can lead to another server than the stream's.
      */
     private static final String SAMPLE = """
             SELECT pg_snapshot_xmax(pg_current_snapshot())::text::bigint AS next, %s AS oldest,
@@ -42,6 +44,9 @@ final class TransactionSampler {
     private final ScheduledExecutorService executor;
     private final AtomicBoolean rowsRead = new AtomicBoolean();
     private volatile Optional<PassedLabel> label = Optional.empty();
+    /** For the executor's thread. A login costs the worker and the server enough CPU to delay events. */
+    private @Nullable Session connected;
+
     private long wanted;
     private long covered = -1;
     private boolean failing;
@@ -87,6 +92,11 @@ final class TransactionSampler {
     }
 
     void stop() {
+        try {
+            executor.execute(this::disconnect);
+        } catch (RejectedExecutionException alreadyStopped) {
+            return;
+        }
         executor.shutdown();
     }
 
@@ -94,17 +104,36 @@ final class TransactionSampler {
         if (rowsRead.getAndSet(false)) {
             wanted = 0;
         } else if (wanted != 0 && covered >= wanted) {
+            disconnect();
             return;
         }
-        try (Session session = Session.impatient(settings)) {
-            sample(session, position);
+        try {
+            if (connected == null) {
+                connected = Session.impatient(settings);
+            }
+            sample(connected, position);
             failing = false;
         } catch (SQLException | RuntimeException e) {
             if (!failing && !executor.isShutdown()) {
                 LOG.warn("Cannot sample the transactions that slot {} has passed. Retrying.", settings.slot(), e);
             }
             failing = true;
+        } finally {
+            if (failing || executor.isShutdown()) {
+                disconnect();
+            }
         }
+    }
+
+    private void disconnect() {
+        try {
+            if (connected != null) {
+                connected.close();
+            }
+        } catch (SQLException e) {
+            LOG.debug("Cannot close the session that samples transactions.", e);
+        }
+        connected = null;
     }
 
     private synchronized void sample(Session session, long position) throws SQLException {

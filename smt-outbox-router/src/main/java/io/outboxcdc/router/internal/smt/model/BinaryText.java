@@ -39,6 +39,10 @@ public final class BinaryText {
 
     /** As {@link #ofPostgres}, and also for the values that contain bytes: arrays, geometries and a numeric without a scale. */
     public static @Nullable Object ofHeader(@Nullable Object value) {
+        // Nearly every header is text, and a failing check for an interface is slow.
+        if (value instanceof String) {
+            return value;
+        }
         if (value instanceof Struct struct) {
             return ofStruct(struct);
         }
