@@ -1,16 +1,25 @@
 package io.outboxcdc.it.faults;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.client.ledger.Aggregate;
 import io.outboxcdc.it.fixture.Shell;
+import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.sql.internal.task.StalledReader;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
@@ -56,6 +65,47 @@ class ShortStallIT extends PipelineTrials {
             Shell.run("./outboxctl slot recover --yes", TestStacks.environment(stack.stack()));
             assertThat(trial.finish()).matches(Outcome::hasEachOnceInOrder);
         }
+    }
+
+    @Test
+    void aBrieflyFrozenBrokerRaisesNoPage(@TempDir Path folder) throws Exception {
+        Map<String, String> settings = new HashMap<>(SMALL_QUEUE);
+        settings.put("producer.override.buffer.memory", "2000000");
+        stack.deployAnew(settings);
+        stack.execute("ALTER ROLE outbox_monitor PASSWORD "
+                + Sql.literal(stack.stack().postgres().password()));
+        try (Trial trial = stack.trialWithoutLoad("broker frozen with a full queue");
+                SlotMonitor monitor = TrialMonitor.start(
+                        folder,
+                        stack.stack().postgres(),
+                        stack.stack().connectUrl(),
+                        "database.shop.password=${env:PASSWORD}",
+                        "alert.resolve.after=10m");
+                Connection connection = stack.connect()) {
+            awaitHealthy(monitor, true);
+            stack.broker().freeze();
+            try {
+                trial.committed(ORDER, FaultStack.insert(connection, ORDER.type(), ORDER.id(), 20_000));
+                stack.awaitNoReader();
+                awaitHealthy(monitor, false);
+            } finally {
+                stack.broker().thaw();
+            }
+
+            assertThat(trial.finish()).matches(Outcome::hasEachOnceInOrder);
+            awaitHealthy(monitor, true);
+            // An alert that fired at any time would still be clearing.
+            JsonNode alerts = TestMonitors.detail(monitor.url()).required("alerts");
+            assertThat(alerts.findValuesAsText("severity")).as("%s", alerts).doesNotContain("page");
+        }
+    }
+
+    private static void awaitHealthy(SlotMonitor monitor, boolean healthy) {
+        await().atMost(Duration.ofMinutes(1)).ignoreException(IOException.class).untilAsserted(() -> {
+            String state = TestMonitors.states(TestMonitors.json(monitor.url(), "api/status"))
+                    .get("outbox");
+            assertThat("HEALTHY".equalsIgnoreCase(state)).as(state).isEqualTo(healthy);
+        });
     }
 
     private void assertPauseIsHarmless() throws Exception {
