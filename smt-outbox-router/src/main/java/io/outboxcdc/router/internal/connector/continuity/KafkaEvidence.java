@@ -1,13 +1,17 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
 import io.outboxcdc.router.internal.connector.acks.AcksLabel;
+import io.outboxcdc.router.internal.connector.acks.Logs;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
+import io.outboxcdc.router.internal.connector.acks.TopicMarks;
 import io.outboxcdc.sql.internal.task.GapRule.Kafka;
 import io.outboxcdc.sql.internal.task.Receipt;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -17,9 +21,19 @@ import java.util.Optional;
  * @param loss empty unless {@code kafka} is {@code LOST}
  * @param answered false if some partition is unavailable
  */
-record KafkaEvidence(String cluster, Kafka kafka, String loss, boolean answered) {
+public record KafkaEvidence(String cluster, Kafka kafka, String loss, boolean answered) {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaEvidence.class);
+
+    /** Whether every partition still has what a receipt and an offset say that it acknowledged. For a recovery, when no task runs. */
+    public static boolean keepsAcknowledged(Logs logs, Optional<Receipt> receipt, Map<String, ?> offset) {
+        LossDetector detector = new LossDetector(logs);
+        if (detector.clusterId().isEmpty()) {
+            return false;
+        }
+        KafkaEvidence found = read(Optional.of(detector), receipt, new OffsetLabels(offset));
+        return found.answered && found.kafka != Kafka.LOST;
+    }
 
     static KafkaEvidence read(Optional<LossDetector> detector, Optional<Receipt> stored, OffsetLabels offset) {
         String cluster = detector.map(kafka -> kafka.clusterId()
@@ -32,8 +46,11 @@ record KafkaEvidence(String cluster, Kafka kafka, String loss, boolean answered)
         if (receipt != null && reported && !isDisproved(receipt, detector)) {
             return lost(cluster, receipt.loss());
         }
-        if (receipt == null || receipt.cluster().isEmpty() || detector.isEmpty()) {
+        if (detector.isEmpty()) {
             return new KafkaEvidence(cluster, Kafka.UNPROVEN, "", true);
+        }
+        if (receipt == null || receipt.cluster().isEmpty()) {
+            return ofOffset(cluster, detector.get(), offset);
         }
         if (!receipt.cluster().equals(cluster)) {
             return lost(cluster, "they went to cluster " + receipt.cluster() + ", and this is cluster " + cluster);
@@ -53,6 +70,18 @@ record KafkaEvidence(String cluster, Kafka kafka, String loss, boolean answered)
         }
         Kafka found = answered && !kafka.sawDeletedTopic() ? Kafka.INTACT : Kafka.UNPROVEN;
         return kafka.loss().map(loss -> lost(cluster, loss)).orElse(new KafkaEvidence(cluster, found, "", answered));
+    }
+
+    /** Without a receipt, as for an own table, the offset's label can show a loss but not rule one out. */
+    private static KafkaEvidence ofOffset(String cluster, LossDetector kafka, OffsetLabels offset) {
+        Map<String, TopicMarks> marks = new HashMap<>(AcksLabel.merge(Map.of(), offset.acksSince("")));
+        // Without its id, a recreated topic would look truncated.
+        marks.values().removeIf(topic -> topic.id().isEmpty());
+        kafka.adopt(marks);
+        boolean answered = kafka.check();
+        return kafka.loss()
+                .map(loss -> lost(cluster, loss))
+                .orElse(new KafkaEvidence(cluster, Kafka.UNPROVEN, "", answered));
     }
 
     private static boolean isDisproved(Receipt receipt, Optional<LossDetector> detector) {

@@ -101,9 +101,9 @@ final class ReceiptWriter {
     }
 
     private void labelOffsetsSince(Map<String, TopicMarks> receipt) {
-        AcksLabel label = isWritable() && check.registry().takesReceipts()
-                ? new AcksLabel(topic -> !topic.startsWith(heartbeatPrefix), receipt)
-                : AcksLabel.OFF;
+        // Without a receipt in the database, the label lists every partition.
+        AcksLabel label = new AcksLabel(
+                topic -> !topic.startsWith(heartbeatPrefix), check.registry().takesReceipts() ? receipt : Map.of());
         detector.ifPresent(kafka -> kafka.labelWith(label));
     }
 

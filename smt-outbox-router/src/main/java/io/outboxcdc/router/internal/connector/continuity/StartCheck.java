@@ -108,7 +108,11 @@ record StartCheck(
                     .flatMap(SlotRow::receipt)
                     .filter(receipt -> receipt.loss().equals(kafka.loss()))
                     .isPresent();
-            if (kafka.kafka() == GapRule.Kafka.LOST && !recorded && fail.code() != TaskCode.OFFSET_OF_ANOTHER_SERVER) {
+            if (kafka.kafka() == GapRule.Kafka.LOST
+                    && server.registration().isPresent()
+                    && registry.takesReceipts()
+                    && !recorded
+                    && fail.code() != TaskCode.OFFSET_OF_ANOTHER_SERVER) {
                 try (Session session = Session.plain(settings)) {
                     registry.recordLoss(
                             session,
