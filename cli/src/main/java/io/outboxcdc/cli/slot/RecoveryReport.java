@@ -74,6 +74,14 @@ record RecoveryReport(CommandOutput output) {
             output.put("other_slots", rehearsal.otherSlots());
             output.put("possible_losses", plan.losses());
         });
+        deleted(planned.deletedFromList());
+    }
+
+    void deleted(long rows) {
+        if (rows > 0) {
+            output.say(ListOutcome.describeGone(rows));
+            output.put("rows_gone", rows);
+        }
     }
 
     void rowFilters(List<MappedTable> tables) {
@@ -115,13 +123,15 @@ record RecoveryReport(CommandOutput output) {
             RecoveryTarget target,
             Optional<SlotReplay.Result> replay,
             Optional<ListOutcome> list,
+            long deleted,
             VerifyResult compared,
             VerifyReport findings) {
         list.ifPresent(outcome -> {
             output.say(outcome.summary());
-            output.put("rows_gone", outcome.gone());
+            output.put("rows_gone", outcome.gone() + deleted);
         });
-        VerifyResult result = list.map(outcome -> outcome.addTo(compared)).orElse(compared);
+        VerifyResult counted = list.map(outcome -> outcome.addTo(compared)).orElse(compared);
+        VerifyResult result = counted.withAtLeast(Kind.LOST, counted.tally().count(Kind.LOST) + deleted);
         boolean atLeastOnce = !target.scope().tables().pipeline().requiresExactlyOnce()
                 || replay.filter(each ->
                                 each.duplicates() > 0 || each.advancedTo().isEmpty())

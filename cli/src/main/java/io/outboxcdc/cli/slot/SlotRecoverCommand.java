@@ -13,6 +13,7 @@ import io.outboxcdc.cli.console.Confirmation;
 import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.report.VerifyReport;
+import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.slot.ListOutcome;
 import io.outboxcdc.operations.slot.RecoveryOptions;
@@ -187,7 +188,9 @@ final class SlotRecoverCommand extends PipelineCommand {
         SlotChange.refuse(planner.target().slot(), plan.refusals());
         confirmation.require();
 
-        Optional<SlotReplay.Result> replay = new SlotRecovery(planner, output::say).apply(planned);
+        SlotRecovery recovery = new SlotRecovery(planner, output::say);
+        Optional<SlotReplay.Result> replay = recovery.apply(planned);
+        report.deleted(recovery.deleted());
         plan.losses()
                 .forEach(loss ->
                         output.say("warning: the verification does not cover this accepted loss: " + loss + "."));
@@ -204,13 +207,13 @@ final class SlotRecoverCommand extends PipelineCommand {
         task.awaitList();
         output.say("Verifying.");
         VerifyReport findings = new VerifyReport();
-        VerifyResult result = planner.verify(findings);
+        VerifyResult result = planner.verify(findings).withAtLeast(Kind.NOT_RETAINED, plan.skippedUnproven());
         if (!plan.action().replays()) {
             report.checkpoint(planner.checkpoints());
         }
         task.undoneResume().ifPresent(output::say);
         Optional<ListOutcome> list = lists ? Optional.of(task.listOutcome(events)) : Optional.empty();
-        return report.verified(planner.target(), replay, list, result, findings);
+        return report.verified(planner.target(), replay, list, recovery.deleted(), result, findings);
     }
 
     private int watch(RecoveryOptions options, Function<String, RecoveryTarget> targets) throws InterruptedException {

@@ -7,6 +7,7 @@ import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.console.TerminalText;
 import io.outboxcdc.health.internal.state.DebeziumServerAdvice;
+import io.outboxcdc.operations.delivery.ReusedIds;
 import io.outboxcdc.operations.replay.InsertOrder;
 import io.outboxcdc.operations.replay.OtherSlots;
 import io.outboxcdc.operations.replay.ReplayQueue;
@@ -93,7 +94,7 @@ record SlotReport(PrintWriter out, String name, boolean debeziumServer) {
         if (rehearsal.duplicates() > 0) {
             out.println("  Kafka already has " + rehearsal.duplicates()
                     + " of them. They follow a missing event of their aggregate, or an id that several"
-                    + " rows share, and are duplicated so that the newest event comes last.");
+                    + " rows may share, and are duplicated so that the newest event comes last.");
         }
         if (rehearsal.removed().delivered() > 0) {
             out.println("  Skips " + Words.count(rehearsal.removed().delivered(), "delivered or accepted event")
@@ -109,6 +110,9 @@ record SlotReport(PrintWriter out, String name, boolean debeziumServer) {
                     .collect(Collectors.joining(", ", "  Compared and not replayed: ", ".")));
         }
         rehearsal.account().reused().message().ifPresent(message -> out.println("  " + TerminalText.line(message)));
+        if (rehearsal.account().unproven() > 0) {
+            out.println("  " + ReusedIds.describeUnproven(rehearsal.account().unproven()));
+        }
         rehearsal.skipped().forEach(group -> out.println("  " + TerminalText.line(group.message())));
         if (!rehearsal.otherSlots().isEmpty()) {
             out.println("  " + OtherSlots.warning(rehearsal.otherSlots(), false));

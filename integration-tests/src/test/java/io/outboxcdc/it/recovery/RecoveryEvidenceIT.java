@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -94,13 +96,26 @@ class RecoveryEvidenceIT {
             own.execute(WRITE.formatted("abandoned", 200));
             own.awaitConfirmed(own.shards.get(0));
             own.stop(own.shards.get(0));
-            BaseBackup.makeStandby(folder.resolve("copy"), "");
-            try (TestServer promoted = TestServer.start(
-                    PostgresVersion.PG18, folder.resolve("copy"), StackWithoutCommitTimes.SETTINGS, Map.of())) {
-                promoted.run("SELECT pg_promote()");
+            try (TestServer promoted = promote(folder.resolve("copy"))) {
                 PostgresAddress address = new PostgresAddress("localhost", promoted.port(), "reused", "postgres", "");
                 new OutboxTable(address).execute(WRITE.formatted("new", 500));
-                own.deploy(own.shards.get(0), Map.of("database.port", Integer.toString(promoted.port())));
+                own.deploy(
+                        own.shards.get(0),
+                        Map.of("database.port", Integer.toString(promoted.port()), "recovery.rows.kept", "true"));
+                stack.connect().resume("reused");
+                Outboxctl watch = Outboxctl.spawn(
+                        TestStacks.environment(stack, address.jdbcUrl()),
+                        "slot",
+                        "recover",
+                        "--watch",
+                        "--interval=500ms",
+                        "--connector=reused");
+                try {
+                    watch.awaitLine(" WAITING .*ID_REUSED.*101-300", TestStacks.SOON);
+                } finally {
+                    watch.signal("KILL");
+                    watch.awaitExit(TestStacks.SOON);
+                }
 
                 assertThat(run(address, 3, "find 150")).contains("ID_REUSED");
                 assertThat(run(address, 3, "verify --grace=0s"))
@@ -118,10 +133,91 @@ class RecoveryEvidenceIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"replay, 0, 40", "skip, 4, 20"})
+    void reusedIdsWithoutATimeOrComparableContentAreNeverClean(
+            String choice, int exitCode, int records, @TempDir Path folder) throws Exception {
+        LocalStack stack = servers.stack();
+        String name = "unproven_" + choice;
+        try (RepairPipeline own = new RepairPipeline(stack, name, Layout.OWN_TABLE, Map.of());
+                Topics topics = new Topics(stack.bootstrapServers())) {
+            own.execute("ALTER TABLE outbox DROP id, ADD id bigserial PRIMARY KEY");
+            BaseBackup.take(servers.server(), folder.resolve("copy"));
+            own.execute(WRITE.formatted("abandoned", 20));
+            own.awaitConfirmed(own.shards.get(0));
+            own.stop(own.shards.get(0));
+            try (TestServer promoted = promote(folder.resolve("copy"))) {
+                PostgresAddress address = new PostgresAddress("localhost", promoted.port(), name, "postgres", "");
+                new OutboxTable(address).execute(WRITE.formatted("new", 20));
+                // With a mask, as with Avro, the tools cannot compare the content.
+                own.deploy(
+                        own.shards.get(0),
+                        Map.of(
+                                "database.port",
+                                Integer.toString(promoted.port()),
+                                "column.mask.with.3.chars",
+                                "public.outbox.event_type"));
+
+                assertThat(run(address, 4, "verify --grace=0s")).contains("ID_UNPROVEN");
+                assertThat(run(address, 4, "find 15")).contains("ID_UNPROVEN");
+                assertThat(run(address, 1, "slot recover --yes --accept-loss")).contains("ID_UNPROVEN");
+                run(address, exitCode, "slot recover --yes --accept-loss --removed-records=" + choice);
+
+                assertThat(topics.records(name + ".event.order")).hasSize(records);
+                assertThat(run(address, 4, "verify --at-least-once")).contains("ID_UNPROVEN");
+                stack.connect().delete(name);
+            }
+        }
+    }
+
+    /** On a copy that lags, new events get the transaction ids that the offset has passed. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void passedTransactionsCountOnlyUpToATimelinesFork(boolean lagging, @TempDir Path folder) throws Exception {
+        LocalStack stack = servers.stack();
+        String name = "fork_" + lagging;
+        String write =
+                "INSERT INTO outbox (id, aggregate_type, aggregate_id, payload) VALUES (gen_random_uuid(), 'order', 'same', '{}')";
+        try (RepairPipeline own = new RepairPipeline(stack, name, Layout.SHIPPED, Map.of());
+                Topics topics = new Topics(stack.bootstrapServers())) {
+            if (lagging) {
+                BaseBackup.take(servers.server(), folder.resolve("copy"));
+            }
+            for (int n = 0; n < 10; n++) {
+                own.execute(write);
+            }
+            ExpiredRecords.awaitPassed(stack, own.address, name, "true");
+            own.stop(own.shards.get(0));
+            ExpiredRecords.purge(stack, name + ".event.order");
+            if (!lagging) {
+                BaseBackup.take(servers.server(), folder.resolve("copy"));
+            }
+            try (TestServer promoted = promote(folder.resolve("copy"))) {
+                PostgresAddress address = new PostgresAddress("localhost", promoted.port(), name, "postgres", "");
+                for (int n = 0; n < 30; n++) {
+                    new OutboxTable(address).execute(write);
+                }
+                own.deploy(own.shards.get(0), Map.of("database.port", Integer.toString(promoted.port())));
+
+                assertThat(run(address, 0, "slot recover --yes").contains("PASSED 10"))
+                        .isEqualTo(!lagging);
+                assertThat(topics.records(name + ".event.order")).hasSize(30);
+                stack.connect().delete(name);
+            }
+        }
+    }
+
+    private static TestServer promote(Path copy) throws Exception {
+        BaseBackup.makeStandby(copy, "");
+        TestServer server = TestServer.start(PostgresVersion.PG18, copy, StackWithoutCommitTimes.SETTINGS, Map.of());
+        server.run("SELECT pg_promote()");
+        return server;
+    }
+
     private static String run(PostgresAddress database, int exitCode, String line) throws Exception {
         return Outboxctl.startWith(
                         TestStacks.environment(servers.stack(), database.jdbcUrl()),
-                        (line + " --connector=reused").split(" "))
+                        (line + " --connector=" + database.database()).split(" "))
                 .expect(exitCode, TestStacks.SOON)
                 .everything();
     }

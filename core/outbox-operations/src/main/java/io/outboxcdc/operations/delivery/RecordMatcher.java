@@ -8,7 +8,6 @@ import io.outboxcdc.operations.topic.EventId;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.HeaderText;
 import io.outboxcdc.operations.topic.RecordTable;
-import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 import java.sql.Connection;
@@ -18,7 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -26,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -40,19 +40,28 @@ public final class RecordMatcher {
      *
      * @param records the batch without the records of earlier rows
      * @param reused the ids of those records
+     * @param unproven those of {@code records} that may be an earlier row's, because neither time nor content tells
      * @param withoutRow the ids that no row has now, so that their records cannot belong to a row that appears later
      */
-    public record Match(List<ConsumerRecord<byte[], byte[]>> records, Set<String> reused, Set<String> withoutRow) {}
+    public record Match(
+            List<ConsumerRecord<byte[], byte[]>> records,
+            Set<String> reused,
+            Set<ConsumerRecord<byte[], byte[]>> unproven,
+            Set<String> withoutRow) {}
 
-    /** A promotion writes a history file. */
-    private static final String PROMOTIONS = "SELECT modification FROM pg_ls_waldir() WHERE name LIKE '%.history'";
+    /** Whose record it is. If rows share an id, the last constant that applies to any of them counts. */
+    private enum Owner {
+        EARLIER_ROW,
+        UNPROVEN,
+        THIS_ROW
+    }
 
     private final Connection connection;
     private final Routes routes;
     private final EventTopics topics;
     private final Optional<Rewind> rewind;
     private final Map<RowIdentity, String> queries = new LinkedHashMap<>();
-    private final List<Instant> breaks = new ArrayList<>();
+    private final HistoryBreaks breaks;
 
     public RecordMatcher(
             Connection connection, OutboxTables outbox, Routes routes, EventTopics topics, Optional<Rewind> rewind)
@@ -67,32 +76,20 @@ public final class RecordMatcher {
                 queries.put(identity, identity.query(connection, hasCommitTimes(connection, rewind)));
             }
         }
-        if (!queries.isEmpty()) {
-            readBreaks();
-        }
-    }
-
-    /** The tables in which a row with a reused id can be mistaken for an earlier one that had the same content. */
-    public static List<MappedTable> withoutExactTime(Connection connection, OutboxTables outbox, Rewind rewind)
-            throws SQLException {
-        boolean commitTimes = hasCommitTimes(connection, Optional.of(rewind));
-        return outbox.selected(connection).stream()
-                .filter(table ->
-                        table.mayReuseIds() && !new RowIdentity(outbox.pipeline(), table).hasExactTime(commitTimes))
-                .toList();
+        breaks = queries.isEmpty() ? HistoryBreaks.NONE : HistoryBreaks.read(connection);
     }
 
     /** Looks up the rows of records that were read through {@link ContentDigest}. */
     public Match match(List<ConsumerRecord<byte[], byte[]>> batch) throws SQLException {
         if (queries.isEmpty() || batch.isEmpty()) {
-            return new Match(batch, Set.of(), Set.of());
+            return new Match(batch, Set.of(), Set.of(), Set.of());
         }
         Map<String, List<ConsumerRecord<byte[], byte[]>>> byId = batch.stream()
                 .filter(record -> RecordTable.hasRowId(record)
                         && EventId.parse(HeaderText.id(record)).isEmpty())
                 .collect(Collectors.groupingBy(HeaderText::id));
         Set<String> withoutRow = new HashSet<>(byId.keySet());
-        IdentityHashMap<ConsumerRecord<byte[], byte[]>, Boolean> own = new IdentityHashMap<>();
+        IdentityHashMap<ConsumerRecord<byte[], byte[]>, Owner> owners = new IdentityHashMap<>();
         for (Map.Entry<RowIdentity, String> query : queries.entrySet()) {
             MappedTable table = query.getKey().table();
             Duration margin = query.getKey().margin();
@@ -101,22 +98,27 @@ public final class RecordMatcher {
                 Route route = routes.of(table, row.getString("type"));
                 for (ConsumerRecord<byte[], byte[]> record : byId.getOrDefault(row.getString("id"), List.of())) {
                     if (topics.isDeadLetter(record) || route.accepts(record.topic())) {
-                        own.merge(record, !isOfEarlierRow(record, row, margin), Boolean::logicalOr);
+                        owners.merge(
+                                record, owner(record, row, margin), BinaryOperator.maxBy(Comparator.naturalOrder()));
                     }
                 }
             });
         }
         return new Match(
-                batch.stream().filter(record -> own.getOrDefault(record, true)).toList(),
                 batch.stream()
-                        .filter(record -> !own.getOrDefault(record, true))
+                        .filter(record -> owners.get(record) != Owner.EARLIER_ROW)
+                        .toList(),
+                batch.stream()
+                        .filter(record -> owners.get(record) == Owner.EARLIER_ROW)
                         .map(HeaderText::id)
+                        .collect(Collectors.toSet()),
+                batch.stream()
+                        .filter(record -> owners.get(record) == Owner.UNPROVEN)
                         .collect(Collectors.toSet()),
                 withoutRow);
     }
 
-    private boolean isOfEarlierRow(ConsumerRecord<byte[], byte[]> record, ResultSet row, Duration margin)
-            throws SQLException {
+    private Owner owner(ConsumerRecord<byte[], byte[]> record, ResultSet row, Duration margin) throws SQLException {
         Instant captured = Instant.ofEpochMilli(record.timestamp());
         Optional<Instant> created = time(row, "created");
         Instant earliest = created.map(time -> time.minus(margin)).orElse(Instant.MIN);
@@ -124,39 +126,30 @@ public final class RecordMatcher {
         boolean differs = !topics.isDeadLetter(record)
                 && (ContentDigest.differ(record.key(), row.getBytes("key"))
                         || ContentDigest.differ(record.value(), row.getBytes("payload")));
-        if (record.timestamp() < 0) {
-            return differs;
-        }
         Optional<Instant> committed = time(row, "committed");
-        if (rewind.map(Rewind::after)
+        boolean afterOffset = rewind.map(Rewind::after)
                 .filter(latest::isAfter)
                 .filter(committed.orElse(latest)::isAfter)
-                .isPresent()) {
+                .isPresent();
+        boolean earlier;
+        if (record.timestamp() < 0) {
+            earlier = differs;
+        } else if (afterOffset) {
             // The offset does not cover this row, so one sign is enough.
-            return differs || captured.isBefore(committed.orElse(earliest));
+            earlier = differs || captured.isBefore(committed.orElse(earliest));
+        } else {
+            earlier = differs ? captured.isBefore(latest) : breaks.hasBreakBetween(captured, earliest);
         }
-        return differs ? captured.isBefore(latest) : hasBreakBetween(captured, earliest);
-    }
-
-    /** A file's time is rounded down to the second. */
-    private boolean hasBreakBetween(Instant captured, Instant created) {
-        return captured.isBefore(created)
-                && breaks.stream().anyMatch(time -> captured.isBefore(time.plusSeconds(1)) && !time.isAfter(created));
-    }
-
-    private void readBreaks() throws SQLException {
-        RowMapper<Instant> time = row -> row.getObject(1, OffsetDateTime.class).toInstant();
-        breaks.addAll(Sql.list(connection, "SELECT pg_postmaster_start_time()", time));
-        try {
-            if (Sql.isTrue(connection, "has_function_privilege('pg_ls_waldir()', 'EXECUTE')")) {
-                breaks.addAll(Sql.list(connection, PROMOTIONS, time));
-            }
-        } catch (SQLException e) {
-            // Managed services refuse the function, each with its own SQLSTATE.
-            if (connection.isClosed()) {
-                throw e;
-            }
+        if (earlier) {
+            return Owner.EARLIER_ROW;
         }
+        boolean mayBeRewound = rewind.isPresent()
+                ? afterOffset || !rewind.get().isKnown()
+                : breaks.mayHavePromotionBetween(captured, latest);
+        // An identical record is as good as the row's own.
+        return mayBeRewound && captured.isBefore(committed.orElse(latest)) && !RowIdentity.isIdentical(record, row)
+                ? Owner.UNPROVEN
+                : Owner.THIS_ROW;
     }
 
     private static boolean hasCommitTimes(Connection connection, Optional<Rewind> rewind) throws SQLException {

@@ -56,6 +56,13 @@ public final class ReusedIds {
                         + " See docs/how-to/fail-over.md#reused-ids.");
     }
 
+    /** Explains the records that {@link RecordMatcher} cannot attribute. */
+    public static String describeUnproven(long events) {
+        return "ID_UNPROVEN: For " + Words.count(events, "event")
+                + ", neither a time nor the content shows that Kafka's record belongs to the row, and a failover or restore may"
+                + " have reused the id. See docs/reference/delivery-rule.md#reused-ids.";
+    }
+
     private static boolean follows(String id, String previous) {
         return NUMBER.matcher(previous).matches() && id.equals(Long.toString(Long.parseLong(previous) + 1));
     }

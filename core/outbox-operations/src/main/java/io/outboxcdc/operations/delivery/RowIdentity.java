@@ -1,23 +1,34 @@
 package io.outboxcdc.operations.delivery;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.admin.model.ConnectorSettings;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.topic.ContentDigest;
+import io.outboxcdc.operations.topic.HeaderText;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** What a table's rows have in common with their records, besides the id. */
 record RowIdentity(Pipeline pipeline, MappedTable table) {
+    private static final ObjectMapper JSON = new ObjectMapper();
     private static final Set<String> PUBLISHED_AS_TEXT =
             Set.of("text", "character varying", "json", "jsonb", "uuid", "smallint", "integer", "bigint");
 
@@ -34,7 +45,7 @@ record RowIdentity(Pipeline pipeline, MappedTable table) {
     String query(Connection connection, boolean withCommitTime) throws SQLException {
         boolean plainPayload =
                 !table.router().expandsPayload() && !table.router().places("envelope");
-        return "SELECT %s AS id, coalesce(%s, '') AS type, %s AS created, %s AS committed, %s AS key, %s AS payload FROM %s WHERE "
+        return "SELECT %s AS id, coalesce(%s, '') AS type, %s AS created, %s AS committed, %s AS key, %s AS payload, %s AS placed, %s AS headers FROM %s WHERE "
                 .formatted(
                         table.idText(),
                         table.text(ColumnRole.AGGREGATE_TYPE),
@@ -45,6 +56,8 @@ record RowIdentity(Pipeline pipeline, MappedTable table) {
                         withCommitTime && hasCaptureTimes() ? "pg_xact_commit_timestamp(xmin)" : "NULL::timestamptz",
                         digest(connection, ColumnRole.KEY, "key.converter"),
                         plainPayload ? digest(connection, ColumnRole.PAYLOAD, "value.converter") : "NULL::bytea",
+                        placedHeaders(connection),
+                        headersColumn(connection),
                         table.name());
     }
 
@@ -53,8 +66,64 @@ record RowIdentity(Pipeline pipeline, MappedTable table) {
         return hasCaptureTimes() ? MappedTable.clockMargin(List.of(table)) : Duration.ZERO;
     }
 
-    boolean hasExactTime(boolean withCommitTime) {
-        return (time().isPresent() && margin().isZero()) || (withCommitTime && hasCaptureTimes());
+    /** Whether a record has the key, the payload and every header that the current row of {@link #query} would give it. */
+    static boolean isIdentical(ConsumerRecord<byte[], byte[]> record, ResultSet row) throws SQLException {
+        return ContentDigest.match(record.key(), row.getBytes("key"))
+                && ContentDigest.match(record.value(), row.getBytes("payload"))
+                && hasHeaders(record, row.getString("placed"))
+                && hasHeaders(record, row.getString("headers"));
+    }
+
+    private static boolean hasHeaders(ConsumerRecord<?, ?> record, @Nullable String json) {
+        try {
+            return json != null
+                    && JSON.readTree(json)
+                            .propertyStream()
+                            .allMatch(header -> HeaderText.of(record.headers(), header.getKey())
+                                    .equals(Optional.ofNullable(
+                                            header.getValue().asText(null))));
+        } catch (JsonProcessingException invalid) {
+            return false;
+        }
+    }
+
+    /** SQL for a JSON object of the headers that come from single columns. */
+    private String placedHeaders(Connection connection) throws SQLException {
+        Map<String, String> columns = new TreeMap<>();
+        table.find(ColumnRole.EVENT_TYPE).ifPresent(type -> {
+            ConnectorSettings options = table.router().options();
+            options.text("event.type.header").ifPresent(header -> columns.put(header, type.name()));
+            if (options.flag("cloudevents.headers", false)) {
+                columns.put("ce_type", type.name());
+            }
+        });
+        table.router().placements().stream()
+                .filter(each ->
+                        each.target().equals("header") && table.columns().containsKey(each.column()))
+                .forEach(each -> columns.put(each.name(), each.column()));
+        StringJoiner object = new StringJoiner(", ", "jsonb_object(ARRAY[", "]::text[])::text");
+        for (Map.Entry<String, String> header : columns.entrySet()) {
+            if (!isReadable(connection, header.getValue())) {
+                return "NULL";
+            }
+            object.add(Sql.literal(header.getKey())).add(TableId.quote(header.getValue()) + "::text");
+        }
+        return object.toString();
+    }
+
+    private String headersColumn(Connection connection) throws SQLException {
+        Optional<CatalogTable.Column> column = table.find(ColumnRole.HEADERS);
+        if (column.isEmpty()) {
+            return "'{}'";
+        }
+        return isReadable(connection, column.get().name())
+                ? "coalesce(" + table.text(ColumnRole.HEADERS) + ", '{}')"
+                : "NULL";
+    }
+
+    private boolean isReadable(Connection connection, String column) throws SQLException {
+        return Sql.isTrue(
+                connection, "has_column_privilege(?, ?, 'SELECT')", table.id().sql(), column);
     }
 
     private boolean hasCaptureTimes() {
@@ -72,11 +141,7 @@ record RowIdentity(Pipeline pipeline, MappedTable table) {
         boolean comparable = column.isPresent()
                 && PLAIN_CONVERTERS.contains(pipeline.settings().plugin(converter))
                 && keepsContent()
-                && Sql.isTrue(
-                        connection,
-                        "has_column_privilege(?, ?, 'SELECT')",
-                        table.id().sql(),
-                        column.get().name());
+                && isReadable(connection, column.get().name());
         return comparable ? ContentDigest.sql(table.sql(role)) : "NULL::bytea";
     }
 

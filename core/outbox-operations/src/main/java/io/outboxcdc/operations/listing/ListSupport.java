@@ -21,6 +21,8 @@ import java.util.Optional;
 /** Finds what keeps a pipeline from publishing a recovery list. Each obstacle completes the sentence "Rows are reinserted, because". */
 public record ListSupport(Connection connection, OutboxTables captured) {
     private static final SchemaVersion FIRST_PLUGIN = new SchemaVersion(0, 6);
+    /** The first plugin that counts the listed rows that were deleted before it read them. */
+    private static final SchemaVersion FIRST_COUNTING_PLUGIN = new SchemaVersion(0, 7);
 
     /** The first version that leaves the slot where it is until the task confirms it. */
     private static final SchemaVersion FIRST_DEBEZIUM = new SchemaVersion(3, 4);
@@ -52,8 +54,9 @@ public record ListSupport(Connection connection, OutboxTables captured) {
             "SELECT from_relid::regclass::text FROM %s WHERE target = ? GROUP BY from_relid";
 
     /** Checks the connector, the worker and the outboxes, in auto-commit mode. */
-    public Optional<String> obstacle(ConnectClient connect) throws SQLException {
-        Optional<String> obstacle = ofSettings().or(() -> ofWorker(connect));
+    public Optional<String> obstacle(ConnectClient connect, boolean rowsMayBeDeleted) throws SQLException {
+        Optional<String> obstacle =
+                ofSettings().or(() -> ofWorker(connect, rowsMayBeDeleted ? FIRST_COUNTING_PLUGIN : FIRST_PLUGIN));
         if (obstacle.isEmpty()) {
             obstacle = ofOutboxes(true);
         }
@@ -116,10 +119,10 @@ public record ListSupport(Connection connection, OutboxTables captured) {
         return Optional.empty();
     }
 
-    private static Optional<String> ofWorker(ConnectClient connect) {
+    private static Optional<String> ofWorker(ConnectClient connect, SchemaVersion oldestPlugin) {
         JsonNode plugins = connect.get("/connector-plugins?connectorsOnly=false");
-        if (!hasOnly(plugins, "OutboxRouter", FIRST_PLUGIN)) {
-            return Optional.of("the worker has a plugin older than " + FIRST_PLUGIN);
+        if (!hasOnly(plugins, "OutboxRouter", oldestPlugin)) {
+            return Optional.of("the worker has a plugin older than " + oldestPlugin);
         }
         // The connector reports Debezium's version.
         return hasOnly(plugins, "OutboxConnector", FIRST_DEBEZIUM)

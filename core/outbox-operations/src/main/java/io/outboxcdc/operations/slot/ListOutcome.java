@@ -28,9 +28,11 @@ public record ListOutcome(long listed, long delivered, long gone) {
     public String summary() {
         String replayed =
                 "Replayed " + (delivered == listed ? "" : delivered + " of ") + Words.count(listed, "event") + ".";
-        return gone == 0
-                ? replayed
-                : replayed + " [LISTED_ROWS_GONE] " + Words.count(gone, "row was", "rows were")
-                        + " deleted or moved before the connector could read them. See docs/how-to/recover-a-slot.md#your-own-table.";
+        return gone == 0 ? replayed : replayed + " " + describeGone(gone);
+    }
+
+    public static String describeGone(long rows) {
+        return "[LISTED_ROWS_GONE] " + Words.count(rows, "row was", "rows were")
+                + " deleted or moved before the connector could read them. See docs/how-to/recover-a-slot.md#your-own-table.";
     }
 }

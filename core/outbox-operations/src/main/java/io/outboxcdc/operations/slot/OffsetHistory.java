@@ -3,10 +3,8 @@ package io.outboxcdc.operations.slot;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.operations.delivery.RecordMatcher;
 import io.outboxcdc.operations.delivery.Rewind;
 import io.outboxcdc.operations.internal.selection.PassedEvidence;
-import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.sql.internal.task.ListPosition;
 import io.outboxcdc.sql.internal.task.PassedTransactions;
 
@@ -15,7 +13,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -60,7 +57,10 @@ record OffsetHistory(Map<String, Object> offset, boolean sameSystem, boolean sam
     /** Any promotion counts, because an at-least-once connector delivers beyond its stored offset. */
     Optional<Rewind> rewind() {
         long micros = number(offset, "ts_usec");
-        return micros == 0 || (sameTimeline && number(offset, "lsn_commit") <= shared)
+        if (micros == 0) {
+            return Optional.of(Rewind.POSSIBLE);
+        }
+        return sameTimeline && number(offset, "lsn_commit") <= shared
                 ? Optional.empty()
                 : Optional.of(new Rewind(Instant.EPOCH.plus(micros, ChronoUnit.MICROS), sameSystem));
     }
@@ -94,17 +94,6 @@ record OffsetHistory(Map<String, Object> offset, boolean sameSystem, boolean sam
                         until,
                         PassedTransactions.routingOf(pipeline.settings().raw()))
                 .addedTo(next);
-    }
-
-    List<String> possibleLosses(Connection connection, OutboxTables tables) throws SQLException {
-        Optional<Rewind> rewind = rewind();
-        return rewind.isEmpty()
-                ? List.of()
-                : RecordMatcher.withoutExactTime(connection, tables, rewind.get()).stream()
-                        .map(
-                                table -> "a failover or restore may have reused ids of " + table.id()
-                                        + ", which has no created_at timestamptz with a default, so a new event can be mistaken for an earlier one")
-                        .toList();
     }
 
     private static long fork(Connection replication, Server server, long timeline) throws SQLException {

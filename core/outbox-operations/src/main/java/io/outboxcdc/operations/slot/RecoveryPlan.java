@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.operations.delivery.ReusedIds;
 import io.outboxcdc.operations.internal.selection.SkipReason;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.operations.slot.RecoveryFacts.OffsetStatus;
@@ -74,6 +75,15 @@ public record RecoveryPlan(
                 .isPresent();
     }
 
+    /** The skipped rows whose records may be those of earlier rows. A verification finds those records. */
+    public long skippedUnproven() {
+        return skipsUncertainRows() ? unproven() : 0;
+    }
+
+    private long unproven() {
+        return rehearsal.map(each -> each.account().unproven()).orElse(0L);
+    }
+
     public String summary() {
         return switch (action) {
             case NONE -> "Nothing to recover: the connector is reading the slot, and no event is known to be lost.";
@@ -101,11 +111,14 @@ public record RecoveryPlan(
                     + (options.unattended() ? " instead of --watch." : "."));
         }
         long uncertain = rehearsal.map(each -> each.removed().uncertain()).orElse(0L);
+        String choice =
+                " Pass --removed-records=replay to risk duplicates, or --removed-records=skip to risk their loss.";
         if (uncertain > 0 && options.removed().isEmpty()) {
-            refusals.add(
-                    Words.count(uncertain, "row")
-                            + " may have been delivered, and then compacted, expired, rerouted or hidden by ACLs."
-                            + " Pass --removed-records=replay to risk duplicates, or --removed-records=skip to risk their loss.");
+            refusals.add(Words.count(uncertain, "row")
+                    + " may have been delivered, and then compacted, expired, rerouted or hidden by ACLs." + choice);
+        }
+        if (unproven() > 0 && options.removed().isEmpty()) {
+            refusals.add(ReusedIds.describeUnproven(unproven()) + choice);
         }
         return refusals;
     }

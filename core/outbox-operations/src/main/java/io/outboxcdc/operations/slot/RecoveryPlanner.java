@@ -51,6 +51,11 @@ public final class RecoveryPlanner {
             this(context, facts, plan, Optional.empty(), Optional.empty(), Optional.empty());
         }
 
+        /** See {@link Compared#deletedFromList}. */
+        public long deletedFromList() {
+            return compared.map(Compared::deletedFromList).orElse(0L);
+        }
+
         /** The event topics that were read. */
         public List<String> topics() {
             return compared.map(Compared::topics).orElse(List.of());
@@ -191,9 +196,6 @@ public final class RecoveryPlanner {
         List<String> blockers = risks.blockers(target.slot(), tables.selected(connection));
         RecoveryPlan plan = RecoveryPlan.of(facts, options)
                 .withRisks(blockers, risks.possibleLosses(target.slot(), tables.selected(connection)));
-        if (plan.blockers().isEmpty()) {
-            plan = plan.withRisks(List.of(), OffsetHistory.read(target).possibleLosses(connection, tables));
-        }
         if (!(options.unattended() ? plan.refusals() : plan.blockers()).isEmpty()) {
             return new Planned(found, facts, plan);
         }

@@ -1,5 +1,6 @@
 package io.outboxcdc.operations.slot;
 
+import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.internal.selection.AbsencePolicy;
@@ -10,11 +11,20 @@ import io.outboxcdc.operations.internal.selection.Selection;
 import io.outboxcdc.operations.listing.ListSupport;
 import io.outboxcdc.operations.slot.RecoveryPlanner.Planned;
 import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.verify.CannotVerifyException;
+import io.outboxcdc.router.internal.connector.acks.KafkaLogs;
+import io.outboxcdc.router.internal.connector.continuity.KafkaEvidence;
+import io.outboxcdc.sql.internal.task.Receipt;
 import io.outboxcdc.sql.internal.task.TaskCode;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.utils.Utils;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /** Finds the events that a recovery replays, and chooses between listing and reinserting their rows. Changes nothing. */
@@ -31,8 +41,11 @@ record ReplayPlanner(
         OutboxTables tables = target.scope().tables();
         Optional<Compared> earlier = confirmed.flatMap(Planned::compared);
         Optional<Planned> valid = earlier.isPresent() && earlier.get().readNewRecords() ? confirmed : Optional.empty();
-        Compared compared = valid.isPresent() ? earlier.orElseThrow() : selection.compare(passed(facts));
-        MissingEvents missing = compared.missingEvents(absencePolicy(found, facts));
+        boolean intact = kafkaKeepsAcknowledged();
+        Compared compared = valid.isPresent()
+                ? earlier.orElseThrow()
+                : selection.compare(intact ? passed(facts) : Optional.empty());
+        MissingEvents missing = compared.missingEvents(absencePolicy(found, facts, intact));
         SlotReplay replay =
                 new SlotReplay(connection, target.slot(), found.server().oldestOpen(), tables, options.maxWritePause());
         replay.limitTo(missing);
@@ -79,12 +92,27 @@ record ReplayPlanner(
             }
         }
         return new ListSupport(connection, target.scope().tables())
-                .obstacle(target.connector().client());
+                .obstacle(target.connector().client(), target.mayDeleteRows(connection));
+    }
+
+    /** Kafka can lose records while no task runs to notice it. Such a loss would look like an expiry. */
+    private boolean kafkaKeepsAcknowledged() throws SQLException {
+        Map<String, Object> offset = target.connector().offset();
+        Optional<Receipt> receipt = target.database(connection).registry().read().stream()
+                .flatMap(registration -> registration.row().receipt().stream())
+                .findFirst();
+        Map<String, Object> client = new HashMap<>(Utils.propsToMap(
+                KafkaClients.withTimeout(KafkaClients.settings(target.scope().client()), KafkaClients.TIMEOUT)));
+        try (Admin admin = Admin.create(client)) {
+            return KafkaEvidence.keepsAcknowledged(new KafkaLogs(admin, client), receipt, offset);
+        } catch (KafkaException e) {
+            throw new CannotVerifyException(KafkaClients.failure(target.scope().client(), e), e);
+        }
     }
 
     /**
-     * The offset proves nothing if events went missing beside a running task, or Kafka has lost records. For an own table, only the
-     * task's failure tells of such a loss.
+     * The offset proves nothing if events went missing beside a running task, or Kafka has lost records. For an own table, the
+     * task's failure can be the only sign of such a loss.
      */
     private Optional<PassedEvidence> passed(RecoveryFacts facts) throws SQLException {
         boolean contradicted = facts.slot() == RecoveryFacts.SlotStatus.ACTIVE
@@ -94,7 +122,7 @@ record ReplayPlanner(
                 : Optional.empty();
     }
 
-    private AbsencePolicy absencePolicy(SlotContext found, RecoveryFacts facts) throws SQLException {
+    private AbsencePolicy absencePolicy(SlotContext found, RecoveryFacts facts, boolean intact) throws SQLException {
         if (options.removed().equals(Optional.of(RecoveryOptions.Removed.REPLAY))) {
             return AbsencePolicy.of(AbsencePolicy.Mode.REPLAY_REMOVED);
         }
@@ -108,7 +136,8 @@ record ReplayPlanner(
                 .flatMap(StoredOffset::time);
         // With hold, some events are delivered after later ones, so a delivered event proves nothing about earlier
         // ones.
-        boolean contiguous = !target.scope().tables().pipeline().holdsAggregates()
+        boolean contiguous = intact
+                && !target.scope().tables().pipeline().holdsAggregates()
                 && facts.deliveryWasContiguous(
                         target.connector().stopsAtGaps(),
                         target.database(connection).mayHavePassedGap());

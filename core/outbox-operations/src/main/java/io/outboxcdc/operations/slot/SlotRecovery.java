@@ -35,6 +35,7 @@ public final class SlotRecovery {
     private final SlotDatabase database;
     private final String slot;
     private final Consumer<String> progress;
+    private long deleted;
 
     public SlotRecovery(RecoveryPlanner planner, Consumer<String> progress) throws SQLException {
         this.planner = planner;
@@ -75,10 +76,16 @@ public final class SlotRecovery {
         return result;
     }
 
+    /** The missing events that {@link #apply} found deleted. The task counts those that are deleted from a new list. */
+    public long deleted() {
+        return deleted;
+    }
+
     private SlotReplay.Result replay(RecoveryPlanner.Planned planned) throws SQLException, InterruptedException {
         RecoveryPlan plan = planned.plan();
         keepStopped(planned);
         SlotChange.refuse(slot, plan.refusalsOnceStarted());
+        deleted = planned.deletedFromList();
         List<String> losses = new ArrayList<>(plan.losses());
         if (plan.skipsUncertainRows()) {
             losses.add("rows whose records Kafka may have removed are skipped");
@@ -144,6 +151,13 @@ public final class SlotRecovery {
                             progress);
         } catch (SQLException e) {
             throw SlotChange.incomplete(slot, e, () -> Optional.of(connector.read()));
+        }
+        // A slot that is kept at its position delivers its own deleted rows.
+        if (planned.plan().action() == Action.RECREATE || result.advancedTo().isPresent()) {
+            deleted += planned.replay()
+                    .orElseThrow()
+                    .missing(planned.plan().options().start())
+                    .countDeleted();
         }
         progress.accept(result.summary());
         changeOffsets(planned, "Deleting the connector's offsets.", this::deleteOffsets);

@@ -163,12 +163,13 @@ public final class SlotWatcher {
         stoppedOn = Optional.of(server);
         long events;
         Lsn start = database.read(Optional.empty()).server().end();
+        SlotRecovery recovery = new SlotRecovery(planner, step -> report(State.RECOVERING, step));
+        // Report them before their list is replaced, in case this process ends.
+        reportDeleted(found.deletedFromList());
         try {
-            events = new SlotRecovery(planner, step -> report(State.RECOVERING, step))
-                    .apply(found)
-                    .map(SlotReplay.Result::events)
-                    .orElse(0L);
+            events = recovery.apply(found).map(SlotReplay.Result::events).orElse(0L);
         } finally {
+            reportDeleted(recovery.deleted() - found.deletedFromList());
             if (reinserts) {
                 reinsertion = Optional.of(new ReinsertionAttempt(limit, start, walEnd(planner.target())));
             }
@@ -221,6 +222,12 @@ public final class SlotWatcher {
         }
         incomplete = latest;
         return latest.isPresent();
+    }
+
+    private void reportDeleted(long rows) {
+        if (rows > 0) {
+            report(State.INCOMPLETE, ListOutcome.describeGone(rows));
+        }
     }
 
     private void reportRecovered(long events) {

@@ -58,6 +58,11 @@ public final class ContentDigest implements Deserializer<byte[]> {
                 && !Arrays.equals(ofRecord, ofRecord.length - BYTES, ofRecord.length, ofColumn, 0, BYTES);
     }
 
+    /** Whether both digests are known, and equal. */
+    public static boolean match(byte @Nullable [] ofRecord, byte @Nullable [] ofColumn) {
+        return ofRecord != null && ofRecord.length > 0 && ofColumn != null && !differ(ofRecord, ofColumn);
+    }
+
     @Override
     public byte[] deserialize(String topic, Headers headers, ByteBuffer data) {
         // The raw length spares most pipelines the decoding of a header for each key and value.

@@ -52,7 +52,8 @@ final class Comparison implements AutoCloseable {
             long discarded,
             long withoutId,
             long replays,
-            ReusedIds reused) {}
+            ReusedIds reused,
+            long unproven) {}
 
     /**
      * Stands in for the time of a row that has none. It is older than every other, yet counts as pending while no row is known to
@@ -79,6 +80,7 @@ final class Comparison implements AutoCloseable {
     private long discarded;
     private long withoutId;
     private long replays;
+    private long unproven;
 
     /** {@code cleanup} reads what Kafka may have removed from the searched topics by now. */
     Comparison(VerifyOptions options, FindingSink sink, Routes routes, Supplier<Map<String, TopicCleanup>> cleanup) {
@@ -147,6 +149,8 @@ final class Comparison implements AutoCloseable {
         RecordMatcher.Match match =
                 Objects.requireNonNull(matcher, "readWithheld comes first").match(wanted);
         match.reused().forEach(reused::add);
+        unproven += match.unproven().size();
+        sink.unproven(match.unproven().size());
         withheld()
                 .read(
                         match.records().stream()
@@ -162,7 +166,7 @@ final class Comparison implements AutoCloseable {
     Result evaluate(Settlement settlement, Set<String> untraceable, FindingSink receiver) {
         Absences absences = new Absences(logs);
         Tally tally = new Evaluation(labels, ids, withheld(), absences, settlement, untraceable, receiver).run(ledger);
-        return new Result(tally, absences, filters, filtered, discarded, withoutId, replays, reused);
+        return new Result(tally, absences, filters, filtered, discarded, withoutId, replays, reused, unproven);
     }
 
     /** The routes of the rows so far. */

@@ -50,6 +50,7 @@ public final class EventTrace implements FindingSink {
     private boolean discarded;
     private boolean held;
     private boolean filtered;
+    private int unproven;
     private Optional<DeliveryRule.Verdict> absence = Optional.empty();
 
     @Override
@@ -59,6 +60,7 @@ public final class EventTrace implements FindingSink {
         delivered = false;
         held = false;
         filtered = false;
+        unproven = 0;
         discarded = false;
         absence = Optional.empty();
     }
@@ -100,7 +102,19 @@ public final class EventTrace implements FindingSink {
         filtered = true;
     }
 
+    @Override
+    public void unproven(int found) {
+        unproven += found;
+    }
+
+    private boolean hasOnlyUnprovenRecords() {
+        return unproven > 0 && unproven >= records.size();
+    }
+
     public String explain(Status status) {
+        if (status == Status.UNKNOWN && hasOnlyUnprovenRecords()) {
+            return "The row is in the outbox, but Kafka's record may be that of an earlier row with its id.";
+        }
         return absence.filter(verdict -> status == Status.UNKNOWN || status == Status.DELIVERED)
                 .map(verdict ->
                         "The row is in the outbox, and Kafka shows no record of it, but " + verdict.reason() + ".")
@@ -123,7 +137,7 @@ public final class EventTrace implements FindingSink {
             return slot == DeliveryState.MISSING ? Status.LOST : Status.PENDING;
         }
         if (delivered) {
-            return Status.DELIVERED;
+            return hasOnlyUnprovenRecords() ? Status.UNKNOWN : Status.DELIVERED;
         }
         if (discarded) {
             return Status.DISCARDED;

@@ -44,6 +44,9 @@ public interface FindingSink {
     /** A transform drops the event of the row that was just read. */
     default void filtered() {}
 
+    /** This many of the records that were found may be those of an earlier row with the id. */
+    default void unproven(int records) {}
+
     static FindingSink both(FindingSink one, FindingSink other) {
         return new FindingSink() {
             @Override

@@ -9,6 +9,8 @@ import io.outboxcdc.client.ledger.Settlement;
 import io.outboxcdc.client.ledger.Tally;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.checkpoint.AuditEvidence;
+import io.outboxcdc.operations.delivery.ReusedIds;
+import io.outboxcdc.operations.delivery.Rewind;
 import io.outboxcdc.operations.delivery.Routes;
 import io.outboxcdc.operations.delivery.TopicCleanup;
 import io.outboxcdc.operations.table.MappedTable;
@@ -116,7 +118,8 @@ public record Verification(VerifyOptions options, ProgressLog progress, FindingS
         log.include(database.topics(focus, log.offline()));
         SlotScope scope = SlotScope.read(database.connection(), options, rows);
         DeliveryState slots = scope.await(database.connection(), rows, options.grace(), progress);
-        comparison.readWithheld(database.connection(), rows.tables(), rows.beforeXid(), focus.rewind());
+        Optional<Rewind> rewind = slots == DeliveryState.MISSING ? Optional.of(Rewind.POSSIBLE) : focus.rewind();
+        comparison.readWithheld(database.connection(), rows.tables(), rows.beforeXid(), rewind);
         Set<TopicPartition> unreadable = log.outlastingTransactions(topic -> !options.readUncommitted()
                 && (Destination.matches(options.topics().deadLetters(), topic) || !comparison.isCopy(topic)));
         Unread unread = new Unread(DetachedPartitions.read(database.connection(), rows.tables(), options), unreadable);
@@ -181,8 +184,13 @@ public record Verification(VerifyOptions options, ProgressLog progress, FindingS
                 unsearchedTopicsNote(log).ifPresent(notes::add);
             }
         }
+        // A recovery has already decided about such records.
+        boolean unproven = result.unproven() > 0 && !othersFound;
+        if (unproven) {
+            notes.add(ReusedIds.describeUnproven(result.unproven()));
+        }
         // If tables share ids, an event of one table can be mistaken for the redrive of another table's dead letter.
-        boolean ambiguous = rows.idsMayClash() && tally.sentAgain() > 0;
+        boolean ambiguous = unproven || (rows.idsMayClash() && tally.sentAgain() > 0);
         return new VerifyResult(
                 rows.tableNames(),
                 tally,

@@ -22,6 +22,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -65,6 +66,37 @@ class SequenceIdsIT extends AuditedDatabase {
 
             assertThat(selected.rows().size()).isEqualTo(reused ? 1 : 0);
             assertThat(selected.account().reused().ranges()).isEqualTo(reused ? List.of("1") : List.of());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # time column, a change to the row, rewind, unproven
+            text,        payload = 'new',        failover, 0
+            text,        payload = NULL,         failover, 1
+            timestamp,   payload = NULL,         failover, 1
+            timestamptz, payload = NULL,         failover, 0
+            text,        event_type = 'Other',   failover, 1
+            text,        headers = '{"a": "b"}', failover, 1
+            text,        payload = NULL,         possible, 1
+            text,        payload = NULL,         none,     0
+            """)
+    void aRecordThatNeitherTimeNorContentTiesToItsRowIsNoEvidence(
+            String time, String change, String history, int unproven) throws Exception {
+        create(time);
+        Map<String, Rewind> rewinds =
+                Map.of("failover", new Rewind(Instant.now().minusSeconds(1), false), "possible", Rewind.POSSIBLE);
+        database.run(
+                "ALTER TABLE outbox ADD event_type text, ADD headers jsonb", INSERT, "UPDATE outbox SET " + change);
+        kafka.publish(ORDERS, "1", "a", "new", Instant.now());
+
+        try (Connection connection = database.connect()) {
+            MissingEvents missing = missing(connection, Optional.ofNullable(rewinds.get(history)));
+            connection.setAutoCommit(false);
+            Selected selected = missing.selectCompared();
+
+            assertThat(selected.rows().size()).isEqualTo(unproven);
+            assertThat(selected.account().unproven()).isEqualTo(unproven);
         }
     }
 

@@ -8,15 +8,22 @@ import java.util.Optional;
 public final class Compared {
     private final Incident incident;
     private final List<String> topics;
+    private final long deletedFromList;
 
-    Compared(Incident incident, List<String> topics) {
+    Compared(Incident incident, List<String> topics, long deletedFromList) {
         this.incident = incident;
         this.topics = topics;
+        this.deletedFromList = deletedFromList;
     }
 
     /** The event topics that were read. */
     public List<String> topics() {
         return topics;
+    }
+
+    /** How many events of an earlier, unfinished list have neither a row nor a record. */
+    public long deletedFromList() {
+        return deletedFromList;
     }
 
     /** Reads what the connector has delivered since. Returns false if the comparison must be repeated, because Kafka lost records. */

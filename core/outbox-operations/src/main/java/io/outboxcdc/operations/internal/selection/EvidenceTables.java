@@ -22,7 +22,7 @@ record EvidenceTables(Connection connection) {
     static final String LETTER_IDS = "SELECT id FROM pg_temp.evidence WHERE kind = 'DEAD_LETTER'";
 
     private static final String CREATE = """
-            DROP TABLE IF EXISTS pg_temp.evidence, pg_temp.pending_id, pg_temp.settled_id, pg_temp.reused_id CASCADE;
+            DROP TABLE IF EXISTS pg_temp.evidence, pg_temp.pending_id, pg_temp.settled_id, pg_temp.reused_id, pg_temp.unproven_id CASCADE;
             CREATE TEMPORARY TABLE evidence (
                 id text,
                 kind text,            -- RECORD, DEAD_LETTER, VERIFIED, IN_SLOT or FILTERED; none of them is a gap
@@ -36,6 +36,8 @@ record EvidenceTables(Connection connection) {
             CREATE TEMPORARY TABLE pending_id (id text);
             -- The skipped events whose delivery is established, but whose records a verification may not find.
             CREATE TEMPORARY TABLE settled_id (id text);
+            -- The events with a record that may be that of an earlier row. It is no evidence, and they are pending too.
+            CREATE TEMPORARY TABLE unproven_id (id text);
             CREATE TEMPORARY TABLE reused_id (id text)""";
 
     /** The EXISTS saves reading the surveyed rows if every route accepts every record. */
@@ -84,10 +86,19 @@ record EvidenceTables(Connection connection) {
     }
 
     void addReused(Set<String> ids) throws SQLException {
+        add("pg_temp.reused_id", ids);
+    }
+
+    void addUnproven(Set<String> ids) throws SQLException {
+        add("pg_temp.unproven_id", ids);
+        add("pg_temp.pending_id", ids);
+    }
+
+    private void add(String table, Set<String> ids) throws SQLException {
         if (!ids.isEmpty()) {
             Sql.execute(
                     connection,
-                    "INSERT INTO pg_temp.reused_id SELECT unnest(?::text[])",
+                    "INSERT INTO " + table + " SELECT unnest(?::text[])",
                     connection.createArrayOf("text", ids.toArray()));
         }
     }

@@ -6,6 +6,7 @@ import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.checkpoint.AuditEvidence;
 import io.outboxcdc.operations.checkpoint.Checkpoints;
 import io.outboxcdc.operations.checkpoint.VerifiedHistory;
+import io.outboxcdc.operations.delivery.Rewind;
 import io.outboxcdc.operations.delivery.Route;
 import io.outboxcdc.operations.delivery.Routes;
 import io.outboxcdc.operations.replay.ReplayQueue;
@@ -87,7 +88,8 @@ final class Incident {
     }
 
     boolean mayHaveReusedIds() {
-        return prior.rewind().isPresent() && scope.tables().stream().anyMatch(MappedTable::mayReuseIds);
+        return prior.rewind().filter(Rewind::isKnown).isPresent()
+                && scope.tables().stream().anyMatch(MappedTable::mayReuseIds);
     }
 
     /** The usable checkpoints. The comparison starts from the last one. */

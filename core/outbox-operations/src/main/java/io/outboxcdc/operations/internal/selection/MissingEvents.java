@@ -1,5 +1,6 @@
 package io.outboxcdc.operations.internal.selection;
 
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.operations.replay.ReplayQueue;
 
@@ -82,6 +83,20 @@ public final class MissingEvents {
     public void noteReplayed(ReplayQueue queue) throws SQLException {
         if (incident.isPresent()) {
             incident.get().affected().add("SELECT id FROM " + queue.table());
+        }
+    }
+
+    /** Counts the missing events whose rows were deleted since the comparison. Call it in auto-commit mode. */
+    public long countDeleted() throws SQLException {
+        DeletedRows deleted = new DeletedRows(scope);
+        if (incident.isEmpty() || deleted.of(incident.get().affected().rows()) == 0) {
+            return 0;
+        }
+        scope.connection().setAutoCommit(false);
+        try {
+            return deleted.of(selectCompared().rows());
+        } finally {
+            Sql.endTransaction(scope.connection());
         }
     }
 

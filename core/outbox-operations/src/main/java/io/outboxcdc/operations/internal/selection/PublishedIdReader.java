@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Reads a pipeline's topics into {@link EvidenceTables}, and later only their new records. It needs auto-commit mode. Not thread-safe. */
 final class PublishedIdReader {
@@ -121,7 +122,14 @@ final class PublishedIdReader {
             evidence.addReused(match.reused());
             withoutRow.clear();
             withoutRow.addAll(match.withoutRow());
-            return match.records();
+            // An offset on the server's present timeline shows that the connector has outlasted every promotion.
+            if (rewind.isEmpty()) {
+                return match.records();
+            }
+            evidence.addUnproven(match.unproven().stream().map(HeaderText::id).collect(Collectors.toSet()));
+            return match.records().stream()
+                    .filter(record -> !match.unproven().contains(record))
+                    .toList();
         };
         evidence.records(topics, withoutRow::contains)
                 .loadBatches(log, ranges, ownRecords, count -> kafka.progress().count("records read", count, total));

@@ -56,6 +56,8 @@ final class QueueReduction {
 
     private static final String DUPLICATES = """
             SELECT count(*) FROM queued WHERE EXISTS (SELECT FROM pg_temp.delivery WHERE id = queued.id AND replays >= queued.replays)""";
+    private static final String UNPROVEN =
+            " FROM queued WHERE id IN (TABLE pg_temp.unproven_id) AND NOT EXISTS (SELECT FROM pg_temp.evidence WHERE id = queued.id)";
     private static final String REUSED = "SELECT id FROM pg_temp.reused_id WHERE id IN (SELECT id FROM queued)";
 
     private final SelectionScope scope;
@@ -83,6 +85,11 @@ final class QueueReduction {
         HoldChanges holds = removeWithheld();
         addFiltered();
         RemovedCounts absent = removed.skip(scope, this::count);
+        long unproven = reusable ? Sql.number(connection, "SELECT count(*)" + UNPROVEN) : 0;
+        boolean skipsUnproven = unproven > 0 && removed.policy().mode() == AbsencePolicy.Mode.SKIP_UNCERTAIN;
+        if (skipsUnproven) {
+            count(SkipReason.UNCERTAIN, Sql.execute(connection, "DELETE" + UNPROVEN));
+        }
         removeDelivered();
         ReusedIds reused = new ReusedIds();
         if (reusable) {
@@ -90,8 +97,8 @@ final class QueueReduction {
         }
         Selected selected = new Selected(
                 queue,
-                Sql.number(connection, DUPLICATES),
-                new Account(skipped, reused),
+                Sql.number(connection, DUPLICATES) + (skipsUnproven ? 0 : unproven),
+                new Account(skipped, reused, unproven),
                 absent,
                 letters,
                 OlderRows.inQueue(scope),

@@ -8,6 +8,7 @@ import io.outboxcdc.operations.verify.VerifyOptions;
 import io.outboxcdc.operations.verify.VerifyResult;
 
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -16,11 +17,13 @@ import java.util.Optional;
  */
 public final class Selection {
     private final Incident incident;
+    private final PriorEvidence prior;
 
     /** Needs a connection in auto-commit mode, as do the other methods. */
     public Selection(SelectionScope scope, RecoveryKafka kafka, PriorEvidence prior)
             throws SQLException, InterruptedException {
         this.incident = new Incident(scope, kafka, prior);
+        this.prior = prior;
     }
 
     /** For a replay without access to Kafka, in which no row has a record. */
@@ -32,7 +35,8 @@ public final class Selection {
     /** Reads Kafka, and the outbox unless that has been done. {@code passed} excuses the records that Kafka has removed. */
     public Compared compare(Optional<PassedEvidence> passed) throws SQLException, InterruptedException {
         incident.relyOn(passed.isPresent() ? PassedRange.of(incident.scope(), passed.get()) : Optional.empty());
-        return new Compared(incident, incident.compare());
+        List<String> topics = incident.compare();
+        return new Compared(incident, topics, new DeletedRows(incident.scope()).ofList(prior));
     }
 
     /** The usable checkpoints. The comparison starts from the last one. */

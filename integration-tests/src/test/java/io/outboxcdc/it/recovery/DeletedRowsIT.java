@@ -1,0 +1,56 @@
+package io.outboxcdc.it.recovery;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.it.fixture.OperatedPipeline;
+import io.outboxcdc.it.fixture.Outboxctl;
+import io.outboxcdc.it.fixture.RepairPipeline.Layout;
+import io.outboxcdc.it.fixture.TestStacks;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import java.sql.Connection;
+import java.util.Map;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A recovery reports the missing rows that were deleted where the connector's task cannot count them. */
+@Tag("ci")
+class DeletedRowsIT extends OperatedPipeline {
+    private static final Map<String, String> ROWS_KEPT = Map.of("recovery.rows.kept", "true");
+    private static final String CLEANUP =
+            "DELETE FROM outbox WHERE id IN (SELECT id FROM outbox ORDER BY seq DESC LIMIT 100)";
+
+    @Test
+    void fromAListThatIsReplaced() throws Exception {
+        try (Outage outage = new Outage(pipeline.stack(), "replaced", Layout.OWN_TABLE, ROWS_KEPT)) {
+            outage.recoverUpToGate();
+            outage.loseSlots();
+            outage.openGate();
+            outage.database.execute("DELETE FROM outbox WHERE seq <= 50; " + CLEANUP);
+
+            assertThat(outage.pipeline.run("slot recover").expect(3).number("/lost"))
+                    .isEqualTo(100);
+            assertThat(topics.idsOf("replaced.event.order")).hasSize(Outage.DELIVERED + Outage.BACKLOG - 100);
+        }
+    }
+
+    @Test
+    void betweenThePlanAndAReinsertion() throws Exception {
+        try (Outage outage = new Outage(pipeline.stack(), "reinserted", Layout.OWN_TABLE, ROWS_KEPT);
+                Connection open = outage.pipeline.address.connect()) {
+            outage.database.execute("ALTER TABLE outbox DROP CONSTRAINT outbox_pkey, REPLICA IDENTITY FULL");
+            Sql.execute(open, "BEGIN; SELECT pg_current_xact_id()");
+            Outboxctl command = Outboxctl.spawn(
+                    TestStacks.environment(pipeline.stack(), outage.pipeline.address.jdbcUrl()),
+                    "slot",
+                    "recover",
+                    "--yes",
+                    "--connector=reinserted");
+            command.awaitLine("Waiting for open transactions", SOON);
+            Sql.execute(open, CLEANUP + "; COMMIT");
+
+            assertThat(command.expect(3, SOON).everything()).contains("[LISTED_ROWS_GONE] 100 ");
+            assertThat(topics.idsOf("reinserted.event.order")).hasSize(Outage.DELIVERED + Outage.BACKLOG - 100);
+        }
+    }
+}
