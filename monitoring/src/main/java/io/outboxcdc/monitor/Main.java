@@ -7,13 +7,12 @@ import io.outboxcdc.monitor.config.OptionFlags;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.service.Endpoint;
-import io.outboxcdc.service.Flag;
 import io.outboxcdc.service.Program;
-import io.outboxcdc.service.ProgramArguments;
+import io.outboxcdc.service.internal.Flag;
+import io.outboxcdc.service.internal.FlagValues;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 
 /** Starts the monitor from its configuration file. */
 public final class Main {
@@ -22,8 +21,8 @@ public final class Main {
     private static final Flag JSON = Flag.withoutValue("--json", "makes --once print JSON");
     private static final Flag OUTPUT = new Flag("--output", "text|json", "the format of --once", Main::requireFormat);
 
-    static final List<Flag> FLAGS = List.of(
-            OptionFlags.WAL_VOLUME, OptionFlags.PORT, OptionFlags.WEBHOOK_URL, Program.CHECK, ONCE, JSON, OUTPUT);
+    static final List<Flag> FLAGS =
+            List.of(OptionFlags.WAL_VOLUME, OptionFlags.PORT, OptionFlags.WEBHOOK_URL, Flag.CHECK, ONCE, JSON, OUTPUT);
 
     private static final String FOOTER = """
 
@@ -34,32 +33,44 @@ public final class Main {
 
     /** Takes a configuration file or connection flags, and runs until it is stopped. */
     public static void main(String[] arguments) throws InterruptedException {
-        Program.runCommand("slot-monitor", FOOTER, arguments, List.of(Endpoint.values()), FLAGS, Main::start);
+        Program.runWithFlags(
+                "slot-monitor", FOOTER, arguments, List.of(Endpoint.values()), FLAGS, Main::checker, Main::starter);
+    }
+
+    private static Program.Check checker(FlagValues flags) {
+        requireOnceForFormat(flags);
+        return file -> {
+            OptionFlags.apply(flags, file);
+            new StateFile(ConfigurationReader.read(file, AlertRule.names()).stateFile()).requireFolder();
+        };
+    }
+
+    private static Program.Start starter(FlagValues flags) {
+        requireOnceForFormat(flags);
+        return file -> start(flags, file);
     }
 
     @SuppressWarnings("SystemOut") // the command's result
-    private static Optional<Program.Running> start(ProgramArguments arguments)
+    private static Program.Running start(FlagValues flags, ConfigurationFile file)
             throws ConfigurationException, IOException {
-        if (!arguments.has(ONCE) && (arguments.has(JSON) || arguments.has(OUTPUT))) {
-            System.err.println("--json and --output need --once.");
-            System.exit(Program.USAGE);
-        }
-        ConfigurationFile file = OptionFlags.configuration(arguments);
+        OptionFlags.apply(flags, file);
         boolean namesSlots = ConfigurationReader.namesSlots(file);
         Configuration given = ConfigurationReader.read(file, AlertRule.names());
-        if (arguments.has(Program.CHECK)) {
-            new StateFile(given.stateFile()).requireFolder();
-            System.out.println("The configuration is valid.");
-            return Optional.empty();
-        }
         Configuration configuration = namesSlots ? given : SlotDiscovery.apply(given);
-        if (arguments.has(ONCE)) {
-            boolean json =
-                    arguments.has(JSON) || arguments.value(OUTPUT).orElse("").equalsIgnoreCase("json");
+        if (flags.has(ONCE)) {
+            boolean json = flags.has(JSON) || flags.value(OUTPUT).orElse("").equalsIgnoreCase("json");
             System.exit(SingleCheck.run(configuration, json, System.out, System.err));
         }
         SlotMonitor monitor = SlotMonitor.start(configuration);
-        return Optional.of(new Program.Running("The slot monitor runs at " + monitor.url(), monitor::close));
+        return new Program.Running("The slot monitor runs at " + monitor.url(), monitor::close);
+    }
+
+    @SuppressWarnings("SystemOut") // before there is a log
+    private static void requireOnceForFormat(FlagValues flags) {
+        if (!flags.has(ONCE) && (flags.has(JSON) || flags.has(OUTPUT))) {
+            System.err.println("--json and --output need --once.");
+            System.exit(Flag.USAGE_EXIT_CODE);
+        }
     }
 
     private static void requireFormat(String format) {

@@ -5,8 +5,7 @@ import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.monitor.config.OptionFlags;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
-import io.outboxcdc.service.Endpoint;
-import io.outboxcdc.service.ProgramArguments;
+import io.outboxcdc.service.ParsedArguments;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,8 +108,8 @@ class CommandLineTest {
     }
 
     private static Configuration read(String... arguments) throws ConfigurationException {
-        ProgramArguments parsed =
-                ProgramArguments.parse(List.of(arguments), List.of(Endpoint.values()), Main.FLAGS, Map.of());
-        return ConfigurationReader.read(OptionFlags.configuration(parsed), Set.of());
+        ParsedArguments parsed = ParsedArguments.of(Main.FLAGS, arguments);
+        OptionFlags.apply(parsed.flags(), parsed.file());
+        return ConfigurationReader.read(parsed.file(), Set.of());
     }
 }

@@ -1,20 +1,19 @@
 package io.outboxcdc.service;
 
+import io.outboxcdc.service.internal.Flag;
+import io.outboxcdc.service.internal.FlagValues;
+
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Starts the monitor or the relay from its arguments and runs it until the JVM is stopped. */
 public final class Program {
-
-    /** The exit code for invalid arguments. */
-    public static final int USAGE = 2;
-
-    public static final Flag CHECK = Flag.withoutValue("--check", "validates the configuration and exits");
 
     private Program() {}
 
@@ -32,12 +31,6 @@ public final class Program {
 
         /** The message of a checked exception is printed without a stack trace, so it must state the cause and the fix. */
         Running from(ConfigurationFile configuration) throws ConfigurationException, IOException, SQLException;
-    }
-
-    /** Acts on a command line. It returns the started program, or nothing if its work is done. */
-    @FunctionalInterface
-    public interface Command {
-        Optional<Running> run(ProgramArguments arguments) throws ConfigurationException, IOException, SQLException;
     }
 
     /** Validates a configuration without contacting a server. */
@@ -59,8 +52,12 @@ public final class Program {
         run(program, "", arguments, endpoints, check, start);
     }
 
-    /** Like {@link #runCommand}, for a program that needs only its configuration. */
-    @SuppressWarnings("SystemOut") // before there is a log
+    /**
+     * Runs the program. Exits with code 2 for invalid arguments, and with 1 if startup fails.
+     *
+     * @param program the name of the installed command
+     * @param ownUsage follows the options in the help
+     */
     public static void run(
             String program,
             String ownUsage,
@@ -69,30 +66,20 @@ public final class Program {
             Optional<Check> check,
             Start start)
             throws InterruptedException {
-        runCommand(program, ownUsage, arguments, endpoints, check.isPresent() ? List.of(CHECK) : List.of(), parsed -> {
-            if (!parsed.has(CHECK)) {
-                return Optional.of(start.from(parsed.configuration()));
-            }
-            check.orElseThrow().of(parsed.configuration());
-            System.out.println("The configuration is valid.");
-            return Optional.empty();
-        });
+        List<Flag> flags = check.isPresent() ? List.of(Flag.CHECK) : List.of();
+        runWithFlags(program, ownUsage, arguments, endpoints, flags, given -> check.orElseThrow(), given -> start);
     }
 
-    /**
-     * Runs the program. Exits with code 2 for invalid arguments, and with 1 if startup fails.
-     *
-     * @param program the name of the installed command
-     * @param footer follows the options in the help
-     */
+    /** Like {@code run}, for a program with flags of its own. It takes internal types, so it can change in any release. */
     @SuppressWarnings("SystemOut") // before there is a log
-    public static void runCommand(
+    public static void runWithFlags(
             String program,
             String footer,
             String[] arguments,
             List<Endpoint> endpoints,
             List<Flag> flags,
-            Command command)
+            Function<FlagValues, Check> check,
+            Function<FlagValues, Start> start)
             throws InterruptedException {
         DriverLog.withholdUrls();
         String usage = ProgramArguments.usage(program, endpoints, flags) + footer;
@@ -109,15 +96,16 @@ public final class Program {
             parsed = ProgramArguments.parse(List.of(arguments), endpoints, flags, System.getenv());
         } catch (IllegalArgumentException e) {
             System.err.println(usage + "\n" + e.getMessage());
-            System.exit(USAGE);
+            System.exit(Flag.USAGE_EXIT_CODE);
             return;
         }
         try {
-            Optional<Running> started = command.run(parsed);
-            if (started.isEmpty()) {
+            if (parsed.flags().has(Flag.CHECK)) {
+                check.apply(parsed.flags()).of(parsed.configuration());
+                System.out.println("The configuration is valid.");
                 return;
             }
-            Running running = started.get();
+            Running running = start.apply(parsed.flags()).from(parsed.configuration());
             Runtime.getRuntime().addShutdownHook(new Thread(running.end, "shutdown"));
             System.out.println(running.greeting);
             new CountDownLatch(1).await();

@@ -1,5 +1,8 @@
 package io.outboxcdc.service;
 
+import io.outboxcdc.service.internal.Flag;
+import io.outboxcdc.service.internal.FlagValues;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,15 +18,14 @@ import java.util.stream.Stream;
  * The command line of the monitor and the relay.
  *
  * @param environment with each address flag stored in the variable that overrides the file
- * @param values the value of each given flag, by its name
  */
-public record ProgramArguments(Optional<Path> file, Map<String, String> environment, Map<String, String> values) {
+record ProgramArguments(Optional<Path> file, Map<String, String> environment, FlagValues flags) {
 
     /** The system property with which an image's launcher names the file to read if the arguments name none. */
     private static final String DEFAULT_FILE = "outbox.default.configuration";
 
     /** Throws {@link IllegalArgumentException} with a message that quotes no URL. */
-    public static ProgramArguments parse(
+    static ProgramArguments parse(
             List<String> arguments, List<Endpoint> endpoints, List<Flag> flags, Map<String, String> environment) {
         Map<String, Flag> known = all(endpoints, flags).collect(Collectors.toMap(Flag::name, flag -> flag));
         Map<String, String> values = new HashMap<>();
@@ -44,7 +46,7 @@ public record ProgramArguments(Optional<Path> file, Map<String, String> environm
             Optional.ofNullable(values.get(endpoint.flag()))
                     .ifPresent(value -> merged.put(endpoint.ownVariable(), value));
         }
-        return new ProgramArguments(select(files, values, merged), merged, values);
+        return new ProgramArguments(select(files, values, merged), merged, new FlagValues(values));
     }
 
     static String usage(String program, List<Endpoint> endpoints, List<Flag> flags) {
@@ -52,22 +54,19 @@ public record ProgramArguments(Optional<Path> file, Map<String, String> environm
                 + all(endpoints, flags).map(Flag::usage).collect(Collectors.joining("\n"));
     }
 
-    public boolean has(Flag flag) {
-        return values.containsKey(flag.name());
-    }
-
-    public Optional<String> value(Flag flag) {
-        return Optional.ofNullable(values.get(flag.name()));
-    }
-
-    public ConfigurationFile configuration() throws ConfigurationException {
+    ConfigurationFile configuration() throws ConfigurationException {
         return file.isPresent()
                 ? ConfigurationFile.read(file.get(), environment)
                 : ConfigurationFile.of("from flags and environment", Map.of(), environment);
     }
 
     private static Stream<Flag> all(List<Endpoint> endpoints, List<Flag> flags) {
-        return Stream.concat(endpoints.stream().map(Flag::of), flags.stream());
+        return Stream.concat(endpoints.stream().map(ProgramArguments::flagOf), flags.stream());
+    }
+
+    private static Flag flagOf(Endpoint endpoint) {
+        String description = "or %s; %s if the file sets none".formatted(endpoint.ownVariable(), endpoint);
+        return new Flag(endpoint.flag(), "VALUE", description, value -> {});
     }
 
     private static Flag find(String name, Map<String, Flag> known) {

@@ -31,10 +31,12 @@ class CompatibilityTest {
         }
 
         Set<String> current = PublicSurface.of(Path.of(".."));
-        // What the next release adds.
+        // What the next release adds. A signature with an internal type is itself internal.
         Files.write(
                 Path.of("target/surface.txt"),
-                current.stream().filter(line -> !released.contains(line)).toList());
+                current.stream()
+                        .filter(line -> !released.contains(line) && !line.matches("java .*\\.internal\\..*"))
+                        .toList());
 
         assertThat(released).isNotEmpty();
         assertThat(released.stream().filter(line -> !current.contains(line)))

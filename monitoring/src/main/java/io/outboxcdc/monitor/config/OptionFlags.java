@@ -1,11 +1,10 @@
 package io.outboxcdc.monitor.config;
 
-import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
-import io.outboxcdc.service.Flag;
 import io.outboxcdc.service.HttpUrl;
-import io.outboxcdc.service.ProgramArguments;
 import io.outboxcdc.service.Values;
+import io.outboxcdc.service.internal.Flag;
+import io.outboxcdc.service.internal.FlagValues;
 
 import java.util.List;
 
@@ -24,13 +23,10 @@ public final class OptionFlags {
 
     private OptionFlags() {}
 
-    /** Reads the file, if there is one, and applies the flags to it. */
-    public static ConfigurationFile configuration(ProgramArguments arguments) throws ConfigurationException {
-        ConfigurationFile file = arguments.configuration();
-        arguments.value(PORT).ifPresent(port -> file.override(Option.HTTP_PORT.key(), port));
-        arguments.value(WEBHOOK_URL).ifPresent(url -> file.override(Option.ALERT_WEBHOOK.key(), url));
-        arguments.value(WAL_VOLUME).ifPresent(size -> setVolume(file, size));
-        return file;
+    public static void apply(FlagValues flags, ConfigurationFile file) {
+        flags.value(PORT).ifPresent(port -> file.override(Option.HTTP_PORT.key(), port));
+        flags.value(WEBHOOK_URL).ifPresent(url -> file.override(Option.ALERT_WEBHOOK.key(), url));
+        flags.value(WAL_VOLUME).ifPresent(size -> setVolume(file, size));
     }
 
     private static void requireVolume(String size) {

@@ -1,4 +1,4 @@
-package io.outboxcdc.service;
+package io.outboxcdc.service.internal;
 
 import java.util.function.Consumer;
 
@@ -10,16 +10,16 @@ import java.util.function.Consumer;
  */
 public record Flag(String name, String label, String description, Consumer<String> validator) {
 
+    /** The exit code for invalid arguments. */
+    public static final int USAGE_EXIT_CODE = 2;
+
+    public static final Flag CHECK = withoutValue("--check", "validates the configuration and exits");
+
     public static Flag withoutValue(String name, String description) {
         return new Flag(name, "", description, value -> {});
     }
 
-    static Flag of(Endpoint endpoint) {
-        String description = "or %s; %s if the file sets none".formatted(endpoint.ownVariable(), endpoint);
-        return new Flag(endpoint.flag(), "VALUE", description, value -> {});
-    }
-
-    String usage() {
+    public String usage() {
         return "  %-27s %s".formatted(name + " " + label, description);
     }
 }
