@@ -25,20 +25,20 @@ class BenchPipelineIT {
         Path file = folder.resolve("pipeline.json");
 
         Outboxctl bench = Outboxctl.start(
-                        "bench",
-                        "pipeline",
-                        "--quick",
-                        "--backlog",
-                        "1200",
-                        "--seconds",
-                        "1",
-                        "--rounds",
-                        "1",
-                        "--scenario",
-                        "drain-240b-x10,latency,memory,idle-1,writer,held",
-                        "--json",
-                        file.toString())
-                .expect(0, Duration.ofMinutes(15));
+                "bench",
+                "pipeline",
+                "--quick",
+                "--backlog",
+                "1200",
+                "--seconds",
+                "1",
+                "--rounds",
+                "1",
+                "--scenario",
+                "drain-240b-x10,latency,memory,idle-1,writer,held",
+                "--json",
+                file.toString());
+        bench.expect(0, Duration.ofMinutes(15));
         assertThat(bench.stillRunning()).isEmpty();
 
         Map<String, Set<String>> contenders = new HashMap<>();

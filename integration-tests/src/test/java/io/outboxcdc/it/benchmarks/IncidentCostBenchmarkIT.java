@@ -1,5 +1,6 @@
 package io.outboxcdc.it.benchmarks;
 
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RetainedHistory;
 import org.junit.jupiter.api.Tag;
@@ -86,7 +87,7 @@ class IncidentCostBenchmarkIT extends RetainedHistory {
 
     private String time(String... command) throws Exception {
         long start = System.nanoTime();
-        Outboxctl run = Outboxctl.spawn(environment(), command).expect(0, SOON);
+        CommandResult run = Outboxctl.spawn(environment(), command).expect(0, SOON);
         seconds.computeIfAbsent(command[0], name -> new ArrayList<>()).add((System.nanoTime() - start) / 1e9);
         assertThat(run.output()).contains("checkpoint");
         return run.output();

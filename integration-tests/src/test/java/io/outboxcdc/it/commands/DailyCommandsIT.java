@@ -2,6 +2,7 @@ package io.outboxcdc.it.commands;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.it.fixture.BillingPipeline;
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -88,8 +89,8 @@ class DailyCommandsIT extends BillingPipeline {
 
         topics.await("billing.event.control", written.get(2), SOON);
         assertThat(topics.idsOf("billing.event.control")).isEqualTo(written);
-        assertThat(JSON.readTree(run(0, "verify --aggregate-type=control --output=json")
-                                .output())
+        assertThat(run(0, "verify --aggregate-type=control --output=json")
+                        .json()
                         .findValue("lost")
                         .asInt())
                 .isZero();
@@ -145,7 +146,7 @@ class DailyCommandsIT extends BillingPipeline {
         return settings;
     }
 
-    private static Outboxctl with(String variable, String value, int exitCode, String line) throws Exception {
+    private static CommandResult with(String variable, String value, int exitCode, String line) throws Exception {
         Map<String, String> environment = new HashMap<>(environment());
         environment.put(variable, value);
         return Outboxctl.startWith(environment, line.split(" ")).expect(exitCode, SOON);

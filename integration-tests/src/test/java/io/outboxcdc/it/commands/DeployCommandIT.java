@@ -3,6 +3,7 @@ package io.outboxcdc.it.commands;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OnSharedPipeline;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -52,7 +53,7 @@ class DeployCommandIT extends OnSharedPipeline {
                 .with("snapshot.mode", "sometimes")
                 .with("hartbeat.interval.ms", "1000");
 
-        Outboxctl run = run("nowhere", bad).expect(REFUSED, SOON);
+        CommandResult run = run("nowhere", bad).expect(REFUSED, SOON);
         assertThat(run.output()).doesNotContain("+ slot.name=");
         assertThat(run.errors())
                 .contains(
@@ -170,9 +171,9 @@ class DeployCommandIT extends OnSharedPipeline {
     void aTaskThatFailsIsReportedInOneLineWithItsRootCauseAndWhatToDo() throws Exception {
         Path file = file(ConnectorVariant.named("failing"));
 
-        Outboxctl run = Outboxctl.start(
-                        "deploy", file.toString(), "--connector", "failing", "--connect-url", connectUrl())
-                .expect(REFUSED, SOON);
+        Outboxctl run =
+                Outboxctl.start("deploy", file.toString(), "--connector", "failing", "--connect-url", connectUrl());
+        run.expect(REFUSED, SOON);
         assertThat(run.errorLines())
                 .singleElement()
                 .asString()
@@ -184,7 +185,7 @@ class DeployCommandIT extends OnSharedPipeline {
     void anIdleConnectorDeploysWithoutDatabaseChecks() throws Exception {
         ConnectorVariant quiet = ready("quiet").without("heartbeat.interval.ms");
 
-        Outboxctl run = Outboxctl.start(
+        CommandResult run = Outboxctl.start(
                         "deploy",
                         file(quiet).toString(),
                         "--connector",

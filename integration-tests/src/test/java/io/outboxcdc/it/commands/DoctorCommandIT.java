@@ -1,10 +1,10 @@
 package io.outboxcdc.it.commands;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OnSharedPipeline;
 import io.outboxcdc.it.fixture.OutboxTable;
@@ -150,13 +150,13 @@ class DoctorCommandIT extends OnSharedPipeline {
     }
 
     private static JsonNode doctor(String... more) throws Exception {
-        Outboxctl run = Outboxctl.startWith(
-                environment(),
-                Stream.concat(Stream.of("doctor", "--output=json"), Stream.of(more))
-                        .toArray(String[]::new));
-        int exit = run.awaitExit(SOON);
-        JsonNode result = new ObjectMapper().readTree(run.output());
-        assertThat(exit)
+        CommandResult run = Outboxctl.startWith(
+                        environment(),
+                        Stream.concat(Stream.of("doctor", "--output=json"), Stream.of(more))
+                                .toArray(String[]::new))
+                .awaitResult(SOON);
+        JsonNode result = run.json();
+        assertThat(run.exitCode())
                 .as(run.everything())
                 .isEqualTo(result.path("status").asText().equals("ok") ? 0 : 3);
         return result;

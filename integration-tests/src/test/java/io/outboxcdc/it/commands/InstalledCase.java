@@ -1,9 +1,10 @@
 package io.outboxcdc.it.commands;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.OutboxTable;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.sql.SqlScripts;
@@ -11,8 +12,6 @@ import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.PostgresAddress;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -26,22 +25,12 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 /** A {@link PipelineCase} in its own database, with the files of {@code outboxctl init}. */
 record InstalledCase(PipelineCase spec, LocalStack stack, Path folder) {
 
-    record Result(int exitCode, String output, String errors) {
-
-        JsonNode json() throws IOException {
-            return OperatedPipeline.JSON.readTree(output);
-        }
-    }
-
     /** Returns the connector files. */
     List<String> install() throws IOException, SQLException {
-        Result init = run(spec.list("init"), "init", folder.toString(), "--name", spec.name());
-        assertThat(init.exitCode()).as("%s", init).isZero();
+        run(spec.list("init"), "init", folder.toString(), "--name", spec.name()).expect(0);
         new OutboxTable(stack.postgres()).execute("CREATE DATABASE " + spec.name());
         SqlScripts scripts = SqlScripts.inFolder(folder.resolve("sql"));
         for (Map.Entry<String, String> setting : spec.map("scripts").entrySet()) {
@@ -74,13 +63,9 @@ record InstalledCase(PipelineCase spec, LocalStack stack, Path folder) {
         return id;
     }
 
-    Result run(List<String> options, String... command) {
-        StringWriter out = new StringWriter();
-        StringWriter err = new StringWriter();
+    CommandResult run(List<String> options, String... command) {
         String[] arguments = Stream.concat(Stream.of(command), options.stream()).toArray(String[]::new);
-        int exitCode =
-                io.outboxcdc.cli.Outboxctl.run(environment(), new PrintWriter(out), new PrintWriter(err), arguments);
-        return new Result(exitCode, out.toString(), err.toString());
+        return Outboxctl.run(environment(), arguments);
     }
 
     /** The worker is already running, so it has only the shipped variables. */

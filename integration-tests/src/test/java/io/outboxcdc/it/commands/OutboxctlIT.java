@@ -199,8 +199,8 @@ class OutboxctlIT {
     void aGivenDatabaseGetsTheOutboxWhenAskedAndKeepsIt() throws Exception {
         try (GivenDatabase database = GivenDatabase.start(Map.of("wal_level", "logical"))) {
             Outboxctl demo = Outboxctl.start(
-                            "demo", "--events", "20", "--exit", "--jdbc-url", database.jdbcUrl(), "--apply-sql")
-                    .expect(0, LONG_ENOUGH);
+                    "demo", "--events", "20", "--exit", "--jdbc-url", database.jdbcUrl(), "--apply-sql");
+            demo.expect(0, LONG_ENOUGH);
             assertThat(demo.lastLine()).startsWith("20 events: 0 lost, 0 duplicated, 0 out of order;");
             assertThat(demo.errors()).contains("slot 'outbox' stays", "pg_drop_replication_slot", "DELETE FROM");
             assertThat(database.number("SELECT count(*) FROM public.outbox")).isEqualTo(20);

@@ -1,7 +1,7 @@
 package io.outboxcdc.it.commands;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.it.commands.InstalledCase.Result;
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.monitor.SlotMonitor;
@@ -82,7 +82,7 @@ final class ToolTour implements Callable<SoftAssertions> {
                     .as(spec.name())
                     .contains("[" + refused + "]");
         }
-        Result deploy = pipeline.run(files, "deploy", "--accept", refused);
+        CommandResult deploy = pipeline.run(files, "deploy", "--accept", refused);
         assertThat(deploy.exitCode()).as("%s: %s", spec.name(), deploy).isZero();
 
         softly.assertThat(deploy.output().lines())
@@ -99,7 +99,7 @@ final class ToolTour implements Callable<SoftAssertions> {
                         "status",
                         "--output=json",
                         "--wait=" + (spec.list("tolerated").contains("DELIVERY_NOT_SEEN") ? "0s" : "35s")));
-        Result doctor =
+        CommandResult doctor =
                 spec.fields().has("probe") ? run("doctor", "--output=json", "--probe") : run("doctor", "--output=json");
         expect(spec.expected(phase, "doctor"), doctor);
         softly.assertThat(doctor.json().path("findings"))
@@ -135,25 +135,25 @@ final class ToolTour implements Callable<SoftAssertions> {
     /** The suggested command must find the letter with no other argument. */
     private void paste(String advice, UUID letter) {
         Matcher command = SUGGESTION.matcher(advice);
-        Result pasted =
+        CommandResult pasted =
                 pipeline.run(List.of(), command.find() ? command.group(1).split(" ", -1) : new String[0]);
         softly.assertThat(pasted.output())
                 .as("%s: %s %s", spec.name(), advice, pasted)
                 .contains(letter.toString());
     }
 
-    private void expect(String status, Result result) throws IOException {
+    private void expect(String status, CommandResult result) {
         JsonNode json = result.json();
         softly.assertThat(json.path(json.has("verdict") ? "verdict" : "status").asText())
                 .as("%s: %s", spec.name(), result)
                 .matches(status);
     }
 
-    private Result run(String... command) {
+    private CommandResult run(String... command) {
         return pipeline.run(List.of("--connector", spec.name()), command);
     }
 
-    private Result read(String... command) {
+    private CommandResult read(String... command) {
         List<String> arguments = new ArrayList<>(List.of(command));
         arguments.addAll(spec.list("flags"));
         return run(arguments.toArray(String[]::new));

@@ -6,6 +6,7 @@ import io.outboxcdc.devcli.demo.CommitClock;
 import io.outboxcdc.devcli.demo.DemoSchema;
 import io.outboxcdc.devcli.demo.EventReader;
 import io.outboxcdc.devcli.demo.OrderWriters;
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.SharedPipeline;
@@ -81,7 +82,7 @@ class PartitionMoveUnderLoadIT {
 
         // The heartbeat's position has to be confirmed, too.
         await().atMost(SOON).until(() -> {
-            Outboxctl maintain =
+            CommandResult maintain =
                     Outboxctl.startWith(password, "maintain", "--jdbc-url", url).expect(0, SOON);
             return maintain.output().contains("dropped outbox_unpartitioned: slot outbox had confirmed");
         });

@@ -2,6 +2,7 @@ package io.outboxcdc.it.faults;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.monitor.SlotMonitor;
@@ -115,7 +116,7 @@ final class AuditedPipeline implements AutoCloseable {
         assertThat(repair.find()).as(status).isTrue();
 
         // Exit code 3 reports the duplicates that put the newest event of each aggregate last again.
-        assertThat(run(repair.group(1) + " --yes").expect(0, 3)).containsPattern("lost +0");
+        assertThat(run(repair.group(1) + " --yes").expect(0, 3).text()).containsPattern("lost +0");
 
         awaitAudited();
         await().atMost(SOON).untilAsserted(() -> assertThat(alerts()).doesNotContain(ALERT));
@@ -129,11 +130,11 @@ final class AuditedPipeline implements AutoCloseable {
     }
 
     String run(int exitCode, String command) {
-        return run(command).expect(exitCode);
+        return run(command).expect(exitCode).text();
     }
 
     private CommandResult run(String command) {
-        CommandResult result = CommandResult.of(TestStacks.environment(stack), command.split(" "));
+        CommandResult result = Outboxctl.run(TestStacks.environment(stack), command.split(" "));
         System.out.println(result.text());
         return result;
     }

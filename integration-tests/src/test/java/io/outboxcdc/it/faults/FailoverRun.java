@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.client.ledger.Ledger;
 import io.outboxcdc.devcli.demo.EventReader;
-import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.stack.ConnectorStatus;
@@ -171,7 +171,7 @@ final class FailoverRun implements AutoCloseable {
         environment.put(
                 "JDBC_URL",
                 "postgresql://outbox_monitor@127.0.0.1:" + cluster.address().port() + "/postgres");
-        return CommandResult.of(environment, arguments).text();
+        return Outboxctl.run(environment, arguments).text();
     }
 
     private Map<String, List<UUID>> rowsByAggregate() throws SQLException {

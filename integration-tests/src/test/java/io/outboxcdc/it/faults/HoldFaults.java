@@ -1,12 +1,10 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.cli.Outboxctl;
 import io.outboxcdc.it.fixture.OutboxTable;
+import io.outboxcdc.it.fixture.Outboxctl;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
-import java.io.PrintWriter;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -115,15 +113,12 @@ record HoldFaults(FaultStack stack, Profile profile) {
 
     /** A run that a kill interrupts is repeated by the next. */
     private void redrive(Path config) {
-        PrintWriter ignored = new PrintWriter(Writer.nullWriter());
         Outboxctl.run(
                 Map.of(
                         "JDBC_URL",
                         stack.stack().postgres().jdbcUrl(),
                         "KAFKA_BOOTSTRAP_SERVERS",
                         stack.stack().bootstrapServers()),
-                ignored,
-                ignored,
                 "deadletters",
                 "redrive",
                 "--all",

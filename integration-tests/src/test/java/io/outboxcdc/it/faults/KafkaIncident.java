@@ -2,6 +2,7 @@ package io.outboxcdc.it.faults;
 
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.OutboxTable;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
@@ -125,6 +126,6 @@ record KafkaIncident(LocalStack stack, Profile profile, String connector, Map<St
     }
 
     CommandResult outboxctl(String... arguments) {
-        return CommandResult.of(TestStacks.environment(stack), arguments);
+        return Outboxctl.run(TestStacks.environment(stack), arguments);
     }
 }

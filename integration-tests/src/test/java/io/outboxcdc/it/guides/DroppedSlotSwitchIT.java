@@ -1,10 +1,10 @@
 package io.outboxcdc.it.guides;
 
-import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.OutboxRow;
+import io.outboxcdc.it.fixture.Outboxctl;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,7 +43,9 @@ class DroppedSlotSwitchIT extends OperatedPipeline {
         settings.put("slot.drop.on.stop", "false");
         Path file = Files.writeString(folder.resolve("connector.json"), ConnectorVariant.json(settings));
 
-        assertThat(CommandResult.of(environment(), "deploy", file.toString()).expect(1))
+        assertThat(Outboxctl.run(environment(), "deploy", file.toString())
+                        .expect(1)
+                        .text())
                 .containsSubsequence("[STOP_DROPS_SLOT]", "[connector.class]", "~ slot.drop.on.stop");
         assertThat(run(1, "restart").errors()).contains("[STOP_DROPS_SLOT]");
 

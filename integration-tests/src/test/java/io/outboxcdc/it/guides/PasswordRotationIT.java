@@ -1,11 +1,11 @@
 package io.outboxcdc.it.guides;
 
 import io.outboxcdc.it.faults.WorkerInstallation;
-import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.Releases;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.SharedPipeline;
@@ -49,19 +49,19 @@ class PasswordRotationIT {
             settings.put("database.user", LocalStack.CDC_USER);
             settings.putAll(ConnectorVariant.settings("{" + firstBlock(stack, "json") + "}"));
             Path file = Files.writeString(home.resolve("connector.json"), ConnectorVariant.json(settings));
-            CommandResult.of(environment, "deploy", file.toString()).expect(0);
+            Outboxctl.run(environment, "deploy", file.toString()).expect(0);
 
             outbox.execute("ALTER ROLE outbox_cdc PASSWORD '" + PASSWORD + "'");
 
-            assertThat(CommandResult.of(environment, "doctor").expect(3))
+            assertThat(Outboxctl.run(environment, "doctor").expect(3).text())
                     .contains("outbox_cdc", "database.password", PAGE);
-            assertThat(CommandResult.of(environment, "restart").expect(1))
+            assertThat(Outboxctl.run(environment, "restart").expect(1).text())
                     .contains("password authentication failed", "outbox_cdc")
                     .doesNotContain(stack.cdcPassword());
             UUID waiting = outbox.insert(OutboxRow.of("order"));
 
             writePassword(stack, PASSWORD);
-            CommandResult.of(environment, "restart").expect(0);
+            Outboxctl.run(environment, "restart").expect(0);
 
             topics.await("outbox.event.order", waiting, SOON);
         }

@@ -1,9 +1,9 @@
 package io.outboxcdc.it.guides;
 
-import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.OutboxTable;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.SharedPipeline;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
@@ -106,9 +106,10 @@ class SwitchGuideIT {
                             "Placed{\"payload\":\"a\",\"type\":\"Placed\"}",
                             "Placed{\"payload\":null,\"type\":\"Placed\"}");
 
-            String deleted = CommandResult.of(
+            String deleted = Outboxctl.run(
                             TestStacks.environment(stack), "stop", "--connector=shop", "--delete-connector", "--yes")
-                    .expect(0);
+                    .expect(0)
+                    .text();
             await().atMost(SOON).until(() -> !database.slotIsRead("debezium"));
             database.execute(deleted.substring(deleted.indexOf("SELECT"), deleted.indexOf(");") + 1));
             assertThat(database.number("SELECT count(*) FROM pg_replication_slots"))
@@ -134,7 +135,8 @@ class SwitchGuideIT {
     private String deploy(LocalStack stack, int exitCode, String... flags) throws IOException {
         Path file = Files.writeString(home.resolve("shop.json"), ConnectorVariant.json(settings));
         Stream<String> line = Stream.concat(Stream.of("deploy", file.toString(), "--connector=shop"), Stream.of(flags));
-        return CommandResult.of(TestStacks.environment(stack), line.toArray(String[]::new))
-                .expect(exitCode);
+        return Outboxctl.run(TestStacks.environment(stack), line.toArray(String[]::new))
+                .expect(exitCode)
+                .text();
     }
 }

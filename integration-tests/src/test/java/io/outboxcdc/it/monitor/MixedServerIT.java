@@ -6,6 +6,7 @@ import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.OutboxRow;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.TestMonitors;
@@ -90,7 +91,7 @@ class MixedServerIT {
                 .contains(
                         "old_etl logical INACTIVE", "debezium logical OK", "reports logical OK", "standby physical OK");
         for (String command : List.of("status", "doctor", "list")) {
-            assertThat(run(command).expect(0)).contains("[SLOT_UNUSED] slot old_etl", "MB of WAL");
+            assertThat(run(command).expect(0).text()).contains("[SLOT_UNUSED] slot old_etl", "MB of WAL");
         }
     }
 
@@ -175,12 +176,12 @@ class MixedServerIT {
             assertThat(run(command).text()).contains("outboxctl slot drop outbox", "of WAL");
         }
         watched.pipeline().stack().connectProcess().kill();
-        assertThat(run("list").expect(1)).contains("[SLOT_UNUSED] slot outbox");
-        assertThat(run("doctor").expect(3)).contains("[SLOT_UNUSED] slot outbox");
+        assertThat(run("list").expect(1).text()).contains("[SLOT_UNUSED] slot outbox");
+        assertThat(run("doctor").expect(3).text()).contains("[SLOT_UNUSED] slot outbox");
     }
 
     private static CommandResult run(String command) {
-        return CommandResult.of(TestStacks.environment(watched.pipeline().stack()), command.split(" "));
+        return Outboxctl.run(TestStacks.environment(watched.pipeline().stack()), command.split(" "));
     }
 
     private static void screenshot(Page page, String name) {

@@ -5,6 +5,7 @@ import io.outboxcdc.devcli.demo.CommitClock;
 import io.outboxcdc.devcli.demo.DemoSchema;
 import io.outboxcdc.devcli.demo.OrderWriters;
 import io.outboxcdc.devcli.demo.OutagePolicy;
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -168,7 +169,7 @@ class RunningPipelineIT {
         new OutboxTable(pipeline.stack().postgres())
                 .insertUnchecked(OutboxRow.of("a/b").key("k7").payload("{\"card\": \"not-to-be-shown\"}"));
 
-        Outboxctl tail = Outboxctl.start(
+        CommandResult tail = Outboxctl.start(
                         "tail", "--bootstrap-servers", kafka, "--topics", "none", "--from-beginning", "--events", "1")
                 .expect(0, SOON);
         assertThat(tail.output()).contains("outbox.dead-letter", "k7", "TOPIC_ILLEGAL");
@@ -226,15 +227,15 @@ class RunningPipelineIT {
 
     private static void writeOrders(int events) throws Exception {
         Outboxctl demo = Outboxctl.start(
-                        "demo",
-                        "--jdbc-url",
-                        database.jdbcUrl(),
-                        "--bootstrap-servers",
-                        kafka,
-                        "--events",
-                        Integer.toString(events),
-                        "--exit")
-                .expect(0, SOON);
+                "demo",
+                "--jdbc-url",
+                database.jdbcUrl(),
+                "--bootstrap-servers",
+                kafka,
+                "--events",
+                Integer.toString(events),
+                "--exit");
+        demo.expect(0, SOON);
         assertThat(demo.lastLine()).startsWith(events + " events: 0 lost, 0 duplicated, 0 out of order;");
     }
 

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.packaging;
 
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.InstalledArchive;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RequiresProgram;
@@ -107,7 +108,7 @@ class InstalledArchiveIT {
     void aServiceReadsItsConfiguration(String program) throws Exception {
         Path file = Files.writeString(folder.resolve("my " + program + ".properties"), "http.prot=1\n");
 
-        Outboxctl run =
+        CommandResult run =
                 Outboxctl.startScript(link(program), Map.of(), file.toString()).expect(1, TIMEOUT);
         assertThat(run.errors()).contains("http.prot", "http.port");
     }
@@ -134,8 +135,8 @@ class InstalledArchiveIT {
     void theDemoDeliversEveryEvent() throws Exception {
         SharedPipeline.stopIdle();
 
-        Outboxctl demo = Outboxctl.startScript(link("outboxctl"), Map.of(), "demo", "--events", "1000", "--exit")
-                .expect(0, TIMEOUT);
+        Outboxctl demo = Outboxctl.startScript(link("outboxctl"), Map.of(), "demo", "--events", "1000", "--exit");
+        demo.expect(0, TIMEOUT);
         assertThat(demo.lastLine()).startsWith("1000 events: 0 lost, 0 duplicated, 0 out of order;");
         assertThat(demo.stillRunning()).isEmpty();
     }

@@ -3,8 +3,8 @@ package io.outboxcdc.it.platforms;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.KubernetesPage;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.StandInOperator;
 import io.outboxcdc.it.fixture.TestHome;
@@ -110,7 +110,7 @@ class KubernetesApiIT {
 
         // YAML reads an unquoted "no" as a boolean. The other name is the longest that init accepts.
         for (String name : List.of("no", "x".repeat(36))) {
-            CommandResult.of(
+            Outboxctl.run(
                             Map.of(),
                             "init",
                             folder.resolve(name).toString(),

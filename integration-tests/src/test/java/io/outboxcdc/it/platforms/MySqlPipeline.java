@@ -1,8 +1,8 @@
 package io.outboxcdc.it.platforms;
 
-import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.ReleasedBuild;
 import io.outboxcdc.it.fixture.Releases;
 import io.outboxcdc.it.fixture.TestHome;
@@ -149,7 +149,7 @@ public final class MySqlPipeline implements AutoCloseable {
     public String outboxctl(int exitCode, String... arguments) {
         Map<String, String> environment = Map.of(
                 "CONNECT_URL", stack.connectUrl().toString(), "KAFKA_BOOTSTRAP_SERVERS", stack.bootstrapServers());
-        return CommandResult.of(environment, arguments).expect(exitCode);
+        return Outboxctl.run(environment, arguments).expect(exitCode).text();
     }
 
     public List<Message> read(String topic) {

@@ -2,9 +2,9 @@ package io.outboxcdc.it.recovery;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.fixture.BatchJobs;
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.Outboxctl;
-import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
 import io.outboxcdc.it.fixture.TestStacks;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +44,7 @@ class ListDisturbancesIT extends OperatedPipeline {
             outage.interruptAt("Recreating");
             outage.database.execute(CLEANUP);
 
-            RepairPipeline.Result result = outage.pipeline.run("slot recover").expect(3);
+            CommandResult result = outage.pipeline.run("slot recover").expect(3);
 
             assertThat(topics.idsOf("cleaned.event.order")).hasSize(Outage.DELIVERED + 200);
             assertThat(result.number("/replayed")).isEqualTo(200);

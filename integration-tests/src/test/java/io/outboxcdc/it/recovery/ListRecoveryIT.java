@@ -2,11 +2,11 @@ package io.outboxcdc.it.recovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Outboxctl;
-import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.stack.PostgresAddress;
@@ -42,7 +42,7 @@ class ListRecoveryIT extends OperatedPipeline {
             outage.events.keepWriting(200);
 
             for (Shard shard : outage.pipeline.shards) {
-                RepairPipeline.Result result = outage.pipeline
+                CommandResult result = outage.pipeline
                         .run(
                                 "slot recover --jdbc-url=" + login
                                         + (layout == Layout.OWN_TABLE ? " --accept-loss" : ""),
@@ -167,14 +167,14 @@ class ListRecoveryIT extends OperatedPipeline {
 
             Map<String, String> environment =
                     TestStacks.environment(pipeline.stack(), outage.pipeline.address.jdbcUrl());
-            Outboxctl status = Outboxctl.startWith(environment, "status", "--connector=progress", "--output=json")
+            CommandResult status = Outboxctl.startWith(environment, "status", "--connector=progress", "--output=json")
                     .expect(3, SOON);
-            Outboxctl text = Outboxctl.startWith(environment, "status", "--connector=progress")
+            CommandResult text = Outboxctl.startWith(environment, "status", "--connector=progress")
                     .expect(3, SOON);
             outage.openGate();
 
             assertThat(text.output()).containsPattern("Lag .*recovery");
-            JsonNode report = JSON.readTree(status.output());
+            JsonNode report = status.json();
             assertThat(report.findPath("recovery_published").asInt())
                     .as(status.output())
                     .isEqualTo(Outage.BEFORE_GATE);

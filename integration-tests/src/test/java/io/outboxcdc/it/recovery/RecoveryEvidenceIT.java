@@ -1,5 +1,6 @@
 package io.outboxcdc.it.recovery;
 
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ExpiredRecords;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -71,8 +72,7 @@ class RecoveryEvidenceIT {
                 own.execute("SELECT pg_drop_replication_slot(?)", name);
                 events.write(30);
 
-                RepairPipeline.Result result = own.run(
-                                "slot recover" + (layout == Layout.OWN_TABLE ? " --accept-loss" : ""))
+                CommandResult result = own.run("slot recover" + (layout == Layout.OWN_TABLE ? " --accept-loss" : ""))
                         .expect(0);
 
                 assertThat(result.number("/not_replayed/PASSED")).isEqualTo(expired);

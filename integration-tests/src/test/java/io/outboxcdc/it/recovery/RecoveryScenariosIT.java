@@ -1,7 +1,7 @@
 package io.outboxcdc.it.recovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.NumberedLoad;
 import io.outboxcdc.it.fixture.OutboxRow;
@@ -221,14 +221,13 @@ class RecoveryScenariosIT {
         return service;
     }
 
-    private Outboxctl recover(int exitCode, String options) throws Exception {
+    private CommandResult recover(int exitCode, String options) throws Exception {
         return Outboxctl.startWith(environment(), ("slot recover " + options).split(" "))
                 .expect(exitCode, SOON);
     }
 
     private JsonNode json(String options) throws Exception {
-        return new ObjectMapper()
-                .readTree(recover(0, options + " --output=json").output());
+        return recover(0, options + " --output=json").json();
     }
 
     private Map<String, String> environment() {

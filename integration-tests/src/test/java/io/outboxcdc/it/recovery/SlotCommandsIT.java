@@ -1,5 +1,6 @@
 package io.outboxcdc.it.recovery;
 
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.OnSharedPipeline;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -63,7 +64,7 @@ class SlotCommandsIT extends OnSharedPipeline {
         assertThat(refusal(advance)).contains("outboxctl stop --connector outbox --delete-offset");
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
 
-        Outboxctl dryRun = run(advance).expect(0, SOON);
+        CommandResult dryRun = run(advance).expect(0, SOON);
         assertThat(dryRun.output()).containsPattern(LOSES_IT).contains("Nothing was changed");
         String confirmed = one("SELECT confirmed_flush_lsn FROM pg_replication_slots");
         String server = server(dryRun);
@@ -79,7 +80,7 @@ class SlotCommandsIT extends OnSharedPipeline {
                 .as("nothing was done until now")
                 .isEqualTo(confirmed);
 
-        Outboxctl done = run(
+        CommandResult done = run(
                         "advance", "outbox", "--to", "end", "--accept-loss", "--server", server, "--confirm", "outbox")
                 .expect(0, SOON);
         assertThat(done.output()).contains("Done: slot outbox has confirmed");
@@ -98,9 +99,9 @@ class SlotCommandsIT extends OnSharedPipeline {
         stopConnector();
         UUID waiting = outbox.insert(OutboxRow.of("kept").key("waiting"));
 
-        Outboxctl dryRun = run("advance", "outbox");
+        CommandResult dryRun = run("advance", "outbox").awaitResult(SOON);
 
-        int exitCode = dryRun.awaitExit(SOON);
+        int exitCode = dryRun.exitCode();
         // On a quiet outbox the slot has mostly confirmed all that is stored.
         if (exitCode == 0) {
             assertThat(dryRun.output()).contains("loses no event");
@@ -121,7 +122,7 @@ class SlotCommandsIT extends OnSharedPipeline {
         stopConnector();
         UUID lost = outbox.insert(OutboxRow.of("anew").key("lost"));
 
-        Outboxctl dryRun = run("drop", "outbox").expect(0, SOON);
+        CommandResult dryRun = run("drop", "outbox").expect(0, SOON);
         assertThat(dryRun.output()).containsPattern(LOSES_IT);
         String server = server(dryRun);
         run("drop", "outbox", "--accept-loss", "--server", server, "--confirm", "outbox")
@@ -131,7 +132,7 @@ class SlotCommandsIT extends OnSharedPipeline {
         String[] recreate = {"recreate", "outbox", "--accept-loss", "--server", server, "--confirm", "outbox"};
         assertThat(refusal(recreate)).contains("outboxctl stop --connector outbox --delete-offset");
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
-        Outboxctl made = run(recreate).expect(0, SOON);
+        CommandResult made = run(recreate).expect(0, SOON);
         assertThat(made.output()).contains("50_grants.sql");
 
         connect().resume(OutboxPipeline.CONNECTOR);
@@ -148,7 +149,8 @@ class SlotCommandsIT extends OnSharedPipeline {
         one("SELECT pg_drop_replication_slot('outbox')::text");
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
 
-        Outboxctl dryRun = run("recreate", "outbox", "--send-again-since", "1h").expect(0, SOON);
+        CommandResult dryRun =
+                run("recreate", "outbox", "--send-again-since", "1h").expect(0, SOON);
         assertThat(dryRun.output())
                 .contains("recreate  replays the events written since", "only those that were written before")
                 .containsPattern("Replays \\d+ events, including those that Kafka has")
@@ -195,7 +197,8 @@ class SlotCommandsIT extends OnSharedPipeline {
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
         assertThat(failure(WRONG_ARGUMENTS, "recreate", "outbox", "--send-again-since", "2999-01-01T00:00:00Z"))
                 .contains("is in the future");
-        Outboxctl dryRun = run("recreate", "outbox", "--send-again-since", "1s").expect(0, SOON);
+        CommandResult dryRun =
+                run("recreate", "outbox", "--send-again-since", "1s").expect(0, SOON);
         UUID open;
         try (Connection writer = pipeline.stack().postgres().connect();
                 Statement insert = writer.createStatement()) {
@@ -236,7 +239,7 @@ class SlotCommandsIT extends OnSharedPipeline {
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
 
         String[] recreate = {"recreate", "outbox", "--send-again-since", "1h"};
-        Outboxctl dryRun = run(recreate).expect(0, SOON);
+        CommandResult dryRun = run(recreate).expect(0, SOON);
         assertThat(dryRun.output()).contains("Cannot replay 1 event,", illegal + ": ");
         List<String> confirmed = new ArrayList<>(List.of(recreate));
         confirmed.addAll(List.of("--accept-loss", "--server", server(dryRun), "--confirm", "outbox"));
@@ -265,7 +268,7 @@ class SlotCommandsIT extends OnSharedPipeline {
             pipeline.stack().postgres().jdbcUrl()
         };
 
-        Outboxctl dryRun = Outboxctl.start(drop).expect(0, SOON);
+        CommandResult dryRun = Outboxctl.start(drop).expect(0, SOON);
         assertThat(dryRun.output()).contains("events that cannot be counted (the server cannot decode it: ");
 
         List<String> confirmed = new ArrayList<>(List.of(drop));
@@ -307,7 +310,7 @@ class SlotCommandsIT extends OnSharedPipeline {
         return run(arguments).expect(exitCode, SOON).errors();
     }
 
-    private static String server(Outboxctl dryRun) {
+    private static String server(CommandResult dryRun) {
         Matcher matcher = SERVER.matcher(dryRun.output());
         assertThat(matcher.find()).as(dryRun.everything()).isTrue();
         return matcher.group(1);

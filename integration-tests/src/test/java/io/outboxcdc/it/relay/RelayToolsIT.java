@@ -59,12 +59,12 @@ class RelayToolsIT extends OnRelayStack {
 
         VerifyRun before = verify("waiting", "--grace", "1s");
 
-        assertThat(before.exitCode()).as(before.process().everything()).isEqualTo(UNDECIDED);
+        before.result().expect(UNDECIDED);
         assertThat(before.ids("on_the_way")).containsExactly(waiting.toString());
-        assertThat(before.process().output()).contains("The relay has not published");
+        assertThat(before.result().output()).contains("The relay has not published");
         stack.relay("later", Map.of());
         VerifyRun after = verify("waiting", "--grace", "180s");
-        assertThat(after.exitCode()).as(after.process().everything()).isEqualTo(CLEAN);
+        after.result().expect(CLEAN);
         assertThat(after.json().path("order_by").asText()).isEqualTo("seq");
         assertThat(after.json().path("counts").path("order_not_judged").asLong())
                 .isZero();
@@ -79,7 +79,7 @@ class RelayToolsIT extends OnRelayStack {
 
         VerifyRun run = verify("marked", "--grace", "1s");
 
-        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(NOT_CLEAN);
+        run.result().expect(NOT_CLEAN);
         assertThat(run.ids("lost")).containsExactly(marked.toString());
         assertThat(run.ids("on_the_way")).containsExactly(waiting.toString());
     }
@@ -117,15 +117,15 @@ class RelayToolsIT extends OnRelayStack {
         stack.relay("demo", Map.of());
 
         Outboxctl demo = Outboxctl.start(
-                        "demo",
-                        "--events",
-                        "50",
-                        "--exit",
-                        "--jdbc-url",
-                        jdbcUrl(),
-                        "--bootstrap-servers",
-                        stack.parts().bootstrapServers())
-                .expect(0, Duration.ofMinutes(5));
+                "demo",
+                "--events",
+                "50",
+                "--exit",
+                "--jdbc-url",
+                jdbcUrl(),
+                "--bootstrap-servers",
+                stack.parts().bootstrapServers());
+        demo.expect(0, Duration.ofMinutes(5));
         assertThat(demo.lastLine()).startsWith("50 events: 0 lost, 0 duplicated, 0 out of order;");
     }
 

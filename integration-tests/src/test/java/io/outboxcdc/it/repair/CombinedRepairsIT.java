@@ -1,12 +1,12 @@
 package io.outboxcdc.it.repair;
 
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.RepairModel.Defect;
 import io.outboxcdc.it.fixture.RepairModel.Event;
 import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
-import io.outboxcdc.it.fixture.RepairPipeline.Result;
 import io.outboxcdc.it.fixture.WatchedPipeline;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.stack.PostgresAddress;
@@ -132,9 +132,9 @@ class CombinedRepairsIT extends OperatedPipeline {
             own.awaitConfirmed(own.shards.get(0));
             own.stop(own.shards.get(0));
 
-            Result replay = own.run("replay --aggregate-id=a --name=r").expect(0);
+            CommandResult replay = own.run("replay --aggregate-id=a --name=r").expect(0);
             own.execute("SELECT pg_drop_replication_slot('lost')");
-            Result recovery = own.run("slot recover").expect(0);
+            CommandResult recovery = own.run("slot recover").expect(0);
 
             await().atMost(SOON)
                     .untilAsserted(() -> assertThat(own.records()).containsEntry("a", List.of("1", "2", "1r", "2r")));
@@ -147,7 +147,7 @@ class CombinedRepairsIT extends OperatedPipeline {
             own.stop(own.shards.get(0));
             own.write(List.of(new Event(3, "b", 0, Defect.NONE)));
             own.execute("SELECT pg_replication_slot_advance('lost', pg_current_wal_lsn())");
-            Result reinsertion = own.run("slot recover").expect(0);
+            CommandResult reinsertion = own.run("slot recover").expect(0);
 
             assertThat(reinsertion.json().path("other_slots")).hasToString("[\"audit\"]");
         }

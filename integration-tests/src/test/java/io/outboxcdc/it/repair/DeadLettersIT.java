@@ -4,6 +4,7 @@ import io.outboxcdc.admin.deadletter.DeadLetterReader;
 import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.it.commands.OwnTableCommandsIT;
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestMonitors;
@@ -246,7 +247,7 @@ class DeadLettersIT extends OperatedPipeline {
         killed.signal("KILL");
         killed.awaitExit(SOON);
         assertThat(unresolved().get("TOPIC_ILLEGAL")).isBetween(1L, 60_000L);
-        Outboxctl rerun = Outboxctl.spawn(smallHeap, redrive).expect(0, SOON.multipliedBy(2));
+        CommandResult rerun = Outboxctl.spawn(smallHeap, redrive).expect(0, SOON.multipliedBy(2));
 
         assertThat(rerun.output()).contains("Redriven: 2000 of");
         assertThat(unresolved()).isEmpty();

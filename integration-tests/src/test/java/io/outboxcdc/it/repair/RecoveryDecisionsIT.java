@@ -1,10 +1,10 @@
 package io.outboxcdc.it.repair;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
-import io.outboxcdc.it.fixture.RepairPipeline.Result;
 import io.outboxcdc.it.fixture.TestStacks;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -163,7 +163,7 @@ class RecoveryDecisionsIT extends OperatedPipeline {
             routine.audit();
             assertThat(routine.findings("missing")).isEmpty();
             routine.own.run("verify").expect(0);
-            Result found = routine.own.run("find " + excluded.get(0));
+            CommandResult found = routine.own.run("find " + excluded.get(0));
             assertThat(found.json().path("status").asText()).isEqualTo("filtered");
             assertThat(routine.own.run("replay --aggregate-type=internal").number("/replayed"))
                     .isZero();

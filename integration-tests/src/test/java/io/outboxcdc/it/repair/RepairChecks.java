@@ -1,11 +1,11 @@
 package io.outboxcdc.it.repair;
 
 import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.RepairModel;
 import io.outboxcdc.it.fixture.RepairModel.Event;
 import io.outboxcdc.it.fixture.RepairModel.SlotState;
 import io.outboxcdc.it.fixture.RepairPipeline;
-import io.outboxcdc.it.fixture.RepairPipeline.Result;
 
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +33,7 @@ record RepairChecks(RepairPipeline pipeline, RepairModel model) {
         }
     }
 
-    void assertReported(Result result, List<Event> reinserted) {
+    void assertReported(CommandResult result, List<Event> reinserted) {
         result.expect(reinserted.stream().map(this::outcome).anyMatch("/dead_lettered"::equals) ? 3 : 0);
         for (String count : List.of("/pending", "/held", "/delivered", "/dead_lettered")) {
             assertThat(result.number(count))

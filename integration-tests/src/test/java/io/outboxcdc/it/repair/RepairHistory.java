@@ -2,6 +2,7 @@ package io.outboxcdc.it.repair;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ExpiredRecords;
 import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
@@ -37,9 +38,9 @@ record RepairHistory(RepairPipeline pipeline) {
     }
 
     /** Only after a step that voids the offset's evidence may the command ask. It then gets an outbox without the history. */
-    RepairPipeline.Result recover(String command, String connector, Optional<String> interruptAt, List<String> steps)
+    CommandResult recover(String command, String connector, Optional<String> interruptAt, List<String> steps)
             throws IOException, SQLException {
-        RepairPipeline.Result result = pipeline.run(command, connector, interruptAt);
+        CommandResult result = pipeline.run(command, connector, interruptAt);
         if (result.exitCode() != 1 || !result.text().contains("--removed-records=skip") || !lostItsEvidence(steps)) {
             return result;
         }

@@ -1,13 +1,13 @@
 package io.outboxcdc.it.repair;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.RepairModel;
 import io.outboxcdc.it.fixture.RepairModel.Defect;
 import io.outboxcdc.it.fixture.RepairModel.Event;
 import io.outboxcdc.it.fixture.RepairModel.SlotState;
 import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
-import io.outboxcdc.it.fixture.RepairPipeline.Result;
 
 import java.io.IOException;
 import java.sql.SQLException;
@@ -133,7 +133,7 @@ final class RepairSequence {
     private void redriveAll() throws IOException {
         List<Event> letters = model.where(event -> event.unresolved);
         steps.add("redrive all " + letters);
-        Result all =
+        CommandResult all =
                 pipeline.run("deadletters redrive --all --out-of-order --set=aggregate_type=order --set-null=headers");
         letters.forEach(event -> redriven(event, true));
         checks.assertReported(all, letters);
@@ -178,7 +178,7 @@ final class RepairSequence {
                 .filter(event -> !model.isOfHeldAggregate(event))
                 .limit(interrupt ? 1 : Long.MAX_VALUE)
                 .toList();
-        Result result = pipeline.run(
+        CommandResult result = pipeline.run(
                 "replay " + selection + " --name=" + name + (interrupt ? " --rate=1" : ""),
                 pipeline.name,
                 Optional.of("Replayed").filter(step -> interrupt));
@@ -214,7 +214,7 @@ final class RepairSequence {
         String options =
                 (correct ? " --set=aggregate_type=order --set-null=headers" : "") + (inOrder ? "" : " --out-of-order");
         steps.add("redrive " + event + options);
-        Result result = pipeline.run("deadletters redrive " + event.id + options);
+        CommandResult result = pipeline.run("deadletters redrive " + event.id + options);
         if (model.slots.contains(SlotState.LOST)) {
             result.expect(1);
         } else if (inOrder && result.exitCode() == 3 && result.number("/redriven") == 0) {
@@ -278,7 +278,7 @@ final class RepairSequence {
                 "recover " + shard + at.map(step -> ", interrupted at " + step).orElse(""));
         String command = "slot recover --wait=0s" + (pipeline.layout == Layout.OWN_TABLE ? " --accept-loss" : "");
         String connector = pipeline.shards.get(shard).connector(pipeline.name);
-        Result result = SeededSettings.expiresUnaudited(seed)
+        CommandResult result = SeededSettings.expiresUnaudited(seed)
                 ? new RepairHistory(pipeline).recover(command, connector, at, steps)
                 : pipeline.run(command, connector, at);
         if (at.isPresent()) {

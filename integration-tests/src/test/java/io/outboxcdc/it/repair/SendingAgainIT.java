@@ -1,5 +1,6 @@
 package io.outboxcdc.it.repair;
 
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.OnSharedPipeline;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -232,7 +233,7 @@ class SendingAgainIT extends OnSharedPipeline {
     }
 
     private static String sendAgain(String since) throws Exception {
-        Outboxctl done = recreate(brokers(), since).expect(0, SOON);
+        CommandResult done = recreate(brokers(), since).expect(0, SOON);
         pipeline.stack().connect().resume(OutboxPipeline.CONNECTOR);
         return done.output();
     }

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.security;
 
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
@@ -43,7 +44,7 @@ class HiddenTopicsIT {
         }
     }
 
-    private static Outboxctl recover(SecuredPipeline secured, String login, int exitCode) throws Exception {
+    private static CommandResult recover(SecuredPipeline secured, String login, int exitCode) throws Exception {
         return Outboxctl.start(
                         "slot",
                         "recover",

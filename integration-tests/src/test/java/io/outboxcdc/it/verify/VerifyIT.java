@@ -6,6 +6,7 @@ import io.outboxcdc.client.ledger.Ledger;
 import io.outboxcdc.devcli.demo.CommitClock;
 import io.outboxcdc.devcli.demo.DemoSchema;
 import io.outboxcdc.devcli.demo.OrderWriters;
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestHome;
@@ -75,7 +76,7 @@ class VerifyIT extends VerifiedPipeline {
                 verify("--topics", "outbox.event.named", "--aggregate-type", "named", "--aggregate-type", "unnamed");
 
         assertThat(run.ids("lost")).containsExactly(elsewhere.toString());
-        assertThat(run.process().output()).contains("Only topics that match outbox.event.named were read");
+        assertThat(run.result().output()).contains("Only topics that match outbox.event.named were read");
     }
 
     @Test
@@ -90,9 +91,9 @@ class VerifyIT extends VerifiedPipeline {
 
         VerifyRun run = verify("--aggregate-type", "tolerant");
 
-        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(NOT_CLEAN);
+        run.result().expect(NOT_CLEAN);
         assertThat(run.ids("lost")).containsExactlyInAnyOrderElementsOf(skipped);
-        assertThat(run.process().output()).contains(skipped).doesNotContain(before.toString(), after.toString());
+        assertThat(run.result().output()).contains(skipped).doesNotContain(before.toString(), after.toString());
         stopConnector();
         pipeline.deployConnector();
     }
@@ -107,7 +108,7 @@ class VerifyIT extends VerifiedPipeline {
 
         VerifyRun run = verify("--aggregate-type", "advanced");
 
-        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(NOT_CLEAN);
+        run.result().expect(NOT_CLEAN);
         assertThat(run.ids("lost")).containsExactlyInAnyOrderElementsOf(skipped);
         assertThat(run.json().path("slot_state").asText()).isEqualTo("confirmed");
 
@@ -130,7 +131,7 @@ class VerifyIT extends VerifiedPipeline {
 
         VerifyRun run = verify("--aggregate-type", "swapped", "--at-least-once");
 
-        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(NOT_CLEAN);
+        run.result().expect(NOT_CLEAN);
         assertThat(run.ids("out_of_order")).containsExactly(rows.get(0));
         assertThat(run.ids("duplicated")).containsExactly(rows.get(0));
         assertThat(run.ids("lost")).isEmpty();
@@ -143,9 +144,8 @@ class VerifyIT extends VerifiedPipeline {
         send("outbox.event.repeated", id);
         send("outbox.event.repeated", id);
 
-        assertThat(verify("--aggregate-type", "repeated").exitCode()).isEqualTo(NOT_CLEAN);
-        assertThat(verify("--aggregate-type", "repeated", "--at-least-once").exitCode())
-                .isEqualTo(CLEAN);
+        verify("--aggregate-type", "repeated").result().expect(NOT_CLEAN);
+        verify("--aggregate-type", "repeated", "--at-least-once").result().expect(CLEAN);
     }
 
     @Test
@@ -157,7 +157,7 @@ class VerifyIT extends VerifiedPipeline {
         VerifyRun run = verify("--aggregate-type", "retried");
 
         run.assertClean();
-        assertThat(run.process().output()).containsPattern("dead letters redriven +1\\b");
+        assertThat(run.result().output()).containsPattern("dead letters redriven +1\\b");
     }
 
     @Test
@@ -181,7 +181,7 @@ class VerifyIT extends VerifiedPipeline {
 
         VerifyRun run = verify("--table", "public.parts", "--topics", "parts\\..+", "--order-by", "seq");
 
-        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(NOT_CLEAN);
+        run.result().expect(NOT_CLEAN);
         assertThat(run.ids("out_of_order")).containsExactly(ids.get(1));
         assertThat(run.json().path("findings").findValuesAsText("kind")).isSubsetOf("out_of_order", "unknown");
     }
@@ -193,9 +193,9 @@ class VerifyIT extends VerifiedPipeline {
 
         VerifyRun run = verify("--aggregate-type", "dead/letter");
 
-        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(NOT_CLEAN);
+        run.result().expect(NOT_CLEAN);
         assertThat(run.ids("dead_lettered")).containsExactly(bad);
-        assertThat(run.process().everything() + run.json()).doesNotContain("not-to-be-shown");
+        assertThat(run.result().everything() + run.json()).doesNotContain("not-to-be-shown");
     }
 
     @Test
@@ -206,12 +206,12 @@ class VerifyIT extends VerifiedPipeline {
         VerifyRun whole = verify();
 
         assertThat(whole.ids("unknown")).contains(id.toString());
-        assertThat(whole.process().output()).contains("fail-over.md#after-a-failover");
+        assertThat(whole.result().output()).contains("fail-over.md#after-a-failover");
         VerifyRun nothing = verify("--aggregate-type", "cleaned");
-        assertThat(nothing.exitCode())
+        assertThat(nothing.result().exitCode())
                 .as("nothing was compared, which proves nothing")
                 .isEqualTo(UNDECIDED);
-        assertThat(nothing.process().output()).contains("No row was compared");
+        assertThat(nothing.result().output()).contains("No row was compared");
     }
 
     @Test
@@ -289,7 +289,7 @@ class VerifyIT extends VerifiedPipeline {
     void aReportThatTheStandardOutputDoesNotTakeIsAFailure() throws Exception {
         insertAndAwait(OutboxRow.of("unheard"));
 
-        Outboxctl run = Outboxctl.startScript(
+        CommandResult run = Outboxctl.startScript(
                         Path.of("sh"),
                         Map.of("PGPASSWORD", PASSWORD),
                         "-c",

@@ -107,7 +107,7 @@ class VerifyTakenOffPartitionsIT extends VerifiedPipeline {
     }
 
     private static void assertNotCompared(String partition, VerifyRun run) {
-        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
-        assertThat(run.process().output()).contains("Not compared: " + partition + ", which maintenance detached");
+        run.result().expect(UNDECIDED);
+        assertThat(run.result().output()).contains("Not compared: " + partition + ", which maintenance detached");
     }
 }

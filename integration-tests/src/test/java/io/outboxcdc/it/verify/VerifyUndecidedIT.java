@@ -47,9 +47,9 @@ class VerifyUndecidedIT extends VerifiedPipeline {
 
         VerifyRun run = verify("--aggregate-type", "spelt", "--aggregate-type", "missspelt");
 
-        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
+        run.result().expect(UNDECIDED);
         assertThat(run.count("rows")).isEqualTo(1);
-        assertThat(run.process().output()).contains("No selected row has aggregate type missspelt");
+        assertThat(run.result().output()).contains("No selected row has aggregate type missspelt");
     }
 
     /** Such an order cannot reveal swapped events. */
@@ -72,7 +72,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
 
         VerifyRun run = verify("--table", table, "--topics", "tie." + table, "--order-by", order);
 
-        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
+        run.result().expect(UNDECIDED);
         assertThat(run.count(count)).isEqualTo(1);
     }
 
@@ -113,12 +113,12 @@ class VerifyUndecidedIT extends VerifiedPipeline {
 
             VerifyRun run = verify("--aggregate-type", "behind", "--grace", "5s");
 
-            assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
+            run.result().expect(UNDECIDED);
             assertThat(run.ids("on_the_way")).containsExactly(waiting);
-            assertThat(run.process().output()).contains("transaction is open in [outbox.event.behind-");
+            assertThat(run.result().output()).contains("transaction is open in [outbox.event.behind-");
             other.abortTransaction();
         }
-        assertThat(verify("--aggregate-type", "behind").exitCode()).isEqualTo(CLEAN);
+        verify("--aggregate-type", "behind").result().expect(CLEAN);
     }
 
     /** The unreadable part could contain a duplicate. */
@@ -130,7 +130,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
 
             VerifyRun run = verify("--aggregate-type", "hidden", "--grace", "5s");
 
-            assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
+            run.result().expect(UNDECIDED);
             other.abortTransaction();
         }
         assertThat(verify("--aggregate-type", "hidden").ids("duplicated")).containsExactly(id);
@@ -162,11 +162,10 @@ class VerifyUndecidedIT extends VerifiedPipeline {
 
         VerifyRun run = verify("--aggregate-type", "waiting", "--grace", "1s");
 
-        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
+        run.result().expect(UNDECIDED);
         assertThat(run.ids("on_the_way")).containsExactly(waiting);
         pipeline.deployConnector();
-        assertThat(verify("--aggregate-type", "waiting", "--grace", "180s").exitCode())
-                .isEqualTo(CLEAN);
+        verify("--aggregate-type", "waiting", "--grace", "180s").result().expect(CLEAN);
     }
 
     /** Its rows may only be waiting for the connector. */
@@ -188,9 +187,9 @@ class VerifyUndecidedIT extends VerifiedPipeline {
         try (TestServer standby = TestServer.start(PostgresVersion.PG18, copy)) {
             VerifyRun run = VerifyRun.of(standby.address(), pipeline.stack().bootstrapServers(), folder);
 
-            assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
+            run.result().expect(UNDECIDED);
             assertThat(run.ids("on_the_way")).containsExactly(unread);
-            assertThat(run.process().output()).contains("does not exist on this standby");
+            assertThat(run.result().output()).contains("does not exist on this standby");
         }
     }
 
@@ -200,8 +199,8 @@ class VerifyUndecidedIT extends VerifiedPipeline {
 
         VerifyRun run = verify("--aggregate-type", "unplaced", "--order-by", "created_at");
 
-        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
-        assertThat(run.process().output()).contains("created_at gives no position");
+        run.result().expect(UNDECIDED);
+        assertThat(run.result().output()).contains("created_at gives no position");
     }
 
     /** They wait for the relay, even though a slot has passed them. */
@@ -215,9 +214,9 @@ class VerifyUndecidedIT extends VerifiedPipeline {
 
         VerifyRun run = verify("--table", table, "--aggregate-type", "handed", "--grace", "180s");
 
-        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
+        run.result().expect(UNDECIDED);
         assertThat(run.ids("on_the_way")).containsExactly(id);
-        assertThat(run.process().output()).contains("wait for the polling relay");
+        assertThat(run.result().output()).contains("wait for the polling relay");
     }
 
     /** With at-least-once delivery, retention can cut through a duplicated batch. */
@@ -237,7 +236,7 @@ class VerifyUndecidedIT extends VerifiedPipeline {
 
         VerifyRun run = verify("--table", "cut", "--topics", "old.cut", "--order-by", "seq", "--at-least-once");
 
-        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(UNDECIDED);
+        run.result().expect(UNDECIDED);
         assertThat(run.ids("not_retained")).containsExactly(ids.get(0));
     }
 

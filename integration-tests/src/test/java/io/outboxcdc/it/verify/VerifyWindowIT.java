@@ -31,7 +31,7 @@ class VerifyWindowIT extends VerifiedPipeline {
 
         VerifyRun run = verify("--aggregate-type", "aged", "--since", "1h", "--look-back", "1h");
 
-        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(NOT_CLEAN);
+        run.result().expect(NOT_CLEAN);
         assertThat(run.ids("lost")).containsExactly(rows.get(1));
     }
 
@@ -52,7 +52,7 @@ class VerifyWindowIT extends VerifiedPipeline {
             VerifyRun run = verify("--aggregate-type", "long", "--since", since.toString(), "--order-by", order);
 
             run.assertClean();
-            assertThat(run.process().output()).containsPattern("rows compared +1\\b");
+            assertThat(run.result().output()).containsPattern("rows compared +1\\b");
         }
     }
 
@@ -66,7 +66,7 @@ class VerifyWindowIT extends VerifiedPipeline {
         for (String side : List.of("--since", "--until")) {
             VerifyRun run = verify("--aggregate-type", "edge", side, edge);
 
-            assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(NOT_CLEAN);
+            run.result().expect(NOT_CLEAN);
             assertThat(run.ids("out_of_order")).containsExactly(rows.get(0));
             assertThat(run.count("rows")).isEqualTo(1);
         }
@@ -95,7 +95,7 @@ class VerifyWindowIT extends VerifiedPipeline {
                 .containsExactly(id);
         VerifyRun quick = verify("--aggregate-type", "echo", "--since", "1h", "--look-back", "1h");
         assertThat(quick.ids("duplicated")).isEmpty();
-        assertThat(quick.process().output()).contains("Because of --look-back, duplicates");
+        assertThat(quick.result().output()).contains("Because of --look-back, duplicates");
         assertThat(quick.json().path("read_since").isTextual()).isTrue();
     }
 
@@ -127,7 +127,7 @@ class VerifyWindowIT extends VerifiedPipeline {
 
         VerifyRun run = verify(window);
 
-        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(NOT_CLEAN);
+        run.result().expect(NOT_CLEAN);
         assertThat(run.ids("lost")).containsExactly(id);
 
         send(table, id);
@@ -145,7 +145,7 @@ class VerifyWindowIT extends VerifiedPipeline {
 
         VerifyRun run = verify(ships);
 
-        assertThat(run.exitCode()).as(run.process().everything()).isEqualTo(NOT_CLEAN);
+        run.result().expect(NOT_CLEAN);
         assertThat(run.ids("lost")).containsExactly(id);
         assertThat(run.count("rows")).isEqualTo(1);
 

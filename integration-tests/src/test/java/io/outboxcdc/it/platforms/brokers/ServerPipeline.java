@@ -1,7 +1,7 @@
 package io.outboxcdc.it.platforms.brokers;
 
-import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.LoggedProcess;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.ReleasedBuild;
 import io.outboxcdc.it.fixture.ReservedPorts;
 import io.outboxcdc.it.fixture.Shell;
@@ -145,7 +145,9 @@ final class ServerPipeline implements AutoCloseable {
     }
 
     String outboxctl(int exitCode, String arguments) {
-        return CommandResult.of(environment, arguments.strip().split("\\s+")).expect(exitCode);
+        return Outboxctl.run(environment, arguments.strip().split("\\s+"))
+                .expect(exitCode)
+                .text();
     }
 
     String monitorPage(String path) throws IOException {

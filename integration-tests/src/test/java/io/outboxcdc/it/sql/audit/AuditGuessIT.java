@@ -1,9 +1,8 @@
 package io.outboxcdc.it.sql.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.cli.Outboxctl;
 import io.outboxcdc.health.internal.verdict.Health;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
 import io.outboxcdc.it.sql.fixture.AuditedRecovery;
 import io.outboxcdc.it.sql.fixture.Recovery;
@@ -20,9 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -338,16 +334,12 @@ class AuditGuessIT extends AuditedDatabase {
         return new AuditedRecovery(Recovery.address(database), connector, kafka);
     }
 
-    private JsonNode audit(int exitCode, String command) throws IOException {
-        StringWriter json = new StringWriter();
-        StringWriter text = new StringWriter();
-        int actual = Outboxctl.run(
-                Map.of("JDBC_URL", database.url("outbox_monitor")),
-                new PrintWriter(json),
-                new PrintWriter(text),
-                ("audit " + command + " --output=json").split(" "));
-        assertThat(actual).as(text::toString).isEqualTo(exitCode);
-        return new ObjectMapper().readTree(json.toString());
+    private JsonNode audit(int exitCode, String command) {
+        return Outboxctl.run(
+                        Map.of("JDBC_URL", database.url("outbox_monitor")),
+                        ("audit " + command + " --output=json").split(" "))
+                .expect(exitCode)
+                .json();
     }
 
     private void expireAllRows() throws Exception {

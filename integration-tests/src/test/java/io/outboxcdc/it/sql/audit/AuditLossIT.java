@@ -4,8 +4,8 @@ import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.deadletter.DeadLetter;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.cli.Outboxctl;
 import io.outboxcdc.health.internal.verdict.Health;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.doctor.Diagnosis;
@@ -14,8 +14,6 @@ import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import java.io.PrintWriter;
-import java.io.Writer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -50,16 +48,8 @@ class AuditLossIT extends AuditedDatabase {
         assertThat(missing()).containsExactly(lost.get(1));
 
         assertThat(stage().detail()).contains("outboxctl audit accept --missing");
-        PrintWriter ignored = new PrintWriter(Writer.nullWriter());
-        assertThat(Outboxctl.run(
-                        Map.of("JDBC_URL", database.url("outbox_monitor")),
-                        ignored,
-                        ignored,
-                        "audit",
-                        "accept",
-                        "--missing",
-                        "--yes"))
-                .isZero();
+        Outboxctl.run(Map.of("JDBC_URL", database.url("outbox_monitor")), "audit", "accept", "--missing", "--yes")
+                .expect(0);
         assertThat(missing()).isEmpty();
         assertThat(stage().health()).isEqualTo(Health.HEALTHY);
         assertThat(database.one("SELECT outbox_slots_behind(NULL)")).isEqualTo("null");

@@ -2,7 +2,7 @@ package io.outboxcdc.it.sql.audit;
 
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
 import io.outboxcdc.it.sql.fixture.AuditedRecovery;
 import io.outboxcdc.service.PostgresUrl;
@@ -120,7 +120,7 @@ class AuditReusedIdIT extends AuditedDatabase {
 
     private void replay(int count) {
         String command = "replay --since=1d --rate=100000 --yes --name=r" + count;
-        CommandResult.of(Map.of("JDBC_URL", database.url("postgres")), command.split(" "))
+        Outboxctl.run(Map.of("JDBC_URL", database.url("postgres")), command.split(" "))
                 .expect(0);
     }
 

@@ -2,6 +2,7 @@ package io.outboxcdc.it.sql.checks;
 
 import io.outboxcdc.health.internal.read.PostgresReader;
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
@@ -65,7 +66,7 @@ class ConnectionInputIT extends EachPostgresVersion {
                         "PGUSER",
                         "postgres"))) {
             for (String command : List.of("maintain", "slot drop outbox --without-connector")) {
-                CommandResult result = CommandResult.of(environment, command.split(" "));
+                CommandResult result = Outboxctl.run(environment, command.split(" "));
 
                 assertThat(result.exitCode())
                         .as("%s with %s: %s", command, environment, result.text())
@@ -131,7 +132,7 @@ class ConnectionInputIT extends EachPostgresVersion {
                 if (command.equals("maintain")) {
                     new Upkeep(database).pastPartition(400);
                 }
-                CommandResult result = CommandResult.of(Map.of("JDBC_URL", url + "?user=postgres"), command.split(" "));
+                CommandResult result = Outboxctl.run(Map.of("JDBC_URL", url + "?user=postgres"), command.split(" "));
 
                 assertThat(result.exitCode())
                         .as("%s: %s", command, result.text())
@@ -163,7 +164,7 @@ class ConnectionInputIT extends EachPostgresVersion {
             Database relay = new Database(url, "postgres", "", TableName.OUTBOX);
 
             CommandResult replay =
-                    CommandResult.of(Map.of("JDBC_URL", url + "?user=postgres"), "replay", "--since=1h", "--dry-run");
+                    Outboxctl.run(Map.of("JDBC_URL", url + "?user=postgres"), "replay", "--since=1h", "--dry-run");
             assertThat(replay.text().contains("pool_mode=session"))
                     .as(replay.text())
                     .isEqualTo(mode.equals("transaction"));

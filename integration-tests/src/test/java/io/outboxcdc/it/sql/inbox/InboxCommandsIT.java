@@ -3,7 +3,7 @@ package io.outboxcdc.it.sql.inbox;
 import io.outboxcdc.client.inbox.Inbox;
 import io.outboxcdc.client.inbox.InboxReceiver;
 import io.outboxcdc.client.inbox.RetryPolicy;
-import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.monitor.SlotMonitor;
@@ -155,7 +155,8 @@ class InboxCommandsIT extends EachPostgresVersion {
     }
 
     private String inbox(int exitCode, String line) {
-        return CommandResult.of(Map.of("JDBC_URL", database.url("postgres")), ("inbox " + line).split(" (?![A-Z])"))
-                .expect(exitCode);
+        return Outboxctl.run(Map.of("JDBC_URL", database.url("postgres")), ("inbox " + line).split(" (?![A-Z])"))
+                .expect(exitCode)
+                .text();
     }
 }

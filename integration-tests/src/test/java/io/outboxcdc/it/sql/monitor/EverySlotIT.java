@@ -5,7 +5,7 @@ import io.outboxcdc.health.internal.read.DatabaseTarget;
 import io.outboxcdc.health.internal.sample.Sampler;
 import io.outboxcdc.health.internal.sample.Sources;
 import io.outboxcdc.health.internal.state.Thresholds;
-import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.monitor.config.ConfigurationReader;
@@ -130,8 +130,9 @@ class EverySlotIT extends WatchedDatabase {
             assertThat(database.one("SELECT owes_events FROM outbox_slot")).isEqualTo("f");
         }
         Map<String, String> environment = Map.of("JDBC_URL", database.url("outbox_monitor"));
-        assertThat(CommandResult.of(environment, "status", "--accept=PUBLICATION_ROW_FILTER")
-                        .expect(3))
+        assertThat(Outboxctl.run(environment, "status", "--accept=PUBLICATION_ROW_FILTER")
+                        .expect(3)
+                        .text())
                 .contains("INACTIVE")
                 .doesNotContain("PUBLICATION_BROKEN");
 

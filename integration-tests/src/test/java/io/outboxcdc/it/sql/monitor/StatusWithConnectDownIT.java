@@ -1,6 +1,7 @@
 package io.outboxcdc.it.sql.monitor;
 
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ class StatusWithConnectDownIT extends EachPostgresVersion {
                 "CREATE PUBLICATION shop_outbox FOR TABLE events",
                 "SELECT pg_create_logical_replication_slot('debezium', 'pgoutput')");
 
-        assertThat(status(selection).expect(4))
+        assertThat(status(selection).expect(4).text())
                 .containsPattern("Database +HEALTHY")
                 .containsPattern("Slot +UNKNOWN")
                 .containsPattern("Connector +UNKNOWN")
@@ -39,12 +40,12 @@ class StatusWithConnectDownIT extends EachPostgresVersion {
         database.apply();
         database.run("SELECT pg_drop_replication_slot('outbox')");
 
-        assertThat(status("--connector=outbox").expect(3)).containsPattern("Slot +FAILING +MISSING");
+        assertThat(status("--connector=outbox").expect(3).text()).containsPattern("Slot +FAILING +MISSING");
     }
 
     private CommandResult status(String selection) throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            return CommandResult.of(
+            return Outboxctl.run(
                     Map.of("JDBC_URL", database.url("postgres") + "&targetServerType=primary"),
                     "status",
                     "--timeout=1s",

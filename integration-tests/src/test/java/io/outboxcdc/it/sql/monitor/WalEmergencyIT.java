@@ -6,7 +6,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.read.InactiveSlots;
-import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
@@ -182,8 +182,9 @@ class WalEmergencyIT {
                     .until(() -> incident.primary
                             .one("SELECT flush_lag > '76 s' FROM pg_stat_replication")
                             .equals("t"));
-            assertThat(CommandResult.of(Map.of("JDBC_URL", incident.url("outbox_monitor")), "status", "--wait=1s")
-                            .expect(4))
+            assertThat(Outboxctl.run(Map.of("JDBC_URL", incident.url("outbox_monitor")), "status", "--wait=1s")
+                            .expect(4)
+                            .text())
                     .contains("UNKNOWN");
         }
     }
@@ -259,7 +260,8 @@ class WalEmergencyIT {
     }
 
     private static String status(WalIncident incident, int exitCode) {
-        return CommandResult.of(Map.of("JDBC_URL", incident.url("outbox_monitor")), "status")
-                .expect(exitCode);
+        return Outboxctl.run(Map.of("JDBC_URL", incident.url("outbox_monitor")), "status")
+                .expect(exitCode)
+                .text();
     }
 }

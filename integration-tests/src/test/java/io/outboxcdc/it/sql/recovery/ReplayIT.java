@@ -1,6 +1,6 @@
 package io.outboxcdc.it.sql.recovery;
 
-import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Events;
 import io.outboxcdc.it.sql.fixture.Recovery;
@@ -223,7 +223,8 @@ class ReplayIT extends EachPostgresVersion {
     }
 
     private String replay(int exitCode, String options) {
-        return CommandResult.of(Map.of("JDBC_URL", database.url("postgres")), ("replay " + options).split(" "))
-                .expect(exitCode);
+        return Outboxctl.run(Map.of("JDBC_URL", database.url("postgres")), ("replay " + options).split(" "))
+                .expect(exitCode)
+                .text();
     }
 }

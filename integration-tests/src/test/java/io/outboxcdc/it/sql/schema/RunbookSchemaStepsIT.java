@@ -1,6 +1,6 @@
 package io.outboxcdc.it.sql.schema;
 
-import io.outboxcdc.cli.Outboxctl;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Events;
 import io.outboxcdc.it.sql.fixture.ShardedDatabase;
@@ -11,11 +11,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.Map;
 
+import static io.outboxcdc.it.sql.schema.SchemaCommands.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -30,7 +29,7 @@ class RunbookSchemaStepsIT extends EachPostgresVersion {
         database.apply();
         database.run("SET outbox.allow_publication_drop = on", "DROP PUBLICATION outbox");
 
-        SchemaRun.of(database, "apply").exits(0);
+        schema(database, "apply").expect(0);
 
         assertThat(database.query("SELECT pubname || ' ' || tablename FROM pg_publication_tables"))
                 .containsExactly("outbox outbox");
@@ -41,7 +40,7 @@ class RunbookSchemaStepsIT extends EachPostgresVersion {
         database.apply();
         database.run(Events.INSERT, "SELECT pg_drop_replication_slot('outbox')", "DELETE FROM outbox_slot");
 
-        SchemaRun.of(database, "apply", "--set=replication=on").exits(0);
+        schema(database, "apply", "--set=replication=on").expect(0);
         database.run(Events.INSERT);
 
         assertThat(database.query(REGISTERED)).containsExactly("outbox");
@@ -52,7 +51,7 @@ class RunbookSchemaStepsIT extends EachPostgresVersion {
     void eventsWithoutATableAreEnabled() throws Exception {
         database.apply();
 
-        SchemaRun.of(database, "apply", "--set=table_free=on").exits(0);
+        schema(database, "apply", "--set=table_free=on").expect(0);
 
         assertThat(database.one("SELECT outbox_emit('order', '42', 'OrderPlaced', '{}', '{}')"))
                 .isNotEmpty();
@@ -63,11 +62,10 @@ class RunbookSchemaStepsIT extends EachPostgresVersion {
     void anotherNumberOfShardsIsPrepared(int from, int to, String slots, @TempDir Path folder) throws Exception {
         assumeThat(version.isAtLeast(15)).as("row filters").isTrue();
         database.install(SqlScripts.bundled().with("outbox.shards", Integer.toString(from)));
-        PrintWriter console = new PrintWriter(new StringWriter());
-        Outboxctl.run(Map.of(), console, console, "init", folder.toString(), "--name=outbox", "--shards=" + to);
+        Outboxctl.run(Map.of(), "init", folder.toString(), "--name=outbox", "--shards=" + to);
 
-        SchemaRun.of(database, "apply", folder.toString(), "--set=shards=" + to, "--set=reshard=on")
-                .exits(0);
+        schema(database, "apply", folder.toString(), "--set=shards=" + to, "--set=reshard=on")
+                .expect(0);
         ShardedDatabase sharded = new ShardedDatabase(database);
         sharded.migrate("reshard_1_switch");
 

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.sql.schema;
 
-import io.outboxcdc.cli.Outboxctl;
+import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Events;
 import io.outboxcdc.it.sql.fixture.ScriptFolder;
@@ -13,13 +14,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
+import static io.outboxcdc.it.sql.schema.SchemaCommands.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** First installations with {@code outboxctl schema}, and what it refuses. */
@@ -38,21 +38,21 @@ class SchemaCommandIT extends EachPostgresVersion {
         "no-such-folder,1"
     })
     void aDryRunOrABadArgumentChangesNothing(String argument, int exitCode) throws Exception {
-        SchemaRun.of(database, "apply", argument).exits(exitCode);
+        schema(database, "apply", argument).expect(exitCode);
 
         assertThat(database.query("SELECT rolname FROM pg_roles WHERE rolname ~ 'box'"))
                 .isEmpty();
-        assertThat(SchemaRun.of(database, "status").exits(3).at("/status")).isEqualTo("not-installed");
+        assertThat(schema(database, "status").expect(3).at("/status")).isEqualTo("not-installed");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"--set=polling=true", "--set=outbox.replication=off", "--only=inbox"})
     void anInstallationWithoutASlotDoesNotGetOneLater(String variant) throws Exception {
-        SchemaRun.of(database, "apply", variant).exits(0);
+        schema(database, "apply", variant).expect(0);
 
-        SchemaRun.of(database, "apply").exits(0);
+        schema(database, "apply").expect(0);
 
-        SchemaRun.of(database, "status").exits(0);
+        schema(database, "status").expect(0);
         assertThat(database.query(SLOTS)).isEmpty();
     }
 
@@ -60,9 +60,9 @@ class SchemaCommandIT extends EachPostgresVersion {
     void theFlagAdvisedForATakenSlotNameCompletesTheInstallation() throws Exception {
         database.run("SELECT pg_create_physical_replication_slot('outbox')");
         try {
-            assertThat(SchemaRun.of(database, "apply").exits(1).messages()).contains("--set slot_name=");
+            assertThat(schema(database, "apply").expect(1).errors()).contains("--set slot_name=");
 
-            SchemaRun.of(database, "apply", "--set", "slot_name=events").exits(0);
+            schema(database, "apply", "--set", "slot_name=events").expect(0);
 
             assertThat(database.query("SELECT slot_name FROM outbox_slot")).containsExactly("events");
         } finally {
@@ -75,10 +75,10 @@ class SchemaCommandIT extends EachPostgresVersion {
         database.run("CREATE TABLE outbox (id int)", "CREATE TABLE inbox (mail text)");
         database.install(SqlScripts.bundled().only("10_roles.sql", "15_event_rules.sql", "55_holds.sql"));
 
-        assertThat(SchemaRun.of(database, "apply").exits(0).at("/scripts"))
+        assertThat(schema(database, "apply").expect(0).at("/scripts"))
                 .contains("55_")
                 .doesNotContain("20_", "40_", "70_");
-        SchemaRun.of(database, "status").exits(0);
+        schema(database, "status").expect(0);
     }
 
     @ParameterizedTest
@@ -86,9 +86,9 @@ class SchemaCommandIT extends EachPostgresVersion {
     void anInterruptedInstallationIsCompleted(int applied) throws Exception {
         database.install(
                 SqlScripts.bundled().only(ScriptFolder.all().subList(0, applied).toArray(String[]::new)));
-        assertThat(SchemaRun.of(database, "status").exits(3).at("/status")).isEqualTo("incomplete");
+        assertThat(schema(database, "status").expect(3).at("/status")).isEqualTo("incomplete");
 
-        assertThat(SchemaRun.of(database, "apply").exits(0).at("/inbox/status")).isEqualTo("current");
+        assertThat(schema(database, "apply").expect(0).at("/inbox/status")).isEqualTo("current");
 
         database.run("SET ROLE outbox_writer", Events.INSERT, "RESET ROLE");
         assertThat(database.insertsInSlot()).isOne();
@@ -113,16 +113,16 @@ class SchemaCommandIT extends EachPostgresVersion {
                 "secret4");
 
         for (String expected : List.of("CREATE ROLE outbox_owner", "\\password outbox_cdc")) {
-            String messages = SchemaRun.of(environment, new StringWriter(), "apply", "--set-passwords", "--writer=app")
-                    .exits(1)
-                    .messages();
+            String messages = schema(environment, "apply", "--set-passwords", "--writer=app")
+                    .expect(1)
+                    .errors();
             assertThat(messages).contains(expected).doesNotContain("secret");
             database.run(messages.lines()
                     .filter(line -> line.matches("(CREATE|ALTER|GRANT) .*"))
                     .toArray(String[]::new));
         }
 
-        SchemaRun.of(database, "status").exits(0);
+        schema(database, "status").expect(0);
         database.runAs("outbox_maintenance", "CALL outbox_maintain()");
         database.replicate("outbox_recovery").close();
         assertThat(RecoveryReadinessIT.findings(database, "outbox_recovery", Map.of()))
@@ -136,9 +136,9 @@ class SchemaCommandIT extends EachPostgresVersion {
         database.apply();
         database.run(Events.INSERT, "SELECT pg_drop_replication_slot('outbox')");
 
-        assertThat(SchemaRun.of(database, "apply").exits(1).messages()).contains("outbox_slot");
+        assertThat(schema(database, "apply").expect(1).errors()).contains("outbox_slot");
         database.run("DELETE FROM outbox_slot");
-        SchemaRun.of(database, "apply").exits(0);
+        schema(database, "apply").expect(0);
 
         assertThat(database.query(SLOTS)).isEmpty();
     }
@@ -148,25 +148,16 @@ class SchemaCommandIT extends EachPostgresVersion {
         database.apply();
         database.run("UPDATE outbox_schema_version SET version = '10.0.0'");
 
-        SchemaRun.of(database, "apply").exits(1);
+        schema(database, "apply").expect(1);
 
-        assertThat(SchemaRun.of(database, "status").exits(3).at("/status")).isEqualTo("newer");
+        assertThat(schema(database, "status").expect(3).at("/status")).isEqualTo("newer");
     }
 
     @Test
     @Tag("smoke")
     void theFolderOfInitSuppliesNamesSettingsAndLogins(@TempDir Path folder) throws Exception {
-        StringWriter messages = new StringWriter();
-        PrintWriter console = new PrintWriter(messages);
-        Outboxctl.run(
-                Map.of(),
-                console,
-                console,
-                "init",
-                folder.toString(),
-                "--name=shop",
-                "--table=Büro Events",
-                "--format=bytes");
+        CommandResult init = Outboxctl.run(
+                Map.of(), "init", folder.toString(), "--name=shop", "--table=Büro Events", "--format=bytes");
         Path file = folder.resolve("schema.properties");
         Files.writeString(
                 file, "\uFEFF" + (Files.readString(file) + "max_record_bytes = 5000 \n").replace("\n", "\r\n"));
@@ -181,18 +172,17 @@ class SchemaCommandIT extends EachPostgresVersion {
                 "OUTBOX_SHOP_MAINTENANCE_PASSWORD",
                 "secret3");
 
-        SchemaRun run = SchemaRun.of(
-                        environment, messages, "apply", folder.toString(), "--set-passwords", "--writer=My App")
-                .exits(0);
+        CommandResult run = schema(environment, "apply", folder.toString(), "--set-passwords", "--writer=My App")
+                .expect(0);
 
         assertThat(run.at("/settings")).contains("bytea", "5000", "shop_outbox");
-        assertThat(run.toString()).doesNotContain("secret");
+        assertThat(init.text() + run.text()).doesNotContain("secret");
         assertThat(database.query("SELECT rolname FROM pg_authid WHERE rolpassword IS NOT NULL"))
                 .hasSize(3);
         assertThat(database.one("SELECT pg_has_role('My App', 'shop_outbox_writer', 'USAGE')"))
                 .isEqualTo("t");
         database.runAs("shop_outbox_maintenance", "CALL \"Büro Events_maintain\"()");
-        SchemaRun.of(Map.of("JDBC_URL", database.url("shop_outbox_monitor")), messages, "status")
-                .exits(0);
+        schema(Map.of("JDBC_URL", database.url("shop_outbox_monitor")), "status")
+                .expect(0);
     }
 }

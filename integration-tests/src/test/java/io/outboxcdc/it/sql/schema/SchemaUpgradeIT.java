@@ -1,6 +1,8 @@
 package io.outboxcdc.it.sql.schema;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.sql.fixture.ConstantWriters;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.sql.PipelineNames;
@@ -12,7 +14,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
-import java.io.StringWriter;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
@@ -21,7 +22,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 
+import static io.outboxcdc.it.sql.schema.SchemaCommands.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -82,20 +85,20 @@ public class SchemaUpgradeIT extends EachPostgresVersion {
         }
         database.install(scripts);
         List<String> effects = database.query(EFFECTS);
-        SchemaRun before = SchemaRun.of(database, "status").exits(3);
+        CommandResult before = schema(database, "status").expect(3);
         assertThat(before.at("/outbox/version")).isEqualTo(release);
         assertThat(before.at("/inbox/status")).isEqualTo("outdated");
 
         for (int run = 0; run < 2; run++) {
             if (means.equals("command")) {
-                SchemaRun.of(database, "apply").exits(0);
+                schema(database, "apply").expect(0);
             } else {
                 database.apply();
             }
         }
 
         assertThat(database.query(EFFECTS)).isEqualTo(effects);
-        SchemaRun after = SchemaRun.of(database, "status").exits(0);
+        CommandResult after = schema(database, "status").expect(0);
         for (Map.Entry<String, String> setting : SETTINGS.entrySet()) {
             String key = "/settings/" + setting.getKey();
             assertThat(after.at(key)).isEqualTo(before.at(key)).isEqualTo(setting.getValue());
@@ -115,42 +118,41 @@ public class SchemaUpgradeIT extends EachPostgresVersion {
                 .with("outbox.partition_by", "day"));
         List<String> effects = database.query(EFFECTS);
 
-        SchemaRun upgrade = SchemaRun.of(database, "apply").exits(0);
+        CommandResult upgrade = schema(database, "apply").expect(0);
 
         assertThat(upgrade.at("/settings/outbox.topic_prefix")).isEqualTo("my-shop.event.");
         assertThat(upgrade.at("/inbox/table")).isEqualTo("public.seen");
         assertThat(database.query(EFFECTS)).containsAll(effects).isSubsetOf(effects);
-        SchemaRun.of(database, "apply", "--name=my-shop", "--table=typo").exits(1);
-        SchemaRun.of(database, "apply", "--name=second").exits(0);
-        assertThat(SchemaRun.of(database, "apply").exits(1).messages()).contains("my-shop", "second");
-        SchemaRun.of(database, "status", "--name=my-shop").exits(0);
+        schema(database, "apply", "--name=my-shop", "--table=typo").expect(1);
+        schema(database, "apply", "--name=second").expect(0);
+        assertThat(schema(database, "apply").expect(1).errors()).contains("my-shop", "second");
+        schema(database, "status", "--name=my-shop").expect(0);
     }
 
     @Test
     void aBlockedUpgradeLetsWritersContinueAndCanBeResumed() throws Exception {
         database.install(released("0.1.0"));
-        StringWriter progress = new StringWriter();
+        AtomicReference<String> progress = new AtomicReference<>("");
         try (Connection blocker = database.connect();
                 ConstantWriters writers = ConstantWriters.start(database, 2, "10s")) {
             blocker.setAutoCommit(false);
             Sql.execute(blocker, "SELECT FROM outbox_slot");
 
-            SchemaRun.of(database, "apply", "--wait=0s").exits(1);
-            assertThat(SchemaRun.of(database, "status").exits(3).at("/outbox/pending"))
+            schema(database, "apply", "--wait=0s").expect(1);
+            assertThat(schema(database, "status").expect(3).at("/outbox/pending"))
                     .contains("20_outbox.sql");
-            CompletableFuture<SchemaRun> rerun = CompletableFuture.supplyAsync(
-                    () -> SchemaRun.of(Map.of("JDBC_URL", database.url("postgres")), progress, "apply"));
-            await().atMost(Duration.ofMinutes(2))
-                    .until(() -> progress.toString().contains("retrying"));
+            CompletableFuture<CommandResult> rerun = CompletableFuture.supplyAsync(() -> Outboxctl.run(
+                    Map.of("JDBC_URL", database.url("postgres")), progress::set, "schema", "apply", "--output=json"));
+            await().atMost(Duration.ofMinutes(2)).until(() -> progress.get().contains("retrying"));
             writers.awaitProgress();
-            assertThat(SchemaRun.of(database, "apply", "--wait=0s").exits(1).messages())
+            assertThat(schema(database, "apply", "--wait=0s").expect(1).errors())
                     .doesNotContain("10_roles.sql");
             blocker.commit();
 
-            rerun.join().exits(0);
+            rerun.join().expect(0);
             assertThat(writers.failures()).isEmpty();
         }
-        SchemaRun.of(database, "status").exits(0);
+        schema(database, "status").expect(0);
         assertThat(database.query("SELECT id FROM outbox")).hasSize(database.insertsInSlot());
     }
 
@@ -161,8 +163,7 @@ public class SchemaUpgradeIT extends EachPostgresVersion {
 
         database.install(released(release));
 
-        assertThat(SchemaRun.of(database, "status").exits(3).at("/outbox/status"))
-                .isEqualTo("outdated");
+        assertThat(schema(database, "status").expect(3).at("/outbox/status")).isEqualTo("outdated");
     }
 
     public static SqlScripts released(String release) throws IOException {

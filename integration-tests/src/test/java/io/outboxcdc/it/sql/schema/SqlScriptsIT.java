@@ -19,6 +19,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 
+import static io.outboxcdc.it.sql.schema.SchemaCommands.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -150,7 +151,7 @@ class SqlScriptsIT extends EachPostgresVersion {
             }
         }
 
-        SchemaRun.of(database, "status").exits(0);
+        schema(database, "status").expect(0);
         database.run(Events.INSERT);
         assertThat(database.insertsInSlot()).isEqualTo(1);
     }
@@ -172,7 +173,7 @@ class SqlScriptsIT extends EachPostgresVersion {
         assertThat(database.payloadType()).isEqualTo("bytea");
         assertThat(database.query("SELECT settings ->> 'payload_type' FROM outbox_schema_version"))
                 .contains("bytea");
-        SchemaRun.of(database, "status").exits(0);
+        schema(database, "status").expect(0);
         database.run(Events.INSERT);
         assertThat(database.insertsInSlot()).isEqualTo(1);
     }

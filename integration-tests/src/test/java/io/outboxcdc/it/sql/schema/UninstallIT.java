@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 
+import static io.outboxcdc.it.sql.schema.SchemaCommands.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -66,7 +67,7 @@ class UninstallIT extends EachPostgresVersion {
         assertThat(database.query("SELECT id FROM outbox")).hasSize(1);
         assertThat(database.one("SELECT has_table_privilege('outbox_writer', 'outbox', 'INSERT')"))
                 .isEqualTo("f");
-        SchemaRun.of(database, "apply").exits(0);
+        schema(database, "apply").expect(0);
         database.run(Events.INSERT);
         assertThat(database.insertsInSlot()).isOne();
     }
