@@ -4,6 +4,7 @@ import io.outboxcdc.stack.LocalStack;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -72,6 +73,22 @@ final class BenchCluster {
                 .toList());
         consumer.endOffsets(consumer.assignment(), Trial.STALL).forEach(consumer::seek);
         return consumer;
+    }
+
+    /** The sum of the epochs of a partition's producers. With transaction version 2, each transaction adds one. */
+    long producerEpochs(TopicPartition partition) {
+        try (Admin admin = admin()) {
+            return admin
+                    .describeProducers(List.of(partition))
+                    .partitionResult(partition)
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .join()
+                    .activeProducers()
+                    .stream()
+                    .mapToLong(ProducerState::producerEpoch)
+                    .sum();
+        }
     }
 
     /** The CPU time that all brokers have used. */

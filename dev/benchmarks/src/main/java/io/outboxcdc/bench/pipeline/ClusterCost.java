@@ -17,12 +17,14 @@ final class ClusterCost implements AutoCloseable {
     private final KafkaConsumer<byte[], byte[]> eventTopics;
     private final KafkaConsumer<byte[], byte[]> offsetsTopic;
     private final Duration cpuAtStart;
+    private final long epochsAtStart;
     private final long startNanos;
 
     ClusterCost(BenchCluster cluster, Shape shape) {
         this.cluster = cluster;
         eventTopics = cluster.follow(shape.topicNames(), shape.partitionsPerTopic());
         offsetsTopic = cluster.follow(List.of(OFFSETS.topic()), 1);
+        epochsAtStart = cluster.producerEpochs(OFFSETS);
         cpuAtStart = cluster.cpu();
         startNanos = System.nanoTime();
     }
@@ -31,15 +33,9 @@ final class ClusterCost implements AutoCloseable {
     Map<Figure, Double> after(int events) {
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         Duration cpu = cluster.cpu().minus(cpuAtStart);
-        long entries = unread(offsetsTopic);
-        long end = offsetsTopic.position(OFFSETS) + entries;
-        long offsetRecords = 0;
-        while (offsetsTopic.position(OFFSETS) < end) {
-            offsetRecords += offsetsTopic.poll(Duration.ofMillis(100)).records(OFFSETS).stream()
-                    .filter(record -> record.offset() < end)
-                    .count();
-        }
-        long transactions = entries - offsetRecords;
+        // The offset records cannot be counted, because Kafka compacts them during a trial.
+        long transactions = cluster.producerEpochs(OFFSETS) - epochsAtStart;
+        long offsetRecords = unread(offsetsTopic) - transactions;
         return Map.of(
                 Figure.TRANSACTIONS_PER_SECOND, transactions / seconds,
                 Figure.MARKERS_PER_SECOND, (unread(eventTopics) - events + transactions) / seconds,
