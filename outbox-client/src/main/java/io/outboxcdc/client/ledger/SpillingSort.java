@@ -27,6 +27,11 @@ final class SpillingSort<T> implements AutoCloseable {
     private static final int MAX_BUFFER_BYTES = 64 << 10;
     private static final int MIN_BUFFER_BYTES = 4 << 10;
 
+    /** Short runs are sorted within the CPU's cache. Each run is longer by a step, so that their number stays small. */
+    private static final int RUN_STEP = 256;
+
+    private static final int FIRST_RUN = 4096;
+
     private record Run(long begin, long end) {}
 
     private final Codec<T> codec;
@@ -40,7 +45,7 @@ final class SpillingSort<T> implements AutoCloseable {
     /**
      * Creates an empty sort.
      *
-     * @param inMemory the number of items in one run
+     * @param inMemory the greatest number of items in one run
      */
     SpillingSort(Codec<T> codec, Comparator<T> order, Path folder, int inMemory) {
         this.codec = codec;
@@ -61,7 +66,7 @@ final class SpillingSort<T> implements AutoCloseable {
 
     void add(T item) {
         current.add(item);
-        if (current.size() == inMemory) {
+        if (current.size() == Math.min(inMemory, FIRST_RUN + (long) RUN_STEP * runs.size())) {
             spill();
         }
     }

@@ -12,6 +12,8 @@ import java.util.Optional;
 public final class ResumedTask {
     private static final Duration TASK_START = Duration.ofSeconds(70);
     private static final long POLL_MILLIS = 250;
+    /** Reading an offset makes the worker open Kafka clients, which slows down its task. */
+    private static final int POLLS_PER_OFFSET = 12;
 
     private final RecoveryPlanner planner;
     private final SlotConnector connector;
@@ -55,7 +57,7 @@ public final class ResumedTask {
                 : Optional.empty();
     }
 
-    /** Shows the task's progress through its list, for as long as it makes any.  */
+    /** Shows the task's progress through its list, for as long as it makes any. */
     public void awaitList() throws SQLException, InterruptedException {
         Duration patience = planner.target().scope().grace();
         long published = -1;
@@ -77,7 +79,9 @@ public final class ResumedTask {
                 return;
             }
             planner.progress().count("events published", position.delivered(), position.events());
-            Thread.sleep(POLL_MILLIS);
+            for (int poll = 0; poll < POLLS_PER_OFFSET && hasUnfinishedList(); poll++) {
+                Thread.sleep(POLL_MILLIS);
+            }
         }
     }
 

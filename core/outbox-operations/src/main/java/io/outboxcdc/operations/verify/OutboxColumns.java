@@ -74,9 +74,10 @@ record OutboxColumns(MappedTable mapped, boolean commitTimes, boolean validatesI
 
     /** Reads id, aggregate type, key, time in microseconds, the two numbers of the order, whether the row is selected, and its label. */
     private String query(OrderSource order, RowSelection selection, Optional<String> time, String label) {
-        // The latest timestamps overflow a bigint of microseconds.
+        // The latest timestamps overflow a bigint of microseconds. Unlike extract, date_part avoids the slow numeric
+        // type.
         String micros = time.map(
-                        "CASE WHEN isfinite(%1$s) THEN (extract(epoch FROM least(%1$s, '9999-12-31')) * 1000000)::bigint END"
+                        "CASE WHEN isfinite(%1$s) THEN (date_part('epoch', least(%1$s, '9999-12-31')) * 1000000)::bigint END"
                                 ::formatted)
                 .orElse("NULL::bigint");
         if (mapped.hasRelayColumns()) {
@@ -115,7 +116,7 @@ record OutboxColumns(MappedTable mapped, boolean commitTimes, boolean validatesI
         if (order instanceof OrderSource.CommitTime) {
             // A delete or row lock may have overwritten the command number.
             return "CASE WHEN xmax::text = '0' THEN"
-                    + " (extract(epoch FROM pg_xact_commit_timestamp(xmin)) * 1000000)::bigint END, cmin::text::bigint";
+                    + " (date_part('epoch', pg_xact_commit_timestamp(xmin)) * 1000000)::bigint END, cmin::text::bigint";
         }
         if (order instanceof OrderSource.Column counter) {
             return counter(TableId.quote(column(counter.column()).name()) + "::text");

@@ -88,7 +88,7 @@ record RemovedRecords(
 
     /** Removes the skipped rows from the queue, and passes their numbers to {@code skipped}. */
     RemovedCounts skip(SelectionScope scope, ObjLongConsumer<SkipReason> skipped) throws SQLException {
-        if (audit.isEmpty() && cleanup.isEmpty()) {
+        if (cleanup.isEmpty() && !auditKnowsAnyRow(scope.connection())) {
             return RemovedCounts.NONE;
         }
         Connection connection = scope.connection();
@@ -111,6 +111,15 @@ record RemovedRecords(
         return new RemovedCounts(
                 sum(counts, SkipReason.PASSED, SkipReason.VERIFIED, SkipReason.ACCEPTED),
                 sum(counts, SkipReason.UNCERTAIN));
+    }
+
+    /** One scan, which spares a large outage the evaluation of the whole rule. */
+    private boolean auditKnowsAnyRow(Connection connection) throws SQLException {
+        return !audit.isEmpty()
+                && Sql.isTrue(
+                        connection,
+                        "EXISTS (SELECT FROM queued AS absent_row WHERE (" + String.join(") OR (", audit.values())
+                                + "))");
     }
 
     private Map<Fact, String> facts(String published) {
