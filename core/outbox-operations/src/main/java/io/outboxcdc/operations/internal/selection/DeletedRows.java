@@ -9,10 +9,13 @@ import java.sql.SQLException;
 
 /** Counts the events that a recovery knows to be missing, and whose rows are gone. A verification cannot see them. */
 record DeletedRows(SelectionScope scope) {
-    private static final String COUNT = """
-            SELECT count(id) FROM (%s) AS wanted
-            WHERE NOT EXISTS (SELECT FROM (%s) AS present WHERE id = wanted.id)
-              AND NOT EXISTS (SELECT FROM pg_temp.evidence WHERE id = wanted.id)""";
+    /** The planner can take an anti-join's result for one row, and then rescans a table for each id. EXCEPT has no such plan. */
+    private static final String CREATE = """
+            DROP TABLE IF EXISTS pg_temp.wanted_id;
+            CREATE TEMPORARY TABLE wanted_id AS (%s) EXCEPT SELECT id FROM pg_temp.evidence;
+            ANALYZE pg_temp.wanted_id""";
+
+    private static final String WANTED = "TABLE pg_temp.wanted_id";
 
     /** Those of an unfinished list, whose keys and offset the next recovery replaces. */
     long ofList(PriorEvidence prior) throws SQLException {
@@ -29,9 +32,10 @@ record DeletedRows(SelectionScope scope) {
 
     private long among(String ids) throws SQLException {
         Connection connection = scope.connection();
+        Sql.execute(connection, CREATE.formatted(ids));
         // A new queue also knows the partitions that were detached since the comparison.
         String present =
-                ReplayQueue.ofSession(connection, scope.tables(), "present_row").idsAmong(ids);
-        return Sql.number(connection, COUNT.formatted(ids, present));
+                ReplayQueue.ofSession(connection, scope.tables(), "present_row").idsAmong(WANTED);
+        return Sql.number(connection, "SELECT count(id) FROM (" + WANTED + " EXCEPT (" + present + ")) AS deleted");
     }
 }

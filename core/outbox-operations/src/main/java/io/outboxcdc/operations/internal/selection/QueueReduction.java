@@ -57,7 +57,7 @@ final class QueueReduction {
     private static final String DUPLICATES = """
             SELECT count(*) FROM queued WHERE EXISTS (SELECT FROM pg_temp.delivery WHERE id = queued.id AND replays >= queued.replays)""";
     private static final String UNPROVEN =
-            " FROM queued WHERE id IN (TABLE pg_temp.unproven_id) AND NOT EXISTS (SELECT FROM pg_temp.evidence WHERE id = queued.id)";
+            " FROM queued WHERE id IN (TABLE pg_temp.unproven_id EXCEPT SELECT id FROM pg_temp.evidence)";
     private static final String REUSED = "SELECT id FROM pg_temp.reused_id WHERE id IN (SELECT id FROM queued)";
 
     private final SelectionScope scope;
