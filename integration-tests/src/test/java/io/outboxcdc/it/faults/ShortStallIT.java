@@ -104,7 +104,7 @@ class ShortStallIT extends PipelineTrials {
         await().atMost(Duration.ofMinutes(1)).ignoreException(IOException.class).untilAsserted(() -> {
             String state = TestMonitors.states(TestMonitors.json(monitor.url(), "api/status"))
                     .get("outbox");
-            assertThat("HEALTHY".equalsIgnoreCase(state)).as(state).isEqualTo(healthy);
+            assertThat("OK".equals(state)).as(state).isEqualTo(healthy);
         });
     }
 
