@@ -25,7 +25,7 @@ final class KafkaChecks {
             out.warn(
                     "DELIVERY_GUARD_UNAVAILABLE",
                     "the task could not install its delivery guard, so it does not detect stalled topics or topic limits",
-                    "Use Apache Kafka Connect 3.7 to 4.3. The worker's log has the cause.");
+                    "Use Apache Kafka Connect 3.7 to 4.4. The worker's log has the cause.");
         }
         facts.kafka().ifPresent(kafka -> {
             transactions(pipeline, kafka, guarded, out.on("brokers"));

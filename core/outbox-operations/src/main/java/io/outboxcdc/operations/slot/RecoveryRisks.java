@@ -86,7 +86,7 @@ record RecoveryRisks(Connection connection, Pipeline pipeline) {
         if (!pipeline.settings().keyword(RecoveryOption.ROWS_KEPT, "").equals("true")) {
             deletions(slot, tables)
                     .forEach(deletion -> losses.add(deletion + " (if no row is deleted before delivery, set "
-                            + RecoveryOption.ROWS_KEPT + "=true on the connector)"));
+                            + RecoveryOption.ROWS_KEPT + "=true on the connector for later recoveries)"));
         }
         return losses;
     }

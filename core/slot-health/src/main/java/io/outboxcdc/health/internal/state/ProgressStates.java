@@ -157,7 +157,7 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
                         .isPresent())
                 .filter(any -> !sample.isKafkaDown() && !sample.isStalledFor(RECOVERY_STALLED_AFTER))
                 .map(progress ->
-                        new StateFinding(SlotState.CATCHING_UP, progress.describe(), "Wait; new events follow these."));
+                        new StateFinding(SlotState.CATCHING_UP, progress.describe(), "Wait; new events follow these. The count moves when the worker stores its offset."));
     }
 
     StateFinding healthy() {

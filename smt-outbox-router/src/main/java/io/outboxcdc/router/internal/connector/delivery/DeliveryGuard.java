@@ -130,7 +130,7 @@ public final class DeliveryGuard {
                 throw new DeliveryException(
                         TaskCode.DELIVERY_GUARD_UNAVAILABLE,
                         "Cannot access the task's producer in this runtime (" + e
-                                + "). Use Apache Kafka Connect 3.7 to 4.3. To run without stall detection instead, set the Kafka feature"
+                                + "). Use Apache Kafka Connect 3.7 to 4.4. To run without stall detection instead, set the Kafka feature"
                                 + " transaction.version=1 and the connector option " + GuardOption.NAME + "=false.");
             }
             LOG.warn(
