@@ -121,7 +121,7 @@ final class AffectedRows {
 
     /** Queues the rows with the ids of a query, or all rows if ids cannot identify them. */
     void select(ReplayQueue queue, String ids) throws SQLException {
-        boolean scan = areMany(ids);
+        boolean scan = !all && areMany(ids);
         queue.select(order -> own.apply(order) + " AND " + among(order.table(), ids, scan));
         queue.analyze();
     }
