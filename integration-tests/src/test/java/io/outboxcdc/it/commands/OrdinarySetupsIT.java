@@ -193,7 +193,7 @@ class OrdinarySetupsIT extends OperatedPipeline {
                     .until(() -> pipeline.stack()
                             .connect()
                             .offsets("outbox")
-                            .filter(offsets -> offsets.contains("lsn_proc"))
+                            .filter(offsets -> offsets.contains("lsn_commit"))
                             .isPresent());
             UUID id = UUID.randomUUID();
             Sql.execute(
