@@ -156,8 +156,10 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
                         .filter(ConnectorFacts::saysRunning)
                         .isPresent())
                 .filter(any -> !sample.isKafkaDown() && !sample.isStalledFor(RECOVERY_STALLED_AFTER))
-                .map(progress ->
-                        new StateFinding(SlotState.CATCHING_UP, progress.describe(), "Wait; new events follow these. The count moves when the worker stores its offset."));
+                .map(progress -> new StateFinding(
+                        SlotState.CATCHING_UP,
+                        progress.describe(),
+                        "Wait; new events follow these. The count moves when the worker stores its offset."));
     }
 
     StateFinding healthy() {
