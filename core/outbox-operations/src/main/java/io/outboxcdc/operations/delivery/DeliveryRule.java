@@ -39,6 +39,7 @@ public final class DeliveryRule {
             // The audit finds an excluded row missing unless the operator has accepted the row filter.
             when(MISSING, Fact.FOUND_MISSING),
             when(WITHHELD, Fact.EXCLUDED),
+            when(UNVERIFIED, Fact.ID_UNPROVEN),
             // None of the following explanations applies to a known loss.
             when(MISSING, Fact.LOST_BY_KAFKA),
             when(UNVERIFIED, Fact.FOUND_UNVERIFIED),

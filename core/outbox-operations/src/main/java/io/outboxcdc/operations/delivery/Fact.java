@@ -21,7 +21,8 @@ public enum Fact {
     REROUTED("the connector's transforms or filters have changed"),
     REWRITTEN("an old row was updated or reinserted, and its first delivery cannot be traced"),
     NO_TOPIC("its topic does not exist"),
-    LETTERS_LOST("Kafka has lost dead letters that the audit had read");
+    LETTERS_LOST("Kafka has lost dead letters that the audit had read"),
+    ID_UNPROVEN("the only record with its id precedes a failover, and may be an earlier row's");
 
     private final String text;
 

@@ -118,6 +118,11 @@ public final class RecordMatcher {
                 withoutRow);
     }
 
+    /** Without their times, any record of a promoted server can be unproven, however new it is. */
+    public boolean knowsPromotionTimes() {
+        return !breaks.promotions().isEmpty();
+    }
+
     private Owner owner(ConsumerRecord<byte[], byte[]> record, ResultSet row, Duration margin) throws SQLException {
         Instant captured = Instant.ofEpochMilli(record.timestamp());
         Optional<Instant> created = time(row, "created");

@@ -20,6 +20,7 @@ import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.ReplayCount;
 import io.outboxcdc.operations.topic.EventId;
 import io.outboxcdc.operations.topic.HeaderText;
+import io.outboxcdc.operations.topic.IdFilter;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +74,7 @@ final class Comparison implements AutoCloseable {
     private final Set<String> filters = new TreeSet<>();
 
     private final ReusedIds reused = new ReusedIds();
+    private final IdFilter unprovenIds = new IdFilter(1 << 23);
     private @Nullable Withheld withheld;
     private @Nullable RecordMatcher matcher;
     private long oldestMicros = Long.MAX_VALUE;
@@ -146,18 +148,33 @@ final class Comparison implements AutoCloseable {
                         .filter(record -> id.equalsIgnoreCase(HeaderText.id(record)))
                         .toList())
                 .orElse(batch);
-        RecordMatcher.Match match =
-                Objects.requireNonNull(matcher, "readWithheld comes first").match(wanted);
+        RecordMatcher.Match match = matcher().match(wanted);
         match.reused().forEach(reused::add);
         unproven += match.unproven().size();
         sink.unproven(match.unproven().size());
-        withheld()
-                .read(
-                        match.records().stream()
-                                .filter(options.topics()::isDeadLetter)
-                                .toList(),
-                        ids::key);
-        for (ConsumerRecord<?, ?> record : match.records()) {
+        addMatched(match.records(), laterFrom, uuids);
+    }
+
+    /**
+     * Like {@link #addRecords}, but an unproven record from before a promotion leaves its row unverified, unless another record
+     * accounts for it.
+     */
+    void addProvenRecords(List<ConsumerRecord<byte[], byte[]>> batch, boolean uuids) throws SQLException {
+        RecordMatcher.Match match = matcher().match(batch);
+        Set<ConsumerRecord<byte[], byte[]>> doubtful = matcher().knowsPromotionTimes() ? match.unproven() : Set.of();
+        doubtful.forEach(record -> unprovenIds.add(HeaderText.id(record)));
+        addMatched(
+                match.records().stream()
+                        .filter(record -> !doubtful.contains(record))
+                        .toList(),
+                Long.MAX_VALUE,
+                uuids);
+    }
+
+    private void addMatched(List<ConsumerRecord<byte[], byte[]>> records, long laterFrom, boolean uuids)
+            throws SQLException {
+        withheld().read(records.stream().filter(options.topics()::isDeadLetter).toList(), ids::key);
+        for (ConsumerRecord<?, ?> record : records) {
             addRecord(record, record.offset() >= laterFrom, uuids);
         }
     }
@@ -165,7 +182,8 @@ final class Comparison implements AutoCloseable {
     /** Passes the findings to {@code receiver}. See {@link Evaluation} for {@code untraceable}. */
     Result evaluate(Settlement settlement, Set<String> untraceable, FindingSink receiver) {
         Absences absences = new Absences(logs);
-        Tally tally = new Evaluation(labels, ids, withheld(), absences, settlement, untraceable, receiver).run(ledger);
+        Tally tally = new Evaluation(labels, ids, withheld(), absences, settlement, untraceable, unprovenIds, receiver)
+                .run(ledger);
         return new Result(tally, absences, filters, filtered, discarded, withoutId, replays, reused, unproven);
     }
 
@@ -229,6 +247,10 @@ final class Comparison implements AutoCloseable {
     /** Whether a topic is the destination of none of the rows. Without a row, any topic may be. */
     boolean isCopy(String topic) {
         return !labels.rows().isEmpty() && routes().stream().noneMatch(route -> route.accepts(topic));
+    }
+
+    private RecordMatcher matcher() {
+        return Objects.requireNonNull(matcher, "readWithheld comes first");
     }
 
     private Withheld withheld() {

@@ -8,6 +8,7 @@ import io.outboxcdc.client.ledger.RowLabels;
 import io.outboxcdc.client.ledger.Settlement;
 import io.outboxcdc.client.ledger.Tally;
 import io.outboxcdc.operations.delivery.Fact;
+import io.outboxcdc.operations.topic.IdFilter;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,11 +31,12 @@ final class Evaluation implements RowLabels {
     private final Absences absences;
     private final Settlement settlement;
     private final Set<String> untraceable;
+    private final IdFilter unproven;
     private final FindingSink sink;
     private final List<Labelled> batch = new ArrayList<>();
     private final Map<Kind, Long> found = new EnumMap<>(Kind.class);
 
-    /** The dead letters of the {@code untraceable} ids may be those of earlier rows. */
+    /** The dead letters of the {@code untraceable} ids, and the records of the {@code unproven} ids, may be those of earlier rows. */
     Evaluation(
             Labels labels,
             EventIds ids,
@@ -42,6 +44,7 @@ final class Evaluation implements RowLabels {
             Absences absences,
             Settlement settlement,
             Set<String> untraceable,
+            IdFilter unproven,
             FindingSink sink) {
         this.labels = labels;
         this.ids = ids;
@@ -49,6 +52,7 @@ final class Evaluation implements RowLabels {
         this.absences = absences;
         this.settlement = settlement;
         this.untraceable = untraceable;
+        this.unproven = unproven;
         this.sink = sink;
     }
 
@@ -108,6 +112,9 @@ final class Evaluation implements RowLabels {
         facts.addAll(withheld.facts(id, created));
         if (untraceable.contains(id) && !redriven) {
             facts.add(Fact.REWRITTEN);
+        }
+        if (unproven.mayContain(id)) {
+            facts.add(Fact.ID_UNPROVEN);
         }
         Absences.Absence absence = absences.explain(id, row.route(), facts, created, withheld::hadLetter);
         sink.absent(absence);

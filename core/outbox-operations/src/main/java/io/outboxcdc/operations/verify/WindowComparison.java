@@ -128,7 +128,7 @@ public final class WindowComparison implements AutoCloseable {
                         List<ConsumerRecord<byte[], byte[]>> records = observer.accept(range, batch).stream()
                                 .filter(record -> wanted.mayContain(HeaderText.id(record)))
                                 .toList();
-                        comparison.addRecords(records, Long.MAX_VALUE, uuids);
+                        comparison.addProvenRecords(records, uuids);
                     }
                 });
         return ranges;

@@ -40,6 +40,7 @@ class DeliveryRuleTest {
             EXCLUDED FOUND_MISSING,              MISSING
             REMOVED,                             UNVERIFIED
             REROUTED,                            UNVERIFIED
+            ID_UNPROVEN LOST_BY_KAFKA,           UNVERIFIED
             REWRITTEN,                           UNVERIFIED
             """)
     void theFactsDecide(String facts, Outcome outcome) {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
@@ -58,6 +59,48 @@ class AuditFailoverIT extends EachPostgresVersion {
                     .isEqualTo(skipped);
             assertThat(promoted.one("SELECT max(verified) FROM outbox_audit_mark"))
                     .isEqualTo("2");
+        }
+    }
+
+    /** The table has no time, and its payloads cannot be compared. The new primary skips event 1, and delivers 2 and 3. */
+    @Test
+    @Tag("ci")
+    void anAbandonedRecordWithTheSameIdAndKeyVerifiesNoRow(@TempDir Path folder) throws Exception {
+        assumeThat(Integer.parseInt(database.one("SHOW server_version_num"))).isGreaterThan(150_000);
+        String createSlot = "SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')";
+        Path copy = folder.resolve("standby");
+        try (TestServer primary = TestServer.start(version, folder.resolve("primary"));
+                Connection connection = primary.connect()) {
+            primary.run(
+                    "CREATE TABLE outbox (id bigserial PRIMARY KEY, aggregate_type text, aggregate_id text, payload bytea)",
+                    "CREATE PUBLICATION outbox FOR TABLE outbox",
+                    createSlot);
+            SqlScripts.bundled()
+                    .only("10_roles.sql", "15_event_rules.sql", "57_audit.sql")
+                    .applyTo(connection);
+            audit(primary);
+            BaseBackup.take(primary, copy);
+        }
+        List.of("1", "2").forEach(id -> kafka.publish(AuditedDatabase.ORDERS, id, "a", "old", Instant.now()));
+        BaseBackup.makeStandby(copy, "");
+
+        try (TestServer promoted = TestServer.start(version, copy)) {
+            promoted.run(
+                    "SELECT pg_promote()",
+                    // A promotion's time is known only to the second.
+                    "SELECT pg_sleep(1)",
+                    createSlot,
+                    "INSERT INTO outbox (aggregate_type, aggregate_id, payload) SELECT 'order', 'a', 'new' FROM generate_series(1, 3)");
+            List.of("2", "3").forEach(id -> kafka.publish(AuditedDatabase.ORDERS, id, "a", "new", Instant.now()));
+            audit(promoted);
+
+            assertThat(promoted.one("SELECT string_agg(event_id || ' ' || state, ', ') FROM outbox_audit_event"))
+                    .isEqualTo("1 unverified");
+
+            kafka.publish(AuditedDatabase.ORDERS, "1", "a", "new", Instant.now());
+            audit(promoted);
+
+            assertThat(promoted.one("SELECT count(*) FROM outbox_audit_event")).isEqualTo("0");
         }
     }
 
