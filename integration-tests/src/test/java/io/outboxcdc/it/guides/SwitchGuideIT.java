@@ -84,7 +84,14 @@ class SwitchGuideIT {
             follow("Switch");
             assertThat(deploy(stack, 0, "--dry-run"))
                     .contains("[SWITCH_NULL_PAYLOAD]")
-                    .doesNotContain("[SWITCH_NULL_KEY]");
+                    .doesNotContain("[SWITCH_NULL_KEY]", "[SWITCH_EXPANSION]");
+
+            database.execute("ALTER TABLE events ALTER aggregateid DROP NOT NULL");
+            settings.put("transforms.outbox.table.expand.json.payload", "true");
+            assertThat(deploy(stack, 0, "--dry-run")).contains("[SWITCH_NULL_KEY]", "[SWITCH_EXPANSION]");
+            database.execute("ALTER TABLE events ALTER aggregateid SET NOT NULL");
+            settings.remove("transforms.outbox.table.expand.json.payload");
+
             settings.put("transforms.outbox.on.null.payload", "publish");
             assertThat(deploy(stack, 0)).contains("shop delivers").doesNotContain("[SWITCH_");
 
