@@ -68,8 +68,7 @@ class UnattendedOutageIT {
                 assertThat(database.number("SELECT count(*) FROM outbox_slot_log WHERE action = 'recreate'"))
                         .isOne();
             } finally {
-                service.signal("KILL");
-                service.awaitExit(SOON);
+                service.kill();
                 System.out.println(service.everything());
             }
         }

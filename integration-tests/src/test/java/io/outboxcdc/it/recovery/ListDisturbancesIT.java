@@ -56,7 +56,7 @@ class ListDisturbancesIT extends OperatedPipeline {
             try {
                 service.awaitLine(" INCOMPLETE .*200 of 500.*300 rows", SOON);
             } finally {
-                kill(service);
+                service.kill();
             }
         }
     }
@@ -128,7 +128,7 @@ class ListDisturbancesIT extends OperatedPipeline {
                 first.awaitLine("Waiting for open transactions", SOON);
                 first.signal("STOP");
             } finally {
-                kill(first);
+                first.kill();
             }
 
             Outboxctl second = watch(outage);
@@ -138,7 +138,7 @@ class ListDisturbancesIT extends OperatedPipeline {
                 stop("kept", "kept");
                 second.awaitLine(" WAITING .*operator", SOON);
             } finally {
-                kill(second);
+                second.kill();
             }
         }
     }
@@ -151,10 +151,5 @@ class ListDisturbancesIT extends OperatedPipeline {
                 "--watch",
                 "--interval=500ms",
                 "--connector=" + outage.pipeline.name);
-    }
-
-    private static void kill(Outboxctl service) throws Exception {
-        service.signal("KILL");
-        service.awaitExit(SOON);
     }
 }

@@ -113,8 +113,7 @@ class RecoveryEvidenceIT {
                 try {
                     watch.awaitLine(" WAITING .*ID_REUSED.*101-300", TestStacks.SOON);
                 } finally {
-                    watch.signal("KILL");
-                    watch.awaitExit(TestStacks.SOON);
+                    watch.kill();
                 }
 
                 assertThat(run(address, 3, "find 150")).contains("ID_REUSED");

@@ -182,8 +182,7 @@ class StalledReaderIT {
         try {
             watch.awaitLine(" RECOVERED ", SOON.multipliedBy(2));
         } finally {
-            watch.signal("KILL");
-            watch.awaitExit(SOON);
+            watch.kill();
         }
     }
 

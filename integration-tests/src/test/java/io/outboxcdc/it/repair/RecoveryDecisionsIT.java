@@ -221,8 +221,7 @@ class RecoveryDecisionsIT extends OperatedPipeline {
         try {
             service.awaitLine("RECOVERED", SOON);
         } finally {
-            service.signal("KILL");
-            service.awaitExit(SOON);
+            service.kill();
         }
     }
 }

@@ -152,13 +152,10 @@ public final class SlotRecovery {
         } catch (SQLException e) {
             throw SlotChange.incomplete(slot, e, () -> Optional.of(connector.read()));
         }
-        // A slot that is kept at its position delivers its own deleted rows.
-        if (planned.plan().action() == Action.RECREATE || result.advancedTo().isPresent()) {
-            deleted += planned.replay()
-                    .orElseThrow()
-                    .missing(planned.plan().options().start())
-                    .countDeleted();
-        }
+        deleted += planned.replay()
+                .orElseThrow()
+                .missing(planned.plan().options().start())
+                .countDeleted();
         progress.accept(result.summary());
         changeOffsets(planned, "Deleting the connector's offsets.", this::deleteOffsets);
         database.register(publication);

@@ -86,7 +86,10 @@ public final class MissingEvents {
         }
     }
 
-    /** Counts the missing events whose rows were deleted since the comparison. Call it in auto-commit mode. */
+    /**
+     * Counts the missing events whose rows were deleted since the comparison, except those that the slot delivers. Call it in
+     * auto-commit mode.
+     */
     public long countDeleted() throws SQLException {
         DeletedRows deleted = new DeletedRows(scope);
         if (incident.isEmpty() || deleted.of(incident.get().affected().rows()) == 0) {
