@@ -1,6 +1,8 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.it.fixture.OutboxTable;
+import io.outboxcdc.it.fixture.Outboxctl;
+import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.it.sql.fixture.BaseBackup;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
@@ -13,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -77,7 +80,16 @@ class QuietSlotIT extends PipelineTrials {
                     primary.run("SELECT pg_log_standby_snapshot()");
                     return creation.isDone();
                 });
-                deploy("standby", standby, Map.of());
+                Path file =
+                        Files.writeString(folder.resolve("standby.json"), configuration("standby", standby, Map.of()));
+                // The command cannot write to a standby to see its slot move.
+                Outboxctl.run(
+                                TestStacks.environment(
+                                        stack.stack(), standby.address().jdbcUrl()),
+                                "deploy",
+                                file.toString(),
+                                "--connector=standby")
+                        .expect(0);
                 assertFollowsAcrossARestart("standby", primary, standby);
                 stop("standby", standby);
             }
@@ -140,6 +152,11 @@ class QuietSlotIT extends PipelineTrials {
     }
 
     private void deploy(String name, TestServer server, Map<String, String> others) {
+        stack.stack().connect().put(name, configuration(name, server, others));
+        stack.stack().connect().resume(name);
+    }
+
+    private String configuration(String name, TestServer server, Map<String, String> others) {
         Map<String, String> settings = new HashMap<>(Map.of(
                 "topic.prefix", name,
                 "database.hostname", "localhost",
@@ -148,8 +165,7 @@ class QuietSlotIT extends PipelineTrials {
                 "database.user", "postgres",
                 "slot.failover", "false"));
         settings.putAll(others);
-        stack.stack().connect().put(name, profile.configuration(settings));
-        stack.stack().connect().resume(name);
+        return profile.configuration(settings);
     }
 
     private void stop(String name, TestServer server) {

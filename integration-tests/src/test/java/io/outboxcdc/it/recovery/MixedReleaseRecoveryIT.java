@@ -1,5 +1,6 @@
 package io.outboxcdc.it.recovery;
 
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.ReleasedBuild;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
@@ -14,11 +15,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A recovery in which the worker, the schema or an earlier command is that of 0.5.0, which knows no lists. */
+/** A recovery in which the worker, the schema or an earlier command is from an older release. Lists are unknown to 0.5.0. */
 @Tag("full")
 @RequiresProgram({"git", "tar", "mvn"})
 class MixedReleaseRecoveryIT {
@@ -41,6 +43,25 @@ class MixedReleaseRecoveryIT {
             assertThat(outage.recover()).isEqualTo("reinsert");
             outage.loseSlots();
             assertThat(outage.recover()).isEqualTo("reinsert");
+            outage.events.assertAllArriveOnce();
+        }
+    }
+
+    @Test
+    void aWorkerThatCannotCountDeletedRowsGetsNoListOfDeletableOnes(@TempDir Path plugins) throws Exception {
+        ReleasedBuild.installPlugin(ReleasedBuild.V0_6_0.home(), plugins);
+        Map<String, String> settings = new HashMap<>(ConnectorVariant.HEARTBEAT_QUERY);
+        settings.put("recovery.rows.kept", "true");
+        try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(
+                        TestHome.options().withWorkerSettings(Map.of("plugin.path", plugins.toString())));
+                Outage outage = new Outage(pipeline.stack(), "uncounted", Layout.OWN_TABLE, settings)) {
+            assertThat(outage.pipeline
+                            .run("slot recover")
+                            .expect(0)
+                            .json()
+                            .path("method")
+                            .asText())
+                    .isEqualTo("reinsert");
             outage.events.assertAllArriveOnce();
         }
     }
