@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -38,8 +39,12 @@ public record Program(Process process, Path log) implements AutoCloseable {
     }
 
     public void assertSucceeds() throws IOException, InterruptedException {
-        assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
-                .as("%s", output())
+        assertSucceedsWithin(PATIENCE);
+    }
+
+    public void assertSucceedsWithin(Duration timeout) throws IOException, InterruptedException {
+        assertThat(process.waitFor(timeout.toSeconds(), TimeUnit.SECONDS))
+                .as("Still running after %s s:%n%s", timeout.toSeconds(), output())
                 .isTrue();
         assertThat(process.exitValue()).as("%s", output()).isZero();
     }
@@ -55,10 +60,13 @@ public record Program(Process process, Path log) implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
+        // A shell does not pass the signal on to its children.
+        List<ProcessHandle> children = process.descendants().toList();
         process.destroy();
         if (!process.waitFor(1, TimeUnit.MINUTES)) {
             process.destroyForcibly().waitFor();
         }
+        children.forEach(ProcessHandle::destroy);
     }
 
     static String classPath() {

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -25,6 +26,9 @@ class ReleasedExamplesIT {
 
     private static final Path HOME = Path.of("../..").toAbsolutePath().normalize();
     private static final String VERSION = System.getProperty("outbox.version");
+
+    /** Catches a hung build. Beside other tests, building every module can take over five minutes. */
+    private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(15);
 
     @TempDir
     static Path repository;
@@ -112,7 +116,7 @@ class ReleasedExamplesIT {
                 "MAVEN", System.getProperty("maven.home"),
                 "REPOSITORY", repository.toString());
         try (Program shell = Program.start(folder, variables, "bash", "-euo", "pipefail", "-c", maven + script)) {
-            shell.assertSucceeds();
+            shell.assertSucceedsWithin(BUILD_TIMEOUT);
             return shell.output();
         }
     }
