@@ -187,9 +187,14 @@ public record Observation(
         return standstill().compareTo(shownByKafka ? limit : limit.plus(cadence.confirmationInterval())) >= 0;
     }
 
-    /** Whether decoding is what delays events. An open transaction can have spill files while the walsender is idle or blocked by its client. */
+    /**
+     * Whether decoding is what delays events. An open transaction can have spill files while the walsender is idle or blocked by its client.
+     * For a client that fails in a loop, the server decodes the same WAL at each attempt, so waiting does not help.
+     */
     public boolean waitsForDecoding() {
-        return beingDecoded && walsender().filter(SlotFacts.Walsender::isBusy).isPresent();
+        return beingDecoded
+                && !isReconnecting()
+                && walsender().filter(SlotFacts.Walsender::isBusy).isPresent();
     }
 
     /** Whether the offset request succeeded, even if it returned no offset. */
