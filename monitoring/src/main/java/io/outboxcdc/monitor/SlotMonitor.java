@@ -101,7 +101,12 @@ public final class SlotMonitor implements AutoCloseable {
         this.stateFile = new StateFile(configuration.stateFile());
         this.site = new Inspection(
                 configuration,
-                new Pages(() -> view, clock, clock.instant(), LONGEST_SAMPLE.plus(configuration.sampleInterval())));
+                new Pages(
+                        () -> view,
+                        clock,
+                        clock.instant(),
+                        LONGEST_SAMPLE.plus(configuration.sampleInterval()),
+                        configuration.httpToken().isPresent()));
         this.server = ReadOnlyServer.start(configuration.httpAddress(), configuration.httpPort(), site);
         String runbook = alerts.runbook().orElse(server.url() + Manual.RUNBOOK);
         List<Receiver> receivers = new ArrayList<>(more);

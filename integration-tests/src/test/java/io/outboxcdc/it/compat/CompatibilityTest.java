@@ -62,7 +62,8 @@ class CompatibilityTest {
             })
     void theMonitorServes(String route) throws IOException {
         assertServes(
-                new io.outboxcdc.monitor.serve.Pages(() -> View.NONE, Instant::now, Instant.now(), Duration.ofHours(1)),
+                new io.outboxcdc.monitor.serve.Pages(
+                        () -> View.NONE, Instant::now, Instant.now(), Duration.ofHours(1), false),
                 route);
     }
 

@@ -199,6 +199,10 @@ class SlotMonitorPageIT {
             page.onPageError(complaints::add);
             page.navigate(watched.monitor().url().toString());
             assertThat(page.locator("article .wal canvas")).isVisible();
+            page.getByLabel("Event id").fill("1");
+            page.getByLabel("Event id").press("Enter");
+            assertThat(page.locator("#event")).containsText("http.token");
+            awaitRefresh(page);
 
             assertThat(requests)
                     .filteredOn(url -> !url.startsWith("data:"))

@@ -109,7 +109,13 @@ public final class Inspection implements ReadOnlyServer.Site, AutoCloseable {
     private Answer withoutIds(Request request) throws IOException {
         View view = pages.view().get();
         return new EventIdFilter(view.snapshot())
-                .applyTo(new Pages(() -> view, pages.clock(), pages.started(), pages.longestSilence()).at(request));
+                .applyTo(new Pages(
+                                () -> view,
+                                pages.clock(),
+                                pages.started(),
+                                pages.longestSilence(),
+                                pages.tokenConfigured())
+                        .at(request));
     }
 
     private Answer read(Callable<Object> query) {

@@ -20,8 +20,10 @@ import java.util.function.Supplier;
  * @param view the last sample
  * @param started when the monitor started
  * @param longestSilence the time without a sample after which {@code /health/live} fails
+ * @param tokenConfigured whether {@code http.token} is set; without it, the page requests no lists
  */
-public record Pages(Supplier<View> view, InstantSource clock, Instant started, Duration longestSilence)
+public record Pages(
+        Supplier<View> view, InstantSource clock, Instant started, Duration longestSilence, boolean tokenConfigured)
         implements ReadOnlyServer.Site {
 
     private static final String DETAIL = "/api/detail";
@@ -46,7 +48,9 @@ public record Pages(Supplier<View> view, InstantSource clock, Instant started, D
             case "/health/ready" -> Answer.health("ready", now.readiness().problems());
             default -> {
                 Optional<ChartRange> range = ChartRange.of(path, DETAIL);
-                yield range.isPresent() ? Answer.ok(JSON, StatusJson.detail(now, range.get(), pipeline)) : page(path);
+                yield range.isPresent()
+                        ? Answer.ok(JSON, StatusJson.detail(now, range.get(), pipeline, tokenConfigured))
+                        : page(path);
             }
         };
     }

@@ -113,11 +113,12 @@ final class StatusJson {
      * @param pipeline the key of the one pipeline to chart. Without it, all are charted and ended alerts are omitted, because
      *     scripts search this text for the names of firing ones
      */
-    static String detail(View view, ChartRange range, Optional<String> pipeline) {
+    static String detail(View view, ChartRange range, Optional<String> pipeline, boolean tokenConfigured) {
         ObjectNode detail = JSON.createObjectNode();
         detail.put("time", view.snapshot().time().toEpochMilli());
         Overview overview = new Overview(view);
         health(detail, view);
+        detail.put("token_configured", tokenConfigured);
         detail.set("notices", JSON.valueToTree(view.snapshot().notices()));
         new PipelineRows(view).addTo(detail.putArray("overview"));
         detail.set("wal", JSON.valueToTree(SlotSummary.all(view.snapshot())));

@@ -33,6 +33,7 @@ const LISTS = {
       ...finding.command === next?.command ? [] : [commandBox(finding.command)]],
   },
 };
+let inspectable = false;
 let inspected = { pipeline: undefined, lists: {} };
 
 function line(...parts) {
@@ -60,6 +61,7 @@ function authorization() {
 
 /** Resolves to the result, or to `{ error }`. */
 async function inspect(route, parameters) {
+  if (!inspectable) return { error: "To list and find events here, set http.token in the monitor's configuration." };
   try {
     const response = await fetch("api/pipeline/" + route + "?" + new URLSearchParams({ pipeline: inspected.pipeline, ...parameters }),
       { headers: authorization() });
@@ -97,7 +99,8 @@ function turnList(name, step) {
   readList(name);
 }
 
-function showLists(row) {
+function showLists(row, tokenConfigured) {
+  inspectable = tokenConfigured;
   if (inspected.pipeline !== row.pipeline) {
     inspected = { pipeline: row.pipeline, lists: {} };
     for (const name of Object.keys(LISTS)) byId(name).hidden = true;

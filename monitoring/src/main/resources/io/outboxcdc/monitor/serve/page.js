@@ -231,7 +231,7 @@ function showPipeline(detail, alerts) {
   byId("find-section").hidden = plain;
   byId("connectors-section").hidden = plain && !slots[0].connector;
   showStages(detail);
-  showLists(selected);
+  showLists(selected, detail.token_configured);
   document.querySelectorAll("article").forEach(card => selected.parts.includes(card.dataset.key) || removeCard(card));
   slots.forEach(slot => showSlot(slot, slot.state !== "OK" && explained(slot)));
   showList("connectors", detail.connectors.flatMap(connector => slots

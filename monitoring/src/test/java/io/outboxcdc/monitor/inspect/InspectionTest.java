@@ -116,7 +116,12 @@ class InspectionTest {
                     .doesNotContain("private");
             assertThat(with.at(new Request(path, Map.of(), null, TOKEN)).body())
                     .contains("private-3", "private-4")
-                    .isEqualTo(without.at(path, null).body());
+                    .isEqualTo(without.at(path, null)
+                            .body()
+                            .replace("\"token_configured\":false", "\"token_configured\":true"));
+            if (path.startsWith("/api/detail")) {
+                assertThat(without.at(path, null).body()).contains("\"token_configured\":false");
+            }
         }
     }
 
@@ -141,6 +146,6 @@ class InspectionTest {
                 "jdbc:postgresql://127.0.0.1/shop");
         return new Inspection(
                 ConfigurationReader.read(ConfigurationFile.of("test", file, Map.of()), AlertRule.names()),
-                new Pages(() -> view, Instant::now, Instant.EPOCH, Duration.ofMinutes(5)));
+                new Pages(() -> view, Instant::now, Instant.EPOCH, Duration.ofMinutes(5), !token.isEmpty()));
     }
 }

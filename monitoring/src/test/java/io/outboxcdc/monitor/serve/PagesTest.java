@@ -41,7 +41,7 @@ class PagesTest {
     void aMonitorThatTakesNoSampleIsNotAlive() throws IOException {
         Instant start = Instant.EPOCH.plusSeconds(1000);
         AtomicReference<Instant> now = new AtomicReference<>(start);
-        Pages pages = new Pages(() -> View.NONE, now::get, start, Duration.ofMinutes(5));
+        Pages pages = new Pages(() -> View.NONE, now::get, start, Duration.ofMinutes(5), false);
 
         assertThat(pages.at("/health/live", null).status()).isEqualTo(200);
 
@@ -117,12 +117,12 @@ class PagesTest {
         SlotStatus slot = new SlotStatus(new StateFinding(SlotState.OK, "", ""), NOW, sample, Measures.NONE);
         Snapshot snapshot = new Snapshot(NOW, Duration.ZERO, List.of(database), List.of(slot), List.of());
         View view = View.NONE.after(snapshot, List.of(), List.of(), HealthReport.NONE, Histories.NONE);
-        return new Pages(() -> view, Instant::now, NOW, Duration.ofMinutes(5))
+        return new Pages(() -> view, Instant::now, NOW, Duration.ofMinutes(5), false)
                 .at(path, null)
                 .body();
     }
 
     private static Pages pages() {
-        return new Pages(() -> View.NONE, Instant::now, Instant.EPOCH, Duration.ofMinutes(5));
+        return new Pages(() -> View.NONE, Instant::now, Instant.EPOCH, Duration.ofMinutes(5), false);
     }
 }
