@@ -12,6 +12,7 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.ReportedState;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
@@ -58,7 +59,7 @@ public record ConnectorControl(
     }
 
     public Summary summary(String name) {
-        return summary(name, connect.connectors().path(name));
+        return summary(name, read(name));
     }
 
     /** Waits until the connector and its tasks are paused. A failed task stays failed. */
@@ -83,7 +84,11 @@ public record ConnectorControl(
 
     /** Stops and resumes the connector, because after Connect's own restart request the old task's state passes for the new one's. */
     public void restart(String name) {
-        String state = summary(name).state();
+        JsonNode connector = read(name);
+        if (reportedState(connector).mayHideStop()) {
+            throw new OperationException("Connector " + name + " is unchanged: " + ReportedState.NO_WORKER);
+        }
+        String state = summary(name, connector).state();
         if (state.equals("PAUSED") || state.equals("STOPPED")) {
             throw new OperationException(CommandHints.ofConnector(name)
                     .complete("Connector " + name + " is " + state + ". Find out why, then run outboxctl resume."));
@@ -123,6 +128,14 @@ public record ConnectorControl(
         if (!done) {
             throw new OperationException("Connector " + name + " has not " + state + " yet. Check the worker's log.");
         }
+    }
+
+    private JsonNode read(String name) {
+        return ReportedState.readSettled(() -> connect.connectors().path(name), ConnectorControl::reportedState);
+    }
+
+    private static ReportedState reportedState(JsonNode connector) {
+        return ReportedState.of(connector.path("status"));
     }
 
     private Summary summary(String name, JsonNode connector) {

@@ -12,6 +12,7 @@ import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.ReportedState;
 import io.outboxcdc.operations.audit.RoutingChange;
 import io.outboxcdc.operations.schema.SchemaCheck;
 import io.outboxcdc.operations.slot.SlotConnector;
@@ -83,7 +84,8 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
             problems.addAll(ofSettings(request));
             return new Plan(false, Optional.empty(), request.applyAccepted(problems), List.of());
         }
-        Map<String, ConnectorFacts> all = SlotConnector.all(connectReader);
+        Map<String, ConnectorFacts> all =
+                ReportedState.readSettled(() -> SlotConnector.all(connectReader), this::ownState);
         Optional<ConnectorFacts> existing = Optional.ofNullable(all.get(name()));
         Set<String> deployed = existing.map(found -> found.config().keySet()).orElse(Set.of());
         problems.addAll(WorkerReview.problems(request.settings(), check, deployed));
@@ -265,6 +267,11 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
                 .flatMap(address -> Pipeline.of(request.settings())
                         .slot()
                         .map(slot -> TaskWait.ofSlot(address, slot, ReplicationSlot::activePid)));
+    }
+
+    private ReportedState ownState(Map<String, ConnectorFacts> all) {
+        ConnectorFacts own = all.get(name());
+        return own == null ? ReportedState.ABSENT : ReportedState.of(own);
     }
 
     private Optional<ConnectorFacts> existing() {

@@ -43,7 +43,9 @@ public record RecoveryFacts(
         /** Stopped or paused by an operator. */
         STOPPED,
         /** Stopped by an unattended recovery that did not finish. */
-        INTERRUPTED
+        INTERRUPTED,
+        /** Without a worker, and possibly stopped or paused. */
+        UNASSIGNED
     }
 
     /** Interprets a reading in which the offset was read before the server. */

@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.operations.ReportedState;
 import io.outboxcdc.operations.delivery.ReusedIds;
 import io.outboxcdc.operations.internal.selection.SkipReason;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
@@ -40,7 +41,7 @@ public record RecoveryPlan(
 
     static RecoveryPlan of(RecoveryFacts facts, RecoveryOptions options) {
         Action action = action(facts);
-        Optional<String> blocker = options.unattended() ? needsOperator(facts, action) : wrongServer(facts);
+        Optional<String> blocker = blocker(facts, action, options);
         List<String> losses = new ArrayList<>();
         if (facts.slot() == SlotStatus.UNDECODABLE) {
             losses.add("the server cannot decode the slot, so it is dropped with the events that only it holds");
@@ -156,8 +157,15 @@ public record RecoveryPlan(
         return switch (facts.connector()) {
             case RUNNING -> facts.slot() == SlotStatus.ACTIVE ? Action.NONE : Action.RESTART;
             case FAILED -> Action.RESTART;
-            case STOPPED, INTERRUPTED -> Action.RESUME;
+            case STOPPED, INTERRUPTED, UNASSIGNED -> Action.RESUME;
         };
+    }
+
+    private static Optional<String> blocker(RecoveryFacts facts, Action action, RecoveryOptions options) {
+        if (facts.connector() == ConnectorStatus.UNASSIGNED) {
+            return Optional.of(ReportedState.NO_WORKER);
+        }
+        return options.unattended() ? needsOperator(facts, action) : wrongServer(facts);
     }
 
     private static Optional<String> wrongServer(RecoveryFacts facts) {

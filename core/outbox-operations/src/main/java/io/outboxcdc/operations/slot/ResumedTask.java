@@ -34,9 +34,9 @@ public final class ResumedTask {
         while (System.nanoTime() < deadline) {
             SlotConnector.Status status = connector.status();
             // A resume is asynchronous, so the first readings may still show our own stop.
-            if (status.state() != ConnectorStatus.STOPPED) {
+            if (!status.mayBeStopped()) {
                 resumed = true;
-            } else if (resumed) {
+            } else if (resumed && status.state() == ConnectorStatus.STOPPED) {
                 return false;
             }
             requireNotFailed(status);

@@ -12,6 +12,7 @@ import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.PostgresOnly;
+import io.outboxcdc.operations.ReportedState;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.sql.internal.task.ListPosition;
 
@@ -33,7 +34,11 @@ public record SlotConnector(String name, URI url, ConnectClient client, Supplier
      *
      * @param failure the causes of a failure, or empty text
      */
-    record Status(ConnectorStatus state, boolean taskRuns, String failure) {}
+    record Status(ConnectorStatus state, boolean taskRuns, String failure) {
+        boolean mayBeStopped() {
+            return state == ConnectorStatus.STOPPED || state == ConnectorStatus.UNASSIGNED;
+        }
+    }
 
     public Pipeline pipeline() {
         return PostgresOnly.require(Pipeline.of(client.config(name).orElseThrow(this::missing)));
@@ -41,7 +46,11 @@ public record SlotConnector(String name, URI url, ConnectClient client, Supplier
 
     /** Reads the connector's state, which unlike its offset is cheap to read. */
     Status status() {
-        JsonNode status = client.status(name).orElseThrow(this::missing);
+        JsonNode status =
+                ReportedState.readSettled(() -> client.status(name).orElseThrow(this::missing), ReportedState::of);
+        if (ReportedState.of(status).mayHideStop()) {
+            return new Status(ConnectorStatus.UNASSIGNED, false, "");
+        }
         if (Set.of("STOPPED", "PAUSED").contains(status.at("/connector/state").asText())) {
             return new Status(ConnectorStatus.STOPPED, false, "");
         }
@@ -120,12 +129,13 @@ public record SlotConnector(String name, URI url, ConnectClient client, Supplier
 
     /** The connector's current state and offset. */
     public SlotContext.Connector read() {
-        ConnectorFacts found = all(newReader.get()).get(name);
-        if (found == null) {
-            throw missing();
-        }
+        ConnectorFacts found = ReportedState.readSettled(this::facts, ReportedState::of);
         PostgresOnly.require(Pipeline.of(found.config()));
         return SlotContext.Connector.of(found);
+    }
+
+    private ConnectorFacts facts() {
+        return Optional.ofNullable(all(newReader.get()).get(name)).orElseThrow(this::missing);
     }
 
     /** The cluster's connectors. Fails if Connect cannot be read. */

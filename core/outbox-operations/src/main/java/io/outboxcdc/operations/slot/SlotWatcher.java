@@ -5,6 +5,7 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.operations.ProgressLog;
+import io.outboxcdc.operations.ReportedState;
 import io.outboxcdc.operations.replay.WalEstimate;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.sql.internal.Backoff;
@@ -81,7 +82,7 @@ public final class SlotWatcher {
                     found.slot().filter(slot -> !slot.lost()).isPresent(),
                     database.hasReader(),
                     found.server().replayPending());
-            if (status.state() != ConnectorStatus.STOPPED) {
+            if (!status.mayBeStopped()) {
                 stoppedOn = Optional.empty();
             }
             reinsertion = reinsertion.filter(attempt -> !attempt.isDeliveredBy(found));
@@ -91,6 +92,10 @@ public final class SlotWatcher {
                 report(
                         State.WAITING,
                         "This role could not recover the slot. Use a member of the outbox's owner role with REPLICATION.");
+            } else if (status.state() == ConnectorStatus.UNASSIGNED) {
+                // Plan without a backoff once the connector has a worker again.
+                planned = Optional.empty();
+                report(State.WAITING, "Not recovering: " + ReportedState.NO_WORKER);
             } else if (status.taskRuns()
                     && symptoms.active()
                     && !symptoms.replayPending()
@@ -121,7 +126,7 @@ public final class SlotWatcher {
 
     private void recover(RecoveryPlanner planner, SlotDatabase database) throws SQLException, InterruptedException {
         String server = Sql.text(planner.connection(), "SELECT pg_postmaster_start_time()");
-        if (planner.target().connector().status().state() != ConnectorStatus.STOPPED) {
+        if (!planner.target().connector().status().mayBeStopped()) {
             // Clear the record of our own stop, because the next stop may be an operator's.
             database.clearUnattendedStop();
         }
@@ -144,7 +149,7 @@ public final class SlotWatcher {
         }
         // Reading Kafka takes long enough for an operator to step in.
         boolean stoppedMeanwhile = found.facts().connector() != ConnectorStatus.INTERRUPTED
-                && planner.target().connector().status().state() == ConnectorStatus.STOPPED;
+                && planner.target().connector().status().mayBeStopped();
         if (plan.action() == RecoveryPlan.Action.NONE || stoppedMeanwhile) {
             return;
         }

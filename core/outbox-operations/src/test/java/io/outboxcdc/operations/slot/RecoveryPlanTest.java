@@ -54,6 +54,8 @@ class RecoveryPlanTest {
             GONE,        OTHER_HISTORY, FAILED,      false, RECREATE, true,  true
             GONE,        OTHER_HISTORY, RUNNING,     false, RECREATE, false, false
             GONE,        OTHER_SYSTEM,  RUNNING,     false, RECREATE, false, false
+            GONE,        GAP,           UNASSIGNED,  true,  RECREATE, false, false
+            ACTIVE,      COVERED,       UNASSIGNED,  false, RESUME,   false, false
             UNDECODABLE, COVERED,       FAILED,      true,  RECREATE, false, false
             """)
     void theFactsDecideTheActionAndWhoMayTakeIt(
