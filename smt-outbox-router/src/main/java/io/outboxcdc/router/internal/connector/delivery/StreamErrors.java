@@ -48,6 +48,8 @@ public final class StreamErrors {
     /** SQLSTATEs of an invalid byte sequence, an untranslatable character, and a value over PostgreSQL's 1 GB limit. */
     private static final Set<String> UNREADABLE = Set.of("22021", "22P05", "54000");
 
+    private static final String UNDEFINED_OBJECT = "42704";
+
     private static final String RECOVERY = " See docs/how-to/recover-a-slot.md#an-unreadable-row.";
     private static final int MAX_CAUSES = 20;
 
@@ -108,14 +110,32 @@ public final class StreamErrors {
                 : error;
     }
 
-    private static boolean hasSqlCause(Throwable error, Predicate<SQLException> test) {
-        return Stream.iterate(error, Objects::nonNull, Throwable::getCause)
-                .limit(MAX_CAUSES)
-                .anyMatch(cause -> cause instanceof SQLException sql && test.test(sql));
+    /**
+     * The driver reads a table's columns and their type names in separate queries. If a migration drops a type in between, Debezium
+     * fails on the null name (debezium/dbz#2521). As an SQL error, that is retried for a limited time.
+     */
+    private static RuntimeException retriableIfTypeDropped(RuntimeException error) {
+        boolean typeDropped = causes(error)
+                .filter(NullPointerException.class::isInstance)
+                .flatMap(cause -> Stream.of(cause.getStackTrace()))
+                .anyMatch(frame -> frame.getMethodName().equals("doReadTableColumn"));
+        return typeDropped
+                ? new RetriableException(
+                        new SQLException("The type of a column was not found", UNDEFINED_OBJECT, error))
+                : error;
     }
 
-    /** Returns the exception to throw: the given one, or one that fails the task with the cause. */
-    public RuntimeException classify(RuntimeException error) {
+    private static boolean hasSqlCause(Throwable error, Predicate<SQLException> test) {
+        return causes(error).anyMatch(cause -> cause instanceof SQLException sql && test.test(sql));
+    }
+
+    private static Stream<Throwable> causes(Throwable error) {
+        return Stream.iterate(error, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);
+    }
+
+    /** Returns the exception to throw: the given one, a retriable one, or one that fails the task with the cause. */
+    public RuntimeException classify(RuntimeException thrown) {
+        RuntimeException error = retriableIfTypeDropped(thrown);
         SQLException sql = null;
         boolean neverStarted = false;
         Throwable cause = error;

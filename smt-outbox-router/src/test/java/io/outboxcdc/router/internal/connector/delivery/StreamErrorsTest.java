@@ -55,6 +55,22 @@ class StreamErrorsTest {
     }
 
     @Test
+    void aNullPointerIsRetriedOnlyWhileReadingAColumnAndNotForever() {
+        NullPointerException cause = new NullPointerException();
+        RuntimeException error = new ConnectException(cause);
+        assertThat(errors.classify(error)).isSameAs(error);
+
+        cause.setStackTrace(
+                new StackTraceElement[] {new StackTraceElement("PostgresConnection", "doReadTableColumn", null, 1)});
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThat(errors.classify(error)).isInstanceOf(RetriableException.class);
+            nanos += Duration.ofSeconds(30).toNanos();
+        }
+
+        assertThat(errors.classify(error)).hasMessageStartingWith("STREAM_FAILED:");
+    }
+
+    @Test
     void outOfMemoryPointsToTheRecovery() {
         assertThat(errors.classify(new ConnectException(new OutOfMemoryError())))
                 .hasMessageContainingAll("OutOfMemoryError", "#an-unreadable-row");
