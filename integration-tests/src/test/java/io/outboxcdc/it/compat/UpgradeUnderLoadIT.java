@@ -68,6 +68,11 @@ class UpgradeUnderLoadIT {
     @Test
     @Tag("ci")
     void holdsCheckpointsAndFindingsSurviveTogether() throws Exception {
+        assertAuditedPipelineSurvives(ReleasedBuild.V0_7_0);
+    }
+
+    @Test
+    void aPipelineWithAHeartbeatQuerySurvives() throws Exception {
         assertAuditedPipelineSurvives(ReleasedBuild.V0_6_0);
     }
 
