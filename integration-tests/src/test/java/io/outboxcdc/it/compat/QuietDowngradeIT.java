@@ -27,6 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class QuietDowngradeIT {
 
     @Test
+    @Tag("ci")
     void goingBackAndForthLosesAndDuplicatesNothing(@TempDir Path plugins) throws Exception {
         Path release = ReleasedBuild.V0_6_0.home();
         ReleasedBuild.installPlugin(TestHome.path(), plugins);

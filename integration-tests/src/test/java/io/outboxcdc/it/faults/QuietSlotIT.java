@@ -97,6 +97,7 @@ class QuietSlotIT extends PipelineTrials {
     }
 
     @Test
+    @Tag("ci")
     void aCrashThatRewindsTheSlotDuplicatesNothing() throws Exception {
         try (Trial trial = stack.trialWithoutLoad("PostgreSQL SIGKILL while quiet")) {
             FaultStack.write(stack.stack().postgres(), trial, 5);
