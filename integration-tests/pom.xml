@@ -353,6 +353,33 @@
 
   <profiles>
     <profile>
+      <!-- For .ci/run: three JVMs take the classes in the order of .ci/order, and StackPermit lets two of them run a stack. -->
+      <id>ordered</id>
+      <properties>
+        <it.forks>3</it.forks>
+        <failsafe.runOrder>failedfirst</failsafe.runOrder>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <runOrderStatisticsFileChecksum>order</runOrderStatisticsFileChecksum>
+              <properties>
+                <!-- The methods run in the same order as with the run order "alphabetical". -->
+                <configurationParameters>
+                  junit.jupiter.extensions.autodetection.enabled=true
+                  junit.jupiter.extensions.autodetection.include=io.outboxcdc.*
+                  junit.jupiter.testmethod.order.default=org.junit.jupiter.api.MethodOrderer$MethodName
+                </configurationParameters>
+              </properties>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <id>full</id>
       <properties>
         <it.all.releases>true</it.all.releases>
