@@ -130,6 +130,7 @@
         <targetPath>io/outboxcdc/monitor/serve/manual/docs</targetPath>
         <includes>
           <include>**/*.md</include>
+          <include>**/*.svg</include>
         </includes>
       </resource>
       <resource>

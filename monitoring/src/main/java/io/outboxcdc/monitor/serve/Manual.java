@@ -11,6 +11,8 @@ import org.commonmark.parser.Parser;
 import org.commonmark.renderer.html.HtmlRenderer;
 
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -77,8 +79,8 @@ public final class Manual {
         return "# " + path.substring(1) + "\n\n" + fence + "\n" + code + "\n" + fence + "\n";
     }
 
-    /** Turns links to files that the jar lacks, such as the contributing guide, into plain text. */
-    private static Node withoutDeadLinks(String path, Node document) {
+    /** Embeds the pictures, and turns links to files that the jar lacks, such as the contributing guide, into plain text. */
+    private static Node selfContained(String path, Node document) {
         URI base = URI.create(path);
         document.accept(new AbstractVisitor() {
             @Override
@@ -92,7 +94,14 @@ public final class Manual {
 
             @Override
             public void visit(Image image) {
-                replaceByText(image);
+                URI target = base.resolve(image.getDestination());
+                if (!target.isAbsolute() && target.getPath().endsWith(".svg") && exists(target.getPath())) {
+                    byte[] picture = PageFile.text("manual" + target.getPath()).getBytes(StandardCharsets.UTF_8);
+                    image.setDestination(
+                            "data:image/svg+xml;base64," + Base64.getEncoder().encodeToString(picture));
+                } else {
+                    replaceByText(image);
+                }
             }
         });
         return document;
@@ -123,6 +132,6 @@ public final class Manual {
                 %s</main>
                 </body>
                 </html>
-                """.formatted(title, RENDERER.render(withoutDeadLinks(path, PARSER.parse(markdown))));
+                """.formatted(title, RENDERER.render(selfContained(path, PARSER.parse(markdown))));
     }
 }

@@ -2,11 +2,13 @@ package io.outboxcdc.monitor.serve;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,11 +42,18 @@ class ManualTest {
                 .isEmpty();
     }
 
-    @Test
-    void aPictureThatIsNotServedIsReplacedByItsText() throws IOException {
-        assertThat(Manual.at("/docs/reference/performance.md").orElseThrow())
-                .contains("Bar chart")
-                .doesNotContain("<img");
+    @ParameterizedTest
+    @CsvSource({
+        "concepts/architecture.md, images/processes.svg",
+        "concepts/guarantees.md, images/slot-and-offset.svg",
+        "how-to/check-pipeline-health.md, images/repairs.svg",
+        "reference/performance.md, drain.svg"
+    })
+    void aPageEmbedsItsPicture(String page, String picture) throws IOException {
+        String content = Base64.getEncoder().encodeToString(Files.readAllBytes(Path.of("../docs", picture)));
+
+        assertThat(Manual.at("/docs/" + page).orElseThrow())
+                .contains("<img src=\"data:image/svg+xml;base64," + content);
     }
 
     @Test
