@@ -30,7 +30,7 @@ class ReferencePageTest {
 
     private static final Path PAGE = Path.of("../../docs/reference/outboxctl.md");
 
-    /** Nearly every command takes these, and they would hide its own flags in the usage line. */
+    /** Nearly every command takes these, and they would hide the other common flags in its list. */
     private static final List<String> UBIQUITOUS = List.of(
             "--jdbc-url", "--bootstrap-servers", "--kafka-config", "--connect-url", "--connect-user", "--output");
 
@@ -90,7 +90,7 @@ class ReferencePageTest {
         List<OptionSpec> flags =
                 common.values().stream().map(same -> same.get(0)).toList();
         page.append(
-                        "\n## Common flags\n\nA command describes a flag itself where the meaning differs. The usage lines omit `--output` and the flags that connect to PostgreSQL, Kafka and Connect; `--help` shows which of them apply, and examples.\n\n```\n")
+                        "\n## Common flags\n\nA command describes a flag itself where the meaning differs. Its list of common flags omits `--output` and the flags that connect to PostgreSQL, Kafka and Connect; `--help` shows which of them apply, and examples.\n\n```\n")
                 .append(new Help(root.getCommandSpec(), Help.defaultColorScheme(Ansi.OFF))
                         .optionListExcludingGroups(flags))
                 .append("```\n");
@@ -159,14 +159,34 @@ class ReferencePageTest {
                 .put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, help -> help.optionListExcludingGroups(own));
         String references = byCommand.entrySet().stream()
                 .map(other -> "\nSee [`%s`](#%s) for %s.\n"
-                        .formatted(
-                                other.getKey(),
-                                other.getKey().replace(' ', '-'),
-                                other.getValue().stream()
-                                        .map(option -> "`" + option.longestName() + "`")
-                                        .collect(Collectors.joining(", "))))
+                        .formatted(other.getKey(), other.getKey().replace(' ', '-'), names(other.getValue())))
                 .collect(Collectors.joining());
-        return heading + "```\n" + command.getUsageMessage(Ansi.OFF) + "```\n" + references;
+        command.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_SYNOPSIS, ReferencePageTest::synopsis);
+        String shared = names(spec.options().stream()
+                .filter(option -> !option.hidden() && common.contains(text(option)))
+                .toList());
+        return heading + "```\n" + command.getUsageMessage(Ansi.OFF) + "```\n"
+                + (shared.isEmpty() ? "" : "\nCommon flags: " + shared + ".\n") + references;
+    }
+
+    /** Shows only what the list of flags does not: which are required, and which depend on each other. */
+    private static String synopsis(Help help) {
+        CommandSpec spec = help.commandSpec();
+        List<String> words = new ArrayList<>(List.of(spec.qualifiedName(), "[FLAGS]"));
+        spec.options().stream()
+                .filter(option -> option.required() && option.group() == null)
+                .forEach(option -> words.add(option.longestName() + "=" + option.paramLabel()));
+        spec.argGroups().forEach(group -> words.add("\n       " + group.synopsis()));
+        spec.positionalParameters().stream()
+                .filter(parameter -> parameter.group() == null)
+                .forEach(parameter -> words.add(help.parameterLabelRenderer()
+                        .renderParameterLabel(parameter, Ansi.OFF, List.of())
+                        .toString()));
+        return String.join(" ", words).replace(" \n", "\n") + "\n";
+    }
+
+    private static String names(List<OptionSpec> options) {
+        return options.stream().map(option -> "`" + option.longestName() + "`").collect(Collectors.joining(", "));
     }
 
     /** An alias maps to the same command. */
