@@ -335,6 +335,11 @@
                   <fileset refid="released"/>
                 </checksum>
                 <ant antfile="${former.names}" target="plugin-links"/>
+                <copy file="${project.basedir}/src/main/bin/install-plugin.sh" todir="${project.build.directory}" overwrite="true">
+                  <filterset>
+                    <filter token="version" value="${project.version}"/>
+                  </filterset>
+                </copy>
               </target>
             </configuration>
           </execution>

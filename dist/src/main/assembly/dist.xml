@@ -72,6 +72,7 @@
       <directory>${root}/smt-outbox-router/target</directory>
       <outputDirectory>plugin</outputDirectory>
       <includes>
+        <include>install-plugin.sh</include>
         <include>smt-outbox-router-${project.version}.jar*</include>
         <include>smt-outbox-router-${project.version}-plugin.*</include>
       </includes>

@@ -74,7 +74,7 @@ class ProductionPageIT {
             prepareSite(stack, certificate);
             LifecyclePages lifecycle = new LifecyclePages(folder, environment, stack);
 
-            runNext("plugin.tar.gz");
+            runNext("install-plugin.sh");
             runNext("outboxctl init");
             runAdministratorsScripts(stack, certificate);
             runNext("connect-worker.properties");

@@ -50,6 +50,7 @@ class InstalledArchiveIT {
     void itHoldsWhatAnOperatorInstalls() {
         assertThat(home.resolve("plugin/smt-outbox-router-%s-plugin.tar.gz".formatted(TestHome.projectVersion())))
                 .isNotEmptyFile();
+        assertThat(home.resolve("plugin/install-plugin.sh")).content().contains(TestHome.projectVersion());
         assertThat(home.resolve("sql/20_outbox.sql")).isNotEmptyFile();
         assertThat(home.resolve("connector-configs/outbox-connector.json")).isNotEmptyFile();
         assertThat(home.resolve("monitoring/grafana/outbox-slots.json")).isNotEmptyFile();
