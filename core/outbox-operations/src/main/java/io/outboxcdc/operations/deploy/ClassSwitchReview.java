@@ -1,0 +1,44 @@
+package io.outboxcdc.operations.deploy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.model.Pipeline;
+
+import java.util.List;
+import java.util.function.Supplier;
+
+/** What the worker's Debezium version means for an update from Debezium's connector class to {@code OutboxConnector}. */
+record ClassSwitchReview(Pipeline running, Pipeline next) {
+    private static final String GUIDE = "docs/how-to/switch-from-the-stock-router.md";
+
+    /** The suppliers read {@code /connector-plugins} and the connector's offsets. Other updates call neither. */
+    List<Finding> findings(Supplier<JsonNode> plugins, Supplier<JsonNode> offsets) {
+        if (running.usesOutboxConnector() || !next.usesOutboxConnector()) {
+            return List.of();
+        }
+        PluginVersions debezium = PluginVersions.of(plugins.get(), "PostgresConnector");
+        if (debezium.areBefore(3, 2)) {
+            return List.of(Finding.error(
+                    "DEBEZIUM_VERSION",
+                    "worker",
+                    "OutboxConnector cannot start on the worker's Debezium " + debezium
+                            + ", so this update would stop delivery",
+                    "Upgrade to Debezium 3.2 or later, or switch only the router: " + GUIDE
+                            + "#keep-debeziums-connector-class"));
+        }
+        // An idle connector keeps the offset of the version that it was upgraded from.
+        if (debezium.areBefore(3, 7) || lacksRowCount(offsets.get().at("/0/offset"))) {
+            return List.of(Finding.warning(
+                    "SWITCH_DUPLICATES",
+                    "connector.class",
+                    "an offset from Debezium before 3.7 does not count the rows at its position: the switch can duplicate the last event,"
+                            + " or the last rows of a COPY, even with exactly-once",
+                    "Check that consumers deduplicate on the id header: " + GUIDE + "#check-your-debezium-version"));
+        }
+        return List.of();
+    }
+
+    private static boolean lacksRowCount(JsonNode offset) {
+        return offset.path("messageType").asText().equals("INSERT") && !offset.has("lsn_events_processed");
+    }
+}
