@@ -100,7 +100,12 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         } catch (RuntimeException e) {
             throw errors.classify(StreamErrors.retriableIfDisconnected(e, confirmer.isPresent()));
         }
-        tuning = StreamTuning.apply(started, replication.map(ResumableConnection::jdbc), config);
+        tuning = Optional.of(new StreamTuning(
+                started,
+                replication.map(ResumableConnection::jdbc),
+                config,
+                guard.isPresent() && !exactlyOnce,
+                disabled));
         confirmer = Optional.of(new SlotConfirmer(
                 config.getString(PostgresConnectorConfig.SLOT_NAME),
                 this::confirmableOffset,
@@ -299,7 +304,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
             if (publishesList) {
                 return list.get().poll();
             }
-            return continuity.undelivered(tuning.isPresent() ? tuning.get().poll() : super.doPoll());
+            return continuity.undelivered(tuning.orElseThrow().poll(super::doPoll));
         } catch (RuntimeException e) {
             throw errors.classify(StreamErrors.retriableIfNotReady(e));
         }

@@ -11,7 +11,8 @@ final class SafeguardChecks {
      * The safeguards that only an unsupported runtime turns off. The others can be off by a choice of settings or privileges, and
      * raise no alert.
      */
-    private static final Set<Safeguard> OF_RUNTIME = Set.of(Safeguard.OUTPUT_GUARD, Safeguard.OUTAGE_WAIT);
+    private static final Set<Safeguard> OF_RUNTIME =
+            Set.of(Safeguard.OUTPUT_GUARD, Safeguard.OUTAGE_WAIT, Safeguard.HEAP_LIMIT);
 
     private SafeguardChecks() {}
 

@@ -12,7 +12,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class SafeguardChecksTest {
     @ParameterizedTest
-    @CsvSource({"OUTPUT_GUARD, WARNING", "OUTAGE_WAIT, WARNING", "GAP_DETECTION, INFO", "KEPT_ROWS, INFO"})
+    @CsvSource({
+        "OUTPUT_GUARD, WARNING",
+        "OUTAGE_WAIT, WARNING",
+        "HEAP_LIMIT, WARNING",
+        "GAP_DETECTION, INFO",
+        "KEPT_ROWS, INFO"
+    })
     void namesEachSafeguardThatIsOff(String safeguard, Finding.Level level) {
         Pipeline pipeline = Shipped.with();
         Facts.Connector deployed =

@@ -6,6 +6,7 @@ import io.debezium.jdbc.JdbcConnection;
 import io.debezium.pipeline.ChangeEventSourceCoordinator;
 import io.debezium.pipeline.ErrorHandler;
 import io.debezium.pipeline.EventDispatcher;
+import io.debezium.pipeline.source.spi.StreamingChangeEventSource;
 import io.debezium.pipeline.spi.Offsets;
 import io.debezium.relational.RelationalDatabaseSchema;
 import io.debezium.relational.Table;
@@ -42,7 +43,7 @@ public final class BinlogGuard {
             CommonConnectorConfig config)
             throws ReflectiveOperationException, SQLException {
         ErrorHandler errors = coordinator.getErrorHandler();
-        watch(DebeziumField.BINLOG_CLIENT.of(coordinator.getStreamingSource().orElseThrow()), errors);
+        watch(DebeziumField.BINLOG_CLIENT.of(source(coordinator)), errors);
         RelationalDatabaseSchema schema = (RelationalDatabaseSchema) dispatcher.getSchema();
         JdbcConnection server =
                 config.getBeanRegistry().lookupByName(StandardBeanNames.JDBC_CONNECTION, JdbcConnection.class);
@@ -65,6 +66,11 @@ public final class BinlogGuard {
         FailStopQueue.install(dispatcher, errors, backlog);
     }
 
+    private static StreamingChangeEventSource<?, ?> source(ChangeEventSourceCoordinator<?, ?> coordinator)
+            throws ReflectiveOperationException {
+        return (StreamingChangeEventSource<?, ?>) DebeziumField.STREAMING_SOURCE.of(coordinator);
+    }
+
     /**
      * Reads the offset from Connect again, because Debezium's parsed copy lacks the labels of {@link UnreadRows}. Empty if the task
      * took a snapshot instead of resuming at that offset.
@@ -83,11 +89,7 @@ public final class BinlogGuard {
         if (stored == null) {
             return Map.of();
         }
-        Map<String, ?> start = coordinator
-                .getStreamingSource()
-                .orElseThrow()
-                .getOffsetContext()
-                .getOffset();
+        Map<String, ?> start = source(coordinator).getOffsetContext().getOffset();
         // The mode "initial" always resumes, even if Connect has stored a later offset since the task loaded its own.
         boolean resumed =
                 config.getConfig().getString("snapshot.mode", "initial").equalsIgnoreCase("initial")

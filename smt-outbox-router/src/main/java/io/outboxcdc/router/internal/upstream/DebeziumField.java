@@ -2,7 +2,7 @@ package io.outboxcdc.router.internal.upstream;
 
 import java.util.List;
 
-/** The private fields of Debezium and its JDBC driver. Only those of the binlog guard affect delivery; the others save time or WAL. */
+/** The private fields of Debezium and its JDBC driver. Only those of the binlog guard affect delivery; the others save time, memory or WAL. */
 public enum DebeziumField implements PrivateField {
     // Batches are limited by the size of their rows, which is cheaper and closer to what Kafka receives.
     EVENT_DISPATCHER("io.debezium.pipeline.ChangeEventSourceCoordinator", "eventDispatcher"),
@@ -22,7 +22,7 @@ public enum DebeziumField implements PrivateField {
     QUEUE_BATCH_SIZE("io.debezium.connector.base.ChangeEventQueue", "maxBatchSize"),
 
     // The reader waits on its socket instead of sleeping.
-    // Debezium 3.2 has no getter for the streaming source.
+    // Debezium has no getter for the streaming source before 3.4.
     STREAMING_SOURCE("io.debezium.pipeline.ChangeEventSourceCoordinator", "streamingSource"),
     IDLE_PAUSE("io.debezium.connector.postgresql.PostgresStreamingChangeEventSource", "pauseNoMessage"),
     PG_STREAM("org.postgresql.core.QueryExecutorBase", "pgStream"),

@@ -34,6 +34,18 @@ public sealed interface PrivateField permits ConnectField, DebeziumField {
     }
 
     default void set(Object owner, Object value) throws ReflectiveOperationException {
-        in(owner.getClass()).set(owner, value);
+        write(in(owner.getClass()), owner, value);
+    }
+
+    /** Most of the fields are final, and a JVM may refuse to write those (JEP 500). */
+    static void write(Field field, Object owner, Object value) throws ReflectiveOperationException {
+        try {
+            field.set(owner, value);
+        } catch (IllegalAccessException e) {
+            throw new ReflectiveOperationException(
+                    "The JVM refuses to write the final field " + field.getName()
+                            + ". Start it with --enable-final-field-mutation=ALL-UNNAMED",
+                    e);
+        }
     }
 }

@@ -19,7 +19,10 @@ public enum Safeguard {
             "Grant DescribeConfigs on the connector's topics, and restart the task."),
     KEPT_ROWS(
             "the task cannot protect the rows of dead letters from retention",
-            "Connect to the primary, grant EXECUTE on <outbox>_keep_rows to the connector's role, and restart the task.");
+            "Connect to the primary, grant EXECUTE on <outbox>_keep_rows to the connector's role, and restart the task."),
+    HEAP_LIMIT(
+            "several tasks with backlogs can exhaust the worker's heap",
+            "Use a tested version of Debezium and the JDK, or lower max.queue.size.in.bytes.");
 
     /** The offset key. Its value is a comma-separated list of names, and it is absent while all are on. */
     public static final String OFFSET_LABEL = "outbox_safeguards_off";

@@ -2,6 +2,7 @@ package io.outboxcdc.router.internal.connector.delivery;
 
 import io.outboxcdc.router.internal.connector.output.OutageWait;
 import io.outboxcdc.router.internal.upstream.ConnectField;
+import io.outboxcdc.router.internal.upstream.PrivateField;
 import io.outboxcdc.router.internal.upstream.PrivateMethods;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -44,7 +45,7 @@ record WorkerTaskAccess(Object worker, Object workerTask) {
             Object log = ConnectField.OFFSET_LOG.of(store);
             Field offsetsProducer = ConnectField.OFFSETS_PRODUCER.in(log.getClass());
             ConnectField.PRODUCER.set(workerTask, producer);
-            offsetsProducer.set(log, Optional.of(producer));
+            PrivateField.write(offsetsProducer, log, Optional.of(producer));
         } else {
             ConnectField.PRODUCER.set(workerTask, producer);
         }

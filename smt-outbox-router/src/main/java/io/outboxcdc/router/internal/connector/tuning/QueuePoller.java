@@ -3,6 +3,7 @@ package io.outboxcdc.router.internal.connector.tuning;
 import io.debezium.connector.base.ChangeEventQueue;
 import io.debezium.pipeline.DataChangeEvent;
 import io.outboxcdc.router.internal.upstream.DebeziumField;
+import io.outboxcdc.router.internal.upstream.PrivateField;
 import org.apache.kafka.connect.source.SourceRecord;
 
 import java.lang.reflect.Field;
@@ -38,7 +39,7 @@ final class QueuePoller {
         batchSize = DebeziumField.QUEUE_BATCH_SIZE.in(queue.getClass());
         maxBatchSize = batchSize.getInt(queue);
         // Write the field once, to fail at startup if the JVM forbids that.
-        batchSize.setInt(queue, maxBatchSize);
+        PrivateField.write(batchSize, queue, maxBatchSize);
         pauseNanos = Math.min(pause.toNanos(), MAX_WAIT_NANOS);
     }
 

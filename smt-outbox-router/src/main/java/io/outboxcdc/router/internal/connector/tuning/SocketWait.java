@@ -75,7 +75,7 @@ final class SocketWait implements DelayStrategy {
             return false;
         } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
             unsupported = true;
-            StreamTuning.warn(e);
+            StreamTuning.warn("reader", e);
             return false;
         }
     }

@@ -4,11 +4,12 @@ import io.debezium.config.CommonConnectorConfig;
 import io.debezium.config.Configuration;
 import io.debezium.connector.base.ChangeEventQueue;
 import io.debezium.jdbc.JdbcConnection;
-import io.debezium.pipeline.ChangeEventSourceCoordinator;
 import io.debezium.pipeline.DataChangeEvent;
 import io.debezium.pipeline.source.spi.EventMetadataProvider;
 import io.debezium.pipeline.spi.ChangeEventCreator;
+import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
 import io.outboxcdc.router.internal.upstream.DebeziumField;
+import io.outboxcdc.sql.internal.task.Safeguard;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,68 +21,66 @@ import java.util.function.LongUnaryOperator;
 
 /**
  * Replaces some of Debezium's internal objects with cheaper versions. The stream is correct with either version, so they can be
- * replaced while it runs.
+ * replaced while it runs. A replacement that fails is reported, and does not affect the others.
  */
 public final class StreamTuning {
 
     private static final Logger LOG = LoggerFactory.getLogger(StreamTuning.class);
 
-    private final BacklogPacer pacer;
-    private final QueuePoller poller;
-    private final ChangeEventSourceCoordinator<?, ?> coordinator;
+    /** Debezium's default of 500 ms saves Kafka transactions. Without transactions it only delays events. */
+    private static final long AT_LEAST_ONCE_PAUSE_MILLIS = 5;
+
+    /** A poll of Debezium's queue. */
+    @FunctionalInterface
+    public interface Poll {
+        List<SourceRecord> records() throws InterruptedException;
+    }
+
+    @FunctionalInterface
+    private interface Step {
+        void apply() throws ReflectiveOperationException;
+    }
+
+    private final Object coordinator;
     private final Optional<JdbcConnection> replication;
     private final HeapShare heap;
+    private Optional<BacklogPacer> pacer = Optional.empty();
+    private Optional<QueuePoller> poller = Optional.empty();
     private boolean readerTuned;
 
-    private StreamTuning(
-            ChangeEventSourceCoordinator<?, ?> coordinator,
+    /** {@code atLeastOnce} is whether the task is known to write to Kafka without transactions. */
+    public StreamTuning(
+            Object coordinator,
             Optional<JdbcConnection> replication,
             Configuration config,
-            HeapShare heap)
-            throws ReflectiveOperationException {
+            boolean atLeastOnce,
+            DisabledSafeguards disabled) {
         this.coordinator = coordinator;
         this.replication = replication;
-        this.heap = heap;
-        LongUnaryOperator weight = heap::weigh;
-        Object dispatcher = DebeziumField.EVENT_DISPATCHER.of(coordinator);
-        DebeziumField.EVENT_CREATOR.set(dispatcher, (ChangeEventCreator) record -> new RowSizedEvent(record, weight));
-        Object metrics = DebeziumField.STREAMING_METRICS.of(coordinator);
-        sample(DebeziumField.EVENT_METER.of(metrics), DebeziumField.EVENT_METADATA);
-        sample(DebeziumField.STREAMING_METER.of(metrics), DebeziumField.STREAMING_METADATA);
-        @SuppressWarnings("unchecked") // as Debezium declares it
-        ChangeEventQueue<DataChangeEvent> queue =
-                (ChangeEventQueue<DataChangeEvent>) DebeziumField.QUEUE.of(dispatcher);
-        pacer = new BacklogPacer(
-                queue, config.getInteger(CommonConnectorConfig.MAX_BATCH_SIZE), System::currentTimeMillis);
-        poller = new QueuePoller(queue, Duration.ofMillis(config.getLong(CommonConnectorConfig.POLL_INTERVAL_MS)));
+        heap = HeapShare.open(config.getLong(CommonConnectorConfig.MAX_QUEUE_SIZE_IN_BYTES));
+        int batchSize = config.getInteger(CommonConnectorConfig.MAX_BATCH_SIZE);
+        failureOf(this::limitHeap).ifPresent(cause -> disabled.add(Safeguard.HEAP_LIMIT, cause.toString()));
+        tune("gauges", this::sampleGauges);
+        tune("batches", () -> pacer = Optional.of(new BacklogPacer(queue(), batchSize, System::currentTimeMillis)));
+        tune("polling", () -> poller = Optional.of(new QueuePoller(queue(), pause(config, atLeastOnce))));
     }
 
-    private static void sample(Object meter, DebeziumField metadata) throws ReflectiveOperationException {
-        metadata.set(meter, new SampledMetadata((EventMetadataProvider) metadata.of(meter), System::nanoTime));
+    static Duration pause(Configuration config, boolean atLeastOnce) {
+        return Duration.ofMillis(
+                atLeastOnce && !config.hasKey(CommonConnectorConfig.POLL_INTERVAL_MS.name())
+                        ? AT_LEAST_ONCE_PAUSE_MILLIS
+                        : config.getLong(CommonConnectorConfig.POLL_INTERVAL_MS));
     }
 
-    /** Empty, with a warning, if this Debezium version has other internals. */
-    public static Optional<StreamTuning> apply(
-            ChangeEventSourceCoordinator<?, ?> coordinator,
-            Optional<JdbcConnection> replication,
-            Configuration config) {
-        HeapShare heap = HeapShare.open(config.getLong(CommonConnectorConfig.MAX_QUEUE_SIZE_IN_BYTES));
-        try {
-            return Optional.of(new StreamTuning(coordinator, replication, config, heap));
-        } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
-            heap.close();
-            warn(e);
-            return Optional.empty();
+    /** Replaces Debezium's poll, and then returns within half a second. */
+    public List<SourceRecord> poll(Poll debezium) throws InterruptedException {
+        if (pacer.isPresent()) {
+            pacer.get().beforePoll();
         }
-    }
-
-    /** Replaces Debezium's poll. Returns within half a second. */
-    public List<SourceRecord> poll() throws InterruptedException {
-        pacer.beforePoll();
-        List<SourceRecord> records = poller.poll();
-        pacer.polled(records);
+        List<SourceRecord> records = poller.isPresent() ? poller.get().poll() : debezium.records();
+        pacer.ifPresent(present -> present.polled(records));
         if (!readerTuned && replication.isPresent()) {
-            tuneReader();
+            tune("reader", this::tuneReader);
         }
         return records;
     }
@@ -92,21 +91,55 @@ public final class StreamTuning {
     }
 
     /** Installs {@link SocketWait} if Debezium's reader exists yet. Debezium creates it on another thread, after any snapshot. */
-    private void tuneReader() {
-        try {
-            Object source =
-                    DebeziumField.STREAMING_SOURCE.in(coordinator.getClass()).get(coordinator);
-            if (source != null) {
-                readerTuned = true;
-                SocketWait.install(source, replication.orElseThrow());
-            }
-        } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
-            readerTuned = true;
-            warn(e);
+    private void tuneReader() throws ReflectiveOperationException {
+        // Set first, so that a failure is not retried.
+        readerTuned = true;
+        Object source =
+                DebeziumField.STREAMING_SOURCE.in(coordinator.getClass()).get(coordinator);
+        if (source == null) {
+            readerTuned = false;
+        } else {
+            SocketWait.install(source, replication.orElseThrow());
         }
     }
 
-    static void warn(Throwable cause) {
-        LOG.warn("Cannot tune this Debezium version ({}). Delivery is unaffected, but slower.", cause.toString());
+    private void limitHeap() throws ReflectiveOperationException {
+        LongUnaryOperator weight = heap::weigh;
+        ChangeEventCreator creator = record -> new RowSizedEvent(record, weight);
+        DebeziumField.EVENT_CREATOR.set(DebeziumField.EVENT_DISPATCHER.of(coordinator), creator);
+    }
+
+    private void sampleGauges() throws ReflectiveOperationException {
+        Object metrics = DebeziumField.STREAMING_METRICS.of(coordinator);
+        sample(DebeziumField.EVENT_METER.of(metrics), DebeziumField.EVENT_METADATA);
+        sample(DebeziumField.STREAMING_METER.of(metrics), DebeziumField.STREAMING_METADATA);
+    }
+
+    private static void sample(Object meter, DebeziumField metadata) throws ReflectiveOperationException {
+        metadata.set(meter, new SampledMetadata((EventMetadataProvider) metadata.of(meter), System::nanoTime));
+    }
+
+    @SuppressWarnings("unchecked") // as Debezium declares it
+    private ChangeEventQueue<DataChangeEvent> queue() throws ReflectiveOperationException {
+        return (ChangeEventQueue<DataChangeEvent>)
+                DebeziumField.QUEUE.of(DebeziumField.EVENT_DISPATCHER.of(coordinator));
+    }
+
+    private static void tune(String part, Step step) {
+        failureOf(step).ifPresent(cause -> warn(part, cause));
+    }
+
+    private static Optional<Throwable> failureOf(Step step) {
+        try {
+            step.apply();
+            return Optional.empty();
+        } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+            return Optional.of(e);
+        }
+    }
+
+    static void warn(String part, Throwable cause) {
+        LOG.warn(
+                "Cannot tune this Debezium version's {} ({}). The task is slower as a result.", part, cause.toString());
     }
 }
