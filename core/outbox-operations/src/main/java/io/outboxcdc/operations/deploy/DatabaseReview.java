@@ -117,8 +117,13 @@ final class DatabaseReview {
         if (!idle || position.isEmpty() || time.isEmpty()) {
             return List.of();
         }
-        long late = new LossEstimator(connection, slot)
-                .lateCommits(Connector.publication(settings), position.get(), time.get());
+        long late;
+        try {
+            late = new LossEstimator(connection, slot)
+                    .lateCommits(Connector.publication(settings), position.get(), time.get());
+        } catch (SQLException e) {
+            return List.of(OffsetReview.passedUnknown(slot, e));
+        }
         return late == 0
                 ? List.of()
                 : List.of(OffsetReview.passed(Pipeline.of(settings), context, position.get(), time.get(), late));

@@ -3,6 +3,7 @@ package io.outboxcdc.operations.deploy;
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.health.CommandHints;
+import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.OffsetCheck;
 import io.outboxcdc.admin.internal.state.StoredOffset;
@@ -11,6 +12,7 @@ import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotContext.Connector;
 
+import java.sql.SQLException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -93,6 +95,19 @@ final class OffsetReview {
                         + " later, " + late
                         + " at least: the server was restored, or the offset was moved forward, and their events would never be delivered",
                 "In that case " + rewind(pipeline, context, "OFFSET_PASSED") + " Run outboxctl verify afterwards.");
+    }
+
+    /** A role without REPLICATION is the usual way to deploy, so that is only a note. */
+    static Finding passedUnknown(String slot, SQLException failure) {
+        boolean denied = SqlErrors.lacksPrivilege(failure);
+        return new Finding(
+                "NOT_CHECKED",
+                denied ? Finding.Level.INFO : Finding.Level.WARNING,
+                "slot " + slot,
+                "cannot read the slot to check whether the offset has passed undelivered events: "
+                        + SqlErrors.firstLine(failure),
+                "If the server was restored or the offset was edited, "
+                        + (denied ? "deploy with a REPLICATION role." : "run outboxctl verify after the deployment."));
     }
 
     private static String rewind(Pipeline pipeline, SlotContext context, String code) {

@@ -82,15 +82,13 @@ public record LossEstimator(Connection connection, String name) {
 
     /**
      * Counts the transactions before an offset that were committed after it was stored, as happens after a restore or when the offset
-     * was moved forward. Returns 0 if the slot cannot be read.
+     * was moved forward.
      */
     public long lateCommits(String publication, Lsn offset, Instant stored) throws SQLException {
         Sql.execute(connection, "SET statement_timeout = '20s'");
         try {
             return Sql.number(
                     connection, LATE_COMMITS, name, offset.toString(), publication, stored.atOffset(ZoneOffset.UTC));
-        } catch (SQLException e) {
-            return 0;
         } finally {
             Sql.execute(connection, "RESET statement_timeout");
         }
