@@ -4,6 +4,7 @@ import io.outboxcdc.router.internal.metrics.LocalCounts;
 import io.outboxcdc.router.internal.metrics.RouterMetric;
 import io.outboxcdc.router.internal.smt.config.RouterOption;
 import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.common.config.ConfigDef;
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -38,6 +40,19 @@ class ReferencePagesTest {
     @Test
     void theDeadLetterPageIsWhatTheCodeSays() throws IOException {
         assertIsOrWrite("dead-letter-reasons.md", reasonsPage());
+    }
+
+    @Test
+    void theOffsetsPageEndsWithEveryKey() throws IOException {
+        String heading = "| Key | Type | Added by | Meaning |\n|---|---|---|---|\n";
+        String page = Files.readString(REFERENCE.resolve("offsets.md"));
+        String rows = Arrays.stream(OffsetKey.values())
+                .map(each -> "| `%s` | %s | %s | %s |\n"
+                        .formatted(each.key, each.type.name().toLowerCase(Locale.ROOT), each.origin, each.doc))
+                .collect(Collectors.joining());
+
+        assertThat(page).contains(heading);
+        assertIsOrWrite("offsets.md", page.substring(0, page.indexOf(heading)) + heading + rows);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.outboxcdc.health.internal.metric.Metric;
 import io.outboxcdc.relay.config.RelayOption;
 import io.outboxcdc.relay.serve.RelayMetric;
 import io.outboxcdc.router.OutboxRouter;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import org.apache.commons.io.FileUtils;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.metrics.PluginMetrics;
@@ -54,6 +55,7 @@ final class PublicSurface {
         surface.addCommand(Outboxctl.commandLine(Map.of(), new Interruption()));
         surface.addRouter();
         surface.addServices();
+        surface.add("offset", Stream.of(OffsetKey.values()).map(each -> each.key + " " + each.type));
         surface.addFindingCodes(home);
         for (String module : List.of("outbox-spring-boot-starter", "outbox-spring-boot-test")) {
             surface.add("javap", JavapSignatures.of(home.resolve(module + "/target/classes")));

@@ -7,7 +7,7 @@ import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.SequencedEvents;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
-import io.outboxcdc.sql.internal.task.QuietLabels;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +41,7 @@ class QuietDowngradeIT {
             events.write(20);
             own.execute("SELECT pg_current_xact_id()");
             own.awaitConfirmed(own.shards.get(0));
-            assertThat(stack.connect().offsets("quiet").orElseThrow()).contains(QuietLabels.SINCE);
+            assertThat(stack.connect().offsets("quiet").orElseThrow()).contains(OffsetKey.QUIET_SINCE.key);
 
             for (Path build : List.of(release, TestHome.path())) {
                 stack.connectProcess().stop();

@@ -10,7 +10,7 @@ import io.outboxcdc.it.fixture.SqlDatabase;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.VerifyRun;
-import io.outboxcdc.sql.internal.task.QuietLabels;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.JvmProfile;
 import io.outboxcdc.stack.LocalStack;
@@ -196,7 +196,7 @@ final class FaultStack implements SqlDatabase, AutoCloseable {
                 .until(() -> stack().connect()
                         .offsets(OutboxPipeline.CONNECTOR)
                         .orElse("")
-                        .contains(QuietLabels.SINCE));
+                        .contains(OffsetKey.QUIET_SINCE.key));
     }
 
     /** Waits until the slot has confirmed past all that was written before this call. */

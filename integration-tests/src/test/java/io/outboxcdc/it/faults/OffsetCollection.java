@@ -3,7 +3,7 @@ package io.outboxcdc.it.faults;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.sql.internal.task.QuietLabels;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.ConnectorStatus;
 
@@ -88,7 +88,8 @@ final class OffsetCollection {
                 IN_TRANSACTION,
                 FAIL_AT_LARGE_ROW,
                 inLast.and(committed.negate()).and(offset -> hasFailed(IN_TRANSACTION)));
-        Predicate<JsonNode> quiet = inLast.and(offset -> offset.has(QuietLabels.SINCE) && !offset.has("lsn_proc"));
+        Predicate<JsonNode> quiet =
+                inLast.and(offset -> offset.has(OffsetKey.QUIET_SINCE.key) && !offset.has("lsn_proc"));
         collect(AFTER_RECOVERY, Map.of(), committed.or(quiet));
         stack.execute("SELECT pg_current_xact_id()");
         collect(OffsetKind.AT_KEEPALIVE, Map.of(), quiet);
@@ -107,7 +108,7 @@ final class OffsetCollection {
                 .put("lsn_proc", message)
                 .put("lsn_commit", message)
                 .put("messageType", "MESSAGE")
-                .remove(QuietLabels.OF_POSITION);
+                .remove(OffsetKey.OF_KEEPALIVE.stream().map(each -> each.key).toList());
         offsets.put(OLD_FIRST_HEARTBEAT, JSON.readTree(stack.text("""
                 SELECT json_build_object('lsn', pg_current_wal_lsn() - '0/0', 'txId', txid_current(),
                     'ts_usec', (extract(epoch FROM now()) * 1000000)::bigint)""")));

@@ -33,8 +33,15 @@ class StoredOffsetsIT {
             "INSERT INTO outbox (id, aggregate_type, aggregate_id, payload) VALUES (gen_random_uuid(), ?, 'a', '{}')";
     private static final String INVALID_TYPE = "not a topic";
     private static final String ON_INVALID = ConnectorVariant.ROUTER + "on.invalid.event";
-    private static final Set<String> CONSTANT =
-            Set.of("messageType", "snapshot", "lsn_events_processed", "outbox_timeline", "outbox_list_published", "outbox_list_events", "outbox_list_gone", "offset_flush_interval_ms");
+    private static final Set<String> CONSTANT = Set.of(
+            "messageType",
+            "snapshot",
+            "lsn_events_processed",
+            "outbox_timeline",
+            "outbox_list_published",
+            "outbox_list_events",
+            "outbox_list_gone",
+            "offset_flush_interval_ms");
 
     private final ObjectNode stored = JSON.createObjectNode();
     private final Map<String, String> settings = new HashMap<>();
@@ -54,8 +61,8 @@ class StoredOffsetsIT {
         }
 
         Files.writeString(Path.of("target/offsets-" + mode + ".json"), stored.toPrettyString() + "\n");
-        JsonNode released = JSON.readTree(
-                Files.readString(Path.of("src/test/resources/released/offsets-0.7.0-" + mode + ".json")));
+        JsonNode released =
+                JSON.readTree(Files.readString(Path.of("src/test/resources/released/offsets-0.7.0-" + mode + ".json")));
         assertThat(released.properties())
                 .hasSize(5)
                 .allSatisfy(kind -> assertThat(form(stored.path(kind.getKey()))).isEqualTo(form(kind.getValue())));
@@ -83,7 +90,10 @@ class StoredOffsetsIT {
         own.execute(WRITE, INVALID_TYPE);
         own.execute("DROP TABLE elsewhere");
         own.awaitConfirmed(own.shards.get(0));
-        collect("hold", own, quiet.and(offset -> offset.path("outbox_hold_version").asLong() > 0));
+        collect(
+                "hold",
+                own,
+                quiet.and(offset -> offset.path("outbox_hold_version").asLong() > 0));
     }
 
     /** The task fails at the second row, so the offset stays inside the snapshot. */
@@ -91,15 +101,33 @@ class StoredOffsetsIT {
         own.stop(own.shards.get(0));
         own.execute("DELETE FROM outbox_held; GRANT SELECT ON outbox TO outbox_cdc");
         own.stack.connect().deleteOffsets(own.name);
-        own.deploy(own.shards.get(0), with(Map.of(
-                "snapshot.mode", "initial", "max.batch.size", "1", ON_INVALID, "fail", ConnectorVariant.ROUTER + "snapshot.events", "route")));
+        own.deploy(
+                own.shards.get(0),
+                with(Map.of(
+                        "snapshot.mode",
+                        "initial",
+                        "max.batch.size",
+                        "1",
+                        ON_INVALID,
+                        "fail",
+                        ConnectorVariant.ROUTER + "snapshot.events",
+                        "route")));
         own.stack.connect().resume(own.name);
         collect("snapshot", own, offset -> offset.has("snapshot"));
     }
 
     private void collect(String kind, RepairPipeline pipeline, Predicate<JsonNode> reached) {
-        stored.set(kind, await(kind).atMost(RepairPipeline.SOON).until(
-                () -> JSON.readTree(pipeline.stack.connect().offsets(pipeline.name).orElse("[]")).at("/0/offset"), reached));
+        stored.set(
+                kind,
+                await(kind)
+                        .atMost(RepairPipeline.SOON)
+                        .until(
+                                () -> JSON.readTree(pipeline.stack
+                                                .connect()
+                                                .offsets(pipeline.name)
+                                                .orElse("[]"))
+                                        .at("/0/offset"),
+                                reached));
     }
 
     private Map<String, String> with(Map<String, String> others) {
@@ -111,11 +139,16 @@ class StoredOffsetsIT {
     /** Replaces the values that differ between runs with their types or patterns. */
     private static Map<String, String> form(JsonNode offset) {
         Map<String, String> form = new TreeMap<>();
-        offset.forEachEntry((key, value) -> form.put(key, switch (key) {
-            case "outbox_system_id" -> value.toString().replaceAll("\\d+", "N");
-            case "outbox_passed" -> value.toString().replaceAll("\\w+", "N");
-            default -> value.isBoolean() || CONSTANT.contains(key) ? value.toString() : value.getNodeType().name();
-        }));
+        offset.forEachEntry((key, value) -> form.put(
+                key,
+                switch (key) {
+                    case "outbox_system_id" -> value.toString().replaceAll("\\d+", "N");
+                    case "outbox_passed" -> value.toString().replaceAll("\\w+", "N");
+                    default ->
+                        value.isBoolean() || CONSTANT.contains(key)
+                                ? value.toString()
+                                : value.getNodeType().name();
+                }));
         return form;
     }
 }

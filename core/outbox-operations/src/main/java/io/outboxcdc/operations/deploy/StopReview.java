@@ -2,13 +2,15 @@ package io.outboxcdc.operations.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.read.ConnectorOffsets;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Router;
+import io.outboxcdc.sql.internal.task.OffsetFacts;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -30,7 +32,9 @@ record StopReview(String name, Pipeline running, boolean hasTask) {
             droppedSlot().ifPresent(findings::add);
         }
         if (publishesSnapshot(running) && !publishesSnapshot(next)) {
-            interruptedSnapshot(offsets.get().at("/0/offset")).ifPresent(findings::add);
+            interruptedSnapshot(new ConnectorOffsets(offsets.get())
+                            .current(running.topicPrefix().orElse("")))
+                    .ifPresent(findings::add);
         }
         if (hasTask && driverConfirms(running) && !driverConfirms(next)) {
             findings.add(Finding.warning(
@@ -55,20 +59,16 @@ record StopReview(String name, Pipeline running, boolean hasTask) {
                         "Keep a copy of the slot: docs/how-to/switch-from-the-stock-router.md#if-the-connector-drops-its-slot"));
     }
 
-    private Optional<Finding> interruptedSnapshot(JsonNode offset) {
+    private Optional<Finding> interruptedSnapshot(Optional<Map<String, Object>> offset) {
         String code = "STOP_ENDS_SNAPSHOT";
         String effect = ": the new settings would not publish its remaining rows";
         String fix = "Change snapshot.mode or snapshot.events only after the connector has begun to stream.";
-        if (offset.isMissingNode()) {
+        if (offset.isEmpty()) {
             // An idle connector without heartbeats has no offset either.
             return Optional.of(Finding.warning(
                     code, object(), "no stored offset shows that the snapshot has finished" + effect, fix));
         }
-        boolean unfinished =
-                Set.of("true", "INITIAL").contains(offset.path("snapshot").asText())
-                        && !offset.path("last_snapshot_record").asBoolean()
-                        && !offset.path("snapshot_completed").asBoolean();
-        return unfinished
+        return new OffsetFacts(offset.get()).isOfUnfinishedSnapshot()
                 ? Optional.of(Finding.error(code, object(), "the snapshot has not finished" + effect, fix))
                 : Optional.empty();
     }

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.sql.internal.task.ListPosition;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -34,17 +35,12 @@ record NewSlot(Lsn start, String systemId, long timeline, long createdMicros) {
 
     /** The connector offset from which a task publishes the list, and then streams this slot. */
     Map<String, Object> offsetAt(ListPosition list) {
-        Map<String, Object> offset = new HashMap<>(Map.of(
-                "lsn",
-                start.position(),
-                "lsn_commit",
-                start.position(),
-                "ts_usec",
-                createdMicros,
-                "outbox_timeline",
-                timeline,
-                ListPosition.SYSTEM_ID,
-                systemId));
+        Map<String, Object> offset = new HashMap<>();
+        OffsetKey.LSN.put(offset, start.position());
+        OffsetKey.COMMIT.put(offset, start.position());
+        OffsetKey.COMMIT_TIME.put(offset, createdMicros);
+        OffsetKey.TIMELINE.put(offset, timeline);
+        OffsetKey.SYSTEM_ID.put(offset, systemId);
         list.addTo(offset);
         return offset;
     }

@@ -5,7 +5,8 @@ import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.delivery.Rewind;
 import io.outboxcdc.operations.internal.selection.PassedEvidence;
-import io.outboxcdc.sql.internal.task.ListPosition;
+import io.outboxcdc.sql.internal.task.OffsetFacts;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.PassedTransactions;
 
 import java.sql.Connection;
@@ -40,12 +41,11 @@ record OffsetHistory(Map<String, Object> offset, boolean sameSystem, boolean sam
                                     row.getLong("timeline"),
                                     Lsn.parse(row.getString("xlogpos")).position()))
                     .orElseThrow();
-            if (offset.get(ListPosition.SYSTEM_ID) instanceof String id
-                    && !ListPosition.systemId(id).equals(server.systemId())) {
+            if (new OffsetFacts(offset).isOfAnotherSystem(server.systemId())) {
                 return new OffsetHistory(offset, false, false, 0);
             }
             // Debezium's class stores no timeline, so any promotion may have followed its offset.
-            long timeline = Math.max(1, number(offset, "outbox_timeline"));
+            long timeline = Math.max(1, OffsetKey.TIMELINE.number(offset));
             if (timeline == server.timeline()) {
                 return new OffsetHistory(offset, true, true, server.end());
             }
@@ -56,11 +56,11 @@ record OffsetHistory(Map<String, Object> offset, boolean sameSystem, boolean sam
 
     /** Any promotion counts, because an at-least-once connector delivers beyond its stored offset. */
     Optional<Rewind> rewind() {
-        long micros = number(offset, "ts_usec");
+        long micros = OffsetKey.COMMIT_TIME.number(offset);
         if (micros == 0) {
             return Optional.of(Rewind.POSSIBLE);
         }
-        return sameTimeline && number(offset, "lsn_commit") <= shared
+        return sameTimeline && OffsetKey.COMMIT.number(offset) <= shared
                 ? Optional.empty()
                 : Optional.of(new Rewind(Instant.EPOCH.plus(micros, ChronoUnit.MICROS), sameSystem));
     }
@@ -70,7 +70,7 @@ record OffsetHistory(Map<String, Object> offset, boolean sameSystem, boolean sam
         return PassedTransactions.of(
                         offset, PassedTransactions.routingOf(pipeline.settings().raw()))
                 .filter(passed -> (sameTimeline
-                                ? PassedTransactions.position(offset)
+                                ? OffsetKey.COMMIT.number(offset)
                                 : passed.until().lsn())
                         <= shared)
                 .filter(passed -> sameSystem)
@@ -110,9 +110,5 @@ record OffsetHistory(Map<String, Object> offset, boolean sameSystem, boolean sam
             }
             return 0;
         }
-    }
-
-    private static long number(Map<String, Object> offset, String key) {
-        return offset.get(key) instanceof Number number ? number.longValue() : 0;
     }
 }

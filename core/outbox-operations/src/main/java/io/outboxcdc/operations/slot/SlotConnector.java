@@ -1,12 +1,12 @@
 package io.outboxcdc.operations.slot;
 
-import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.read.ConnectReader;
+import io.outboxcdc.admin.internal.read.ConnectorOffsets;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.model.Pipeline;
@@ -15,6 +15,7 @@ import io.outboxcdc.operations.PostgresOnly;
 import io.outboxcdc.operations.ReportedState;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.sql.internal.task.ListPosition;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 
 import java.net.URI;
 import java.util.HashMap;
@@ -69,8 +70,10 @@ public record SlotConnector(String name, URI url, ConnectClient client, Supplier
 
     /** Whether the offset was stored by a task that checks continuity, and does not let the slot lead. */
     boolean stopsAtGaps() {
-        JsonNode offsets = client.offsets(name);
-        return offsets.findValue("outbox_system_id") != null && offsets.findValue("outbox_slot_may_lead") == null;
+        Map<String, Object> offset = new ConnectorOffsets(client.offsets(name))
+                .current(pipeline().topicPrefix().orElse(""))
+                .orElse(Map.of());
+        return OffsetKey.SYSTEM_ID.isIn(offset) && !OffsetKey.SLOT_MAY_LEAD.isIn(offset);
     }
 
     /** What the worker finds wrong with the settings that a recovery leaves behind. It also tries the connector's login. */
@@ -105,12 +108,7 @@ public record SlotConnector(String name, URI url, ConnectClient client, Supplier
     /** The stored offset with all its labels; empty if there is none. */
     Map<String, Object> offset() {
         String prefix = pipeline().topicPrefix().orElse("");
-        return client.offsets(name)
-                .valueStream()
-                .filter(stored -> stored.at("/partition/server").asText().equals(prefix))
-                .findFirst()
-                .map(stored -> JSON.convertValue(stored.path("offset"), new TypeReference<Map<String, Object>>() {}))
-                .orElse(Map.of());
+        return new ConnectorOffsets(client.offsets(name)).of(prefix).orElse(Map.of());
     }
 
     /** Replaces the offsets of the stopped connector in one request, so that it is never without one. */

@@ -1,9 +1,9 @@
 package io.outboxcdc.operations.slot;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.HoldTables;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.sql.internal.task.HoldPosition;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -35,26 +35,16 @@ final class StoredHoldSteps {
                 || SlotRegistry.of(connection, target.slot(), outboxes).lostByKafka()) {
             return;
         }
-        JsonNode offsets =
-                target.connector().client().offsets(target.connector().name());
-        for (JsonNode stored : offsets) {
-            // Connect also keeps the offsets of a former topic.prefix.
-            if (!target.scope()
-                    .tables()
-                    .pipeline()
-                    .topicPrefix()
-                    .equals(Optional.of(stored.at("/partition/server").asText()))) {
-                continue;
-            }
-            JsonNode offset = stored.path("offset");
+        Optional<HoldPosition> position = HoldPosition.of(target.connector().offset());
+        if (position.isPresent()) {
             for (TableId outbox : HoldTables.of(connection, outboxes, false).outboxes()) {
                 Sql.execute(
                         connection,
                         COMMIT.formatted(
                                 Sql.related(outbox, "hold_reader").sql(),
                                 Sql.related(outbox, "held").sql()),
-                        offset.path("outbox_hold_step").asLong(),
-                        offset.path("outbox_hold_version").asLong(Long.MAX_VALUE),
+                        position.get().step(),
+                        position.get().version(),
                         target.slot());
             }
         }

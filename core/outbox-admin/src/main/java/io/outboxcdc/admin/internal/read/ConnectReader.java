@@ -5,31 +5,19 @@ import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
-import io.outboxcdc.admin.internal.state.Divergence;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Reading;
-import io.outboxcdc.admin.internal.state.RecoveryProgress;
 import io.outboxcdc.admin.internal.state.StoredOffset;
-import io.outboxcdc.admin.internal.state.WorkerSettings;
 import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.sql.internal.task.GapRule;
-import io.outboxcdc.sql.internal.task.ListPosition;
-import io.outboxcdc.sql.internal.task.QuietLabels;
-import io.outboxcdc.sql.internal.task.Safeguard;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Reads a Connect cluster: all connectors in one request, and the offsets of those that are watched. Not thread-safe. */
 public final class ConnectReader {
@@ -172,67 +160,11 @@ public final class ConnectReader {
 
     /** The offset under the connector's own {@code topic.prefix}: Connect keeps those of former prefixes too. */
     static Optional<StoredOffset> stored(JsonNode response, String prefix) {
-        for (JsonNode partition : response.path("offsets")) {
-            if (server(partition).equals(prefix)) {
-                return Optional.of(offset(partition.path("offset")));
-            }
-        }
-        return Optional.empty();
+        return new ConnectorOffsets(response.path("offsets")).of(prefix).map(ConnectorOffsets::parse);
     }
 
     /** Parses one source offset. */
     public static StoredOffset offset(JsonNode json) {
-        Optional<Instant> time = json.path("ts_usec").canConvertToLong()
-                ? Optional.of(Instant.EPOCH.plus(json.path("ts_usec").asLong(), ChronoUnit.MICROS))
-                : Optional.empty();
-        return new StoredOffset(
-                lsn(json, "lsn_commit"),
-                lsn(json, "lsn_proc")
-                        .or(() -> lsn(json, QuietLabels.SINCE)
-                                .filter(since ->
-                                        json.path(QuietLabels.AFTER_MESSAGE).asBoolean())),
-                lsn(json, "lsn"),
-                time,
-                Optional.of(json.path("outbox_timeline").asInt()).filter(timeline -> timeline > 0),
-                divergence(json),
-                flag(json, "delivery_guard"),
-                Optional.ofNullable(json.path(ListPosition.SYSTEM_ID).textValue())
-                        .map(ListPosition::systemId),
-                new WorkerSettings(
-                        flag(json, "exactly_once"),
-                        Optional.of(json.path("offset_flush_interval_ms").asLong())
-                                .filter(millis -> millis > 0)
-                                .map(Duration::ofMillis),
-                        json.has("delivery_guard")
-                                && !json.path(QuietLabels.SUPPORTED).asBoolean()),
-                safeguardsOff(json),
-                Optional.of(new RecoveryProgress(
-                                json.path(ListPosition.PUBLISHED).asLong(),
-                                json.path(ListPosition.EVENTS).asLong()))
-                        .filter(progress -> progress.published() < progress.events()));
-    }
-
-    private static Set<Safeguard> safeguardsOff(JsonNode json) {
-        List<String> names = List.of(json.path(Safeguard.OFFSET_LABEL).asText().split(",", -1));
-        return Stream.of(Safeguard.values())
-                .filter(each -> names.contains(each.name())
-                        || (each == Safeguard.GAP_DETECTION && json.has(GapRule.SLOT_MAY_LEAD_LABEL)))
-                .collect(Collectors.toUnmodifiableSet());
-    }
-
-    private static Optional<Boolean> flag(JsonNode json, String field) {
-        return Optional.of(json.path(field)).filter(JsonNode::isBoolean).map(JsonNode::asBoolean);
-    }
-
-    private static Optional<Divergence> divergence(JsonNode json) {
-        Instant at = Instant.ofEpochMilli(json.path("outbox_abandoned_at").asLong());
-        return lsn(json, "outbox_abandoned_from")
-                .flatMap(from -> lsn(json, "outbox_abandoned_to").map(to -> new Divergence(from, to, at)));
-    }
-
-    private static Optional<Lsn> lsn(JsonNode json, String field) {
-        return json.path(field).canConvertToLong()
-                ? Optional.of(new Lsn(json.path(field).asLong()))
-                : Optional.empty();
+        return ConnectorOffsets.parse(ConnectorOffsets.values(json));
     }
 }

@@ -15,12 +15,6 @@ import java.util.function.UnaryOperator;
 public record GapRule(
         String connector, long slot, long offset, Optional<SlotRow> row, Kafka kafka, boolean slotMayLead) {
 
-    /**
-     * Marks an offset that was stored while the settings let the slot pass it. A slot that is past such an offset is then
-     * accepted even after the settings have changed.
-     */
-    public static final String SLOT_MAY_LEAD_LABEL = "outbox_slot_may_lead";
-
     /** Whether Kafka has the records that the receipt lists. */
     public enum Kafka {
         INTACT,

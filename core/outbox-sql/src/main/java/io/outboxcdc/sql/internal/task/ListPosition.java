@@ -2,6 +2,7 @@ package io.outboxcdc.sql.internal.task;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * How much of a recovery list an offset covers. {@code slot recover} stores the first position, and the task advances it.
@@ -12,35 +13,21 @@ import java.util.Optional;
  */
 public record ListPosition(String id, long table, long published, long events, long gone) {
 
-    public static final String SYSTEM_ID = "outbox_system_id";
-    public static final String PUBLISHED = "outbox_list_published";
-    public static final String EVENTS = "outbox_list_events";
-
-    private static final String ID = "outbox_list_id";
-    private static final String TABLE = "outbox_list_table";
-    private static final String GONE = "outbox_list_gone";
-
     /** Makes a plugin that knows no lists reject the offset as another server's. It would otherwise skip the listed events. */
-    private static final String UNFINISHED = "+list";
+    static final String UNFINISHED = "+list";
 
     /** Empty if the offset names no list. */
     public static Optional<ListPosition> of(Map<String, ?> offset) {
-        return offset.get(ID) instanceof String id
-                        && offset.get(TABLE) instanceof Number table
-                        && offset.get(PUBLISHED) instanceof Number published
-                        && offset.get(EVENTS) instanceof Number events
+        return OffsetKey.LIST_ID.isIn(offset)
+                        && Stream.of(OffsetKey.LIST_TABLE, OffsetKey.LIST_PUBLISHED, OffsetKey.LIST_EVENTS)
+                                .allMatch(key -> key.findNumber(offset).isPresent())
                 ? Optional.of(new ListPosition(
-                        id,
-                        table.longValue(),
-                        published.longValue(),
-                        events.longValue(),
-                        offset.get(GONE) instanceof Number gone ? gone.longValue() : 0))
+                        OffsetKey.LIST_ID.text(offset),
+                        OffsetKey.LIST_TABLE.number(offset),
+                        OffsetKey.LIST_PUBLISHED.number(offset),
+                        OffsetKey.LIST_EVENTS.number(offset),
+                        OffsetKey.LIST_GONE.number(offset)))
                 : Optional.empty();
-    }
-
-    /** The system identifier in an offset's {@link #SYSTEM_ID}. */
-    public static String systemId(String label) {
-        return label.replace(UNFINISHED, "");
     }
 
     public boolean isFinished() {
@@ -57,11 +44,15 @@ public record ListPosition(String id, long table, long published, long events, l
         return new ListPosition(id, table, published + rows, events, gone + goneRows);
     }
 
-    /** Adds this position to an offset that has a {@link #SYSTEM_ID}. */
+    /** Adds this position to an offset that has a {@link OffsetKey#SYSTEM_ID}. */
     public void addTo(Map<String, Object> offset) {
-        offset.putAll(Map.of(ID, id, TABLE, table, PUBLISHED, published, EVENTS, events, GONE, gone));
+        OffsetKey.LIST_ID.put(offset, id);
+        OffsetKey.LIST_TABLE.put(offset, table);
+        OffsetKey.LIST_PUBLISHED.put(offset, published);
+        OffsetKey.LIST_EVENTS.put(offset, events);
+        OffsetKey.LIST_GONE.put(offset, gone);
         if (!isFinished()) {
-            offset.computeIfPresent(SYSTEM_ID, (key, system) -> system + UNFINISHED);
+            offset.computeIfPresent(OffsetKey.SYSTEM_ID.key, (key, system) -> system + UNFINISHED);
         }
     }
 }

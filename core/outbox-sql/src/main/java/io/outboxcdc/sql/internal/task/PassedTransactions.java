@@ -20,7 +20,6 @@ import java.util.stream.Stream;
  * @param routing see {@link #routingOf}
  */
 public record PassedTransactions(Bound from, Bound until, long routing) {
-    public static final String LABEL = "outbox_passed";
 
     /**
      * SQL for the oldest transaction that may still write to this database, in the statement's snapshot. A subtransaction has a
@@ -51,8 +50,8 @@ public record PassedTransactions(Bound from, Bound until, long routing) {
 
     /** Empty if the offset has no label, was stored under another routing, or has been moved, which may have skipped events. */
     public static Optional<PassedTransactions> of(Map<String, ?> offset, long routing) {
-        if (!(offset.get(LABEL) instanceof String label)
-                || !FORMAT.matcher(label).matches()) {
+        String label = OffsetKey.PASSED.text(offset);
+        if (!FORMAT.matcher(label).matches()) {
             return Optional.empty();
         }
         long[] numbers = Stream.of(label.split(":", -1))
@@ -60,21 +59,16 @@ public record PassedTransactions(Bound from, Bound until, long routing) {
                 .toArray();
         Bound from = new Bound(numbers[0], numbers[1], numbers[2]);
         Bound until = new Bound(numbers[3], numbers[4], numbers[5]);
-        return numbers[6] == routing && numbers[7] == position(offset)
+        return numbers[6] == routing && numbers[7] == OffsetKey.COMMIT.number(offset)
                 ? Optional.of(new PassedTransactions(from, until, routing))
                 : Optional.empty();
-    }
-
-    /** The position up to which an offset covers every commit. */
-    public static long position(Map<String, ?> offset) {
-        return offset.get("lsn_commit") instanceof Number lsn ? lsn.longValue() : 0;
     }
 
     /** A copy of the offset with this label, which is valid only at the offset's position. */
     public Map<String, Object> addedTo(Map<String, ?> offset) {
         Map<String, Object> labelled = new HashMap<>(offset);
-        labelled.put(
-                LABEL,
+        OffsetKey.PASSED.put(
+                labelled,
                 LongStream.of(
                                 from.xid,
                                 from.lsn,
@@ -83,7 +77,7 @@ public record PassedTransactions(Bound from, Bound until, long routing) {
                                 until.lsn,
                                 until.micros,
                                 routing,
-                                position(offset))
+                                OffsetKey.COMMIT.number(offset))
                         .mapToObj(number -> Long.toString(number, Character.MAX_RADIX))
                         .collect(Collectors.joining(":")));
         return labelled;

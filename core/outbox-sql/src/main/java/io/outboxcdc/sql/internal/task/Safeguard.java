@@ -24,9 +24,6 @@ public enum Safeguard {
             "several tasks with backlogs can exhaust the worker's heap",
             "Use a tested version of Debezium and the JDK, or lower max.queue.size.in.bytes.");
 
-    /** The offset key. Its value is a comma-separated list of names, and it is absent while all are on. */
-    public static final String OFFSET_LABEL = "outbox_safeguards_off";
-
     private final String consequence;
     private final String fix;
 

@@ -18,7 +18,6 @@ import java.util.regex.Pattern;
  */
 public record AcksLabel(Predicate<String> covers, Map<String, TopicMarks> receipt) {
 
-    public static final String NAME = "outbox_acks";
     public static final AcksLabel OFF = new AcksLabel(topic -> false, Map.of());
 
     private static final Pattern TOPIC = Pattern.compile("([^ ,]+) ([^ ,]*) ([^,]+)");

@@ -1,12 +1,11 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
-import io.outboxcdc.router.internal.connector.acks.AcksLabel;
 import io.outboxcdc.router.internal.connector.offset.LabelledOffset;
 import io.outboxcdc.router.internal.connector.offset.QuietOffsets;
 import io.outboxcdc.router.internal.connector.offset.QuietRange;
 import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
-import io.outboxcdc.sql.internal.task.QuietLabels;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -114,10 +113,10 @@ final class CheckedStream {
 
     private Map<String, ?> currentLabels() {
         Map<String, Object> all = new HashMap<>(labels);
-        all.put(QuietLabels.BATCHES, batches.get());
+        OffsetKey.BATCHES.put(all, batches.get());
         String acks = receipts.acksLabel();
         if (!acks.isEmpty()) {
-            all.put(AcksLabel.NAME, acks);
+            OffsetKey.ACKS.put(all, acks);
         }
         return all;
     }

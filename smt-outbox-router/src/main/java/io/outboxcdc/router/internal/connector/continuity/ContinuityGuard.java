@@ -13,6 +13,7 @@ import io.outboxcdc.router.internal.connector.offset.QuietOffsets;
 import io.outboxcdc.router.internal.connector.offset.ResumePoint;
 import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
+import io.outboxcdc.sql.internal.task.OffsetFacts;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -123,7 +124,7 @@ public final class ContinuityGuard {
         TransactionSampler sampler = new TransactionSampler(settings, config.asMap(), check);
         stream = Optional.of(new CheckedStream(
                 settings, check.server(), receipts, labels, position, new QuietOffsets(resumed), sampler));
-        boolean unfinished = SourceOffset.isOfUnfinishedSnapshot(stored) && !snapshotTaken();
+        boolean unfinished = new OffsetFacts(stored).isOfUnfinishedSnapshot() && !snapshotTaken();
         boolean snapshot = unfinished || snapshotter.shouldSnapshotData(!stored.isEmpty(), false);
         // Only an existing slot can overlap the snapshot. At position 0, Debezium creates the slot, which then begins
         // exactly at the snapshot.

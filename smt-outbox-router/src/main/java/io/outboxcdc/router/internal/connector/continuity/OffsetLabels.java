@@ -1,48 +1,44 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
-import io.outboxcdc.router.internal.connector.acks.AcksLabel;
-import io.outboxcdc.router.internal.connector.offset.SourceOffset;
-import io.outboxcdc.sql.internal.task.GapRule;
-import io.outboxcdc.sql.internal.task.ListPosition;
-import io.outboxcdc.sql.internal.task.PassedTransactions;
-import io.outboxcdc.sql.internal.task.QuietLabels;
+import io.outboxcdc.sql.internal.task.OffsetFacts;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The keys that tie an offset to a server history. Debezium ignores them. */
 record OffsetLabels(Map<String, ?> offset) {
 
-    private static final String SYSTEM_ID = ListPosition.SYSTEM_ID;
-    private static final String TIMELINE = "outbox_timeline";
-    private static final String STREAM = "outbox_stream";
-    private static final String SLOT_MAY_LEAD = GapRule.SLOT_MAY_LEAD_LABEL;
-    private static final String ABANDONED_FROM = "outbox_abandoned_from";
-    private static final String ABANDONED_TO = "outbox_abandoned_to";
-    private static final String ABANDONED_AT = "outbox_abandoned_at";
-    private static final List<String> ABANDONED = List.of(ABANDONED_FROM, ABANDONED_TO, ABANDONED_AT);
+    private static final List<OffsetKey> ABANDONED =
+            List.of(OffsetKey.ABANDONED_FROM, OffsetKey.ABANDONED_TO, OffsetKey.ABANDONED_AT);
+    private static final List<OffsetKey> OF_STREAM = List.of(
+            OffsetKey.SYSTEM_ID,
+            OffsetKey.TIMELINE,
+            OffsetKey.STREAM,
+            OffsetKey.SLOT_MAY_LEAD,
+            OffsetKey.ACKS,
+            OffsetKey.PASSED);
     private static final Duration REPORTED_FOR = Duration.ofDays(7);
 
     boolean isOfAnotherSystem(ServerSnapshot server) {
-        return offset.get(SYSTEM_ID) instanceof String id
-                && !ListPosition.systemId(id).equals(server.systemId());
+        return new OffsetFacts(offset).isOfAnotherSystem(server.systemId());
     }
 
     /** Where the server left the offset's timeline, if it did. */
     Optional<Long> fork(ServerSnapshot server) {
-        return Optional.ofNullable(server.forks().get(SourceOffset.number(offset, TIMELINE)));
+        return Optional.ofNullable(server.forks().get(OffsetKey.TIMELINE.number(offset)));
     }
 
     boolean slotMayLead() {
-        return offset.containsKey(SLOT_MAY_LEAD);
+        return OffsetKey.SLOT_MAY_LEAD.isIn(offset);
     }
 
     String stream() {
-        return String.valueOf(offset.get(STREAM));
+        return OffsetKey.STREAM.text(offset);
     }
 
     /**
@@ -50,43 +46,41 @@ record OffsetLabels(Map<String, ?> offset) {
      * receipt either includes those acknowledgements or has dropped them after a recovery.
      */
     String acksSince(String receiptStream) {
-        return offset.get(AcksLabel.NAME) instanceof String acks && stream().compareTo(receiptStream) >= 0 ? acks : "";
+        return stream().compareTo(receiptStream) >= 0 ? OffsetKey.ACKS.text(offset) : "";
     }
 
     boolean isOfSameStream(Map<String, ?> other) {
-        return Objects.equals(offset.get(STREAM), other.get(STREAM));
+        return stream().equals(OffsetKey.STREAM.text(other));
     }
 
     /** The labels of the stream that follows this offset. */
     Map<String, Object> next(ServerSnapshot server, boolean slotMayLead, Optional<Decision.Abandoned> abandoned) {
         Map<String, Object> labels = new HashMap<>();
-        labels.put(STREAM, Long.toString(server.nowMicros(), Character.MAX_RADIX));
-        labels.put(SYSTEM_ID, server.systemId());
+        OffsetKey.STREAM.put(labels, Long.toString(server.nowMicros(), Character.MAX_RADIX));
+        OffsetKey.SYSTEM_ID.put(labels, server.systemId());
         // Omit a standby's timeline, which can change without ending the stream.
         if (!server.standby()) {
-            labels.put(TIMELINE, server.timeline());
+            OffsetKey.TIMELINE.put(labels, server.timeline());
         }
         if (slotMayLead) {
-            labels.put(SLOT_MAY_LEAD, true);
+            OffsetKey.SLOT_MAY_LEAD.put(labels, true);
         }
         long nowMillis = server.nowMicros() / 1000;
         if (abandoned.isPresent()) {
-            labels.put(ABANDONED_FROM, abandoned.get().from());
-            labels.put(ABANDONED_TO, abandoned.get().to());
-            labels.put(ABANDONED_AT, nowMillis);
-        } else if (nowMillis - SourceOffset.number(offset, ABANDONED_AT) < REPORTED_FOR.toMillis()) {
-            ABANDONED.forEach(key -> labels.put(key, SourceOffset.number(offset, key)));
+            OffsetKey.ABANDONED_FROM.put(labels, abandoned.get().from());
+            OffsetKey.ABANDONED_TO.put(labels, abandoned.get().to());
+            OffsetKey.ABANDONED_AT.put(labels, nowMillis);
+        } else if (nowMillis - OffsetKey.ABANDONED_AT.number(offset) < REPORTED_FOR.toMillis()) {
+            ABANDONED.forEach(key -> key.put(labels, key.number(offset)));
         }
         return labels;
     }
 
     Map<String, Object> removed() {
         Map<String, Object> plain = new HashMap<>(offset);
-        plain.keySet()
-                .removeAll(
-                        List.of(SYSTEM_ID, TIMELINE, STREAM, SLOT_MAY_LEAD, AcksLabel.NAME, PassedTransactions.LABEL));
-        plain.keySet().removeAll(ABANDONED);
-        plain.keySet().removeAll(QuietLabels.OF_POSITION);
+        Stream.of(OF_STREAM, ABANDONED, OffsetKey.OF_KEEPALIVE)
+                .flatMap(List::stream)
+                .forEach(key -> key.removeFrom(plain));
         return plain;
     }
 }

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.PassedTransactions;
 import io.outboxcdc.sql.internal.task.PassedTransactions.Bound;
 
@@ -42,7 +43,7 @@ final class PassedLabel {
             public Set<Map.Entry<String, Object>> entrySet() {
                 Map<String, Object> plain = new HashMap<>();
                 offset.forEach(plain::put);
-                return at(PassedTransactions.position(plain)).addedTo(plain).entrySet();
+                return at(OffsetKey.COMMIT.number(plain)).addedTo(plain).entrySet();
             }
         };
     }

@@ -2,6 +2,7 @@ package io.outboxcdc.router.internal.connector.continuity;
 
 import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceRecord;
 
@@ -45,7 +46,7 @@ final class SnapshotOverlap {
             }
             part.add(record);
             if (offset != null && routesSnapshot && operation(record).equals("r")) {
-                position = SourceOffset.number(offset, SourceOffset.LSN);
+                position = OffsetKey.LSN.number(offset);
                 Struct row = row(record);
                 published
                         .computeIfAbsent(record.topic(), topic -> new SnapshotRows(row.schema()))

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import org.apache.kafka.connect.source.SourceTask;
 import org.apache.kafka.connect.source.SourceTaskContext;
 import org.slf4j.Logger;
@@ -23,8 +24,9 @@ public final class DeliveryMode {
         Map<String, Object> labels = new HashMap<>();
         try {
             WorkerTaskAccess worker = WorkerTaskAccess.of(task, context);
-            labels.put("exactly_once", worker.transactionalOffsetsTopic().isPresent());
-            labels.put("offset_flush_interval_ms", worker.offsetFlushIntervalMillis());
+            OffsetKey.EXACTLY_ONCE.put(
+                    labels, worker.transactionalOffsetsTopic().isPresent());
+            OffsetKey.FLUSH_INTERVAL.put(labels, worker.offsetFlushIntervalMillis());
         } catch (ReflectiveOperationException | RuntimeException e) {
             LOG.info("Cannot read the worker's settings ({}), so monitoring has to assume them.", e.toString());
         }

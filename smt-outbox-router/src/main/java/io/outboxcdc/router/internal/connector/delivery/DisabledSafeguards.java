@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.Safeguard;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +51,7 @@ public final class DisabledSafeguards {
             @Override
             public Set<Map.Entry<String, Object>> entrySet() {
                 Map<String, Object> all = new HashMap<>(offset);
-                all.put(Safeguard.OFFSET_LABEL, names);
+                OffsetKey.SAFEGUARDS_OFF.put(all, names);
                 return Collections.unmodifiableMap(all).entrySet();
             }
         };

@@ -3,6 +3,7 @@ package io.outboxcdc.router.internal.connector.delivery;
 import io.outboxcdc.router.internal.connector.acks.AcksLabel;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.router.internal.connector.acks.PartitionEnds;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 import java.util.ArrayList;
@@ -71,7 +72,7 @@ final class TransactionAcks {
         if (text.isEmpty() || !json.startsWith("{\"")) {
             return offset;
         }
-        String labelled = "{\"" + AcksLabel.NAME + "\":\"" + text + "\"," + json.substring(1);
+        String labelled = "{\"" + OffsetKey.ACKS.key + "\":\"" + text + "\"," + json.substring(1);
         return new ProducerRecord<>(offset.topic(), offset.partition(), offset.key(), labelled.getBytes(UTF_8));
     }
 }

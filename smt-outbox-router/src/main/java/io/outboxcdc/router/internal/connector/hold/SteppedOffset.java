@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.hold;
 
+import io.outboxcdc.sql.internal.task.HoldPosition;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.source.SourceRecord;
 
@@ -35,8 +36,7 @@ final class SteppedOffset extends AbstractMap<String, Object> {
     @Override
     public Set<Map.Entry<String, Object>> entrySet() {
         Map<String, Object> all = new HashMap<>(offset);
-        all.put(HoldPosition.STEP, step);
-        all.put(HoldPosition.VERSION, session.version());
+        new HoldPosition(step, session.version()).addTo(all);
         return Collections.unmodifiableMap(all).entrySet();
     }
 }

@@ -1,6 +1,6 @@
 package io.outboxcdc.router.internal.connector.offset;
 
-import io.outboxcdc.sql.internal.task.QuietLabels;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 
 import java.util.AbstractMap;
 import java.util.Collections;
@@ -27,13 +27,11 @@ public final class LabelledOffset extends AbstractMap<String, Object> {
     public Set<Map.Entry<String, Object>> entrySet() {
         Map<String, Object> all = new HashMap<>(offset);
         all.putAll(labels.get());
-        all.putIfAbsent(SourceOffset.COMMIT, start);
-        if (!all.containsKey(SourceOffset.PROCESSED)) {
+        all.putIfAbsent(OffsetKey.COMMIT.key, start);
+        if (!OffsetKey.PROCESSED.isIn(all)) {
             // Before the first message, Debezium sets this LSN to the end of the WAL. The stock connector would resume
             // there and skip events.
-            all.put(
-                    SourceOffset.LSN,
-                    all.containsKey(QuietLabels.SINCE) ? SourceOffset.number(all, SourceOffset.COMMIT) : start);
+            OffsetKey.LSN.put(all, OffsetKey.QUIET_SINCE.isIn(all) ? OffsetKey.COMMIT.number(all) : start);
         }
         return Collections.unmodifiableMap(all).entrySet();
     }

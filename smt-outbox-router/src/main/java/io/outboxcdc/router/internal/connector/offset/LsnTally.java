@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.connector.offset;
 
 import io.outboxcdc.router.internal.smt.decode.Envelope;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import org.apache.kafka.connect.source.SourceRecord;
 
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ public final class LsnTally {
     }
 
     private SourceRecord complete(SourceRecord record, Map<String, ?> offset) {
-        long position = SourceOffset.number(offset, SourceOffset.LSN);
+        long position = OffsetKey.LSN.number(offset);
         if (position != lsn) {
             lsn = position;
             rows = 0;
@@ -37,30 +38,30 @@ public final class LsnTally {
         }
         if (SourceOffset.isOfMessage(offset)) {
             message = true;
-            return rows == 0 ? record : with(record, SourceOffset.ROWS_BEFORE, rows);
+            return rows == 0 ? record : with(record, OffsetKey.ROWS_BEFORE, rows);
         }
         if (!SourceOffset.isOfRow(offset)) {
             return record;
         }
         SourceRecord counted = counted(record, offset);
-        return message ? with(counted, SourceOffset.MESSAGE_BEFORE, true) : counted;
+        return message ? with(counted, OffsetKey.MESSAGE_BEFORE, true) : counted;
     }
 
     private SourceRecord counted(SourceRecord record, Map<String, ?> offset) {
-        if (offset.containsKey(SourceOffset.ROWS)) {
-            rows = SourceOffset.number(offset, SourceOffset.ROWS);
+        if (OffsetKey.ROWS.isIn(offset)) {
+            rows = OffsetKey.ROWS.number(offset);
             return record;
         }
         // A heartbeat has the offset of the row before it.
         if (Envelope.isChange(record.valueSchema())) {
             rows++;
         }
-        return with(record, SourceOffset.ROWS, rows);
+        return with(record, OffsetKey.ROWS, rows);
     }
 
-    private static SourceRecord with(SourceRecord record, String key, Object value) {
+    private static SourceRecord with(SourceRecord record, OffsetKey key, Object value) {
         Map<String, Object> offset = new HashMap<>(record.sourceOffset());
-        offset.put(key, value);
+        offset.put(key.key, value);
         return SourceOffset.replaced(record, offset);
     }
 }

@@ -1,7 +1,7 @@
 package io.outboxcdc.router.internal.connector.offset;
 
 import io.outboxcdc.router.internal.connector.offset.StoredPosition.Kind;
-import io.outboxcdc.sql.internal.task.QuietLabels;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import org.apache.kafka.connect.source.SourceRecord;
 
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ public final class QuietOffsets {
 
     private SourceRecord advance(SourceRecord record, QuietRange quiet, long slotRestart) {
         Map<String, ?> offset = record.sourceOffset();
-        moveTo(SourceOffset.number(offset, SourceOffset.COMMIT), true);
+        moveTo(OffsetKey.COMMIT.number(offset), true);
         if (quiet.since() <= position && position < quiet.until() && SourceOffset.isBetweenTransactions(offset)) {
             long oneShort = quiet.until() - 1;
             list(positions.from(slotRestart).offered(quiet.until(), position == oneShort));
@@ -58,15 +58,14 @@ public final class QuietOffsets {
         // Debezium would search the stream for the last message of an ordinary offset, and none ends at a keepalive.
         Map<String, Object> moved = new HashMap<>(
                 SourceOffset.isBetweenTransactions(offset)
-                        ? SourceOffset.startingAt(
-                                offset, position, SourceOffset.number(offset, SourceOffset.COMMIT_TIME))
+                        ? SourceOffset.startingAt(offset, position, OffsetKey.COMMIT_TIME.number(offset))
                         : offset);
         // The rows of the next transaction need it too, or their offsets would be before the slot.
-        moved.put(SourceOffset.COMMIT, position);
-        moved.put(QuietLabels.SINCE, since);
-        moved.put(QuietLabels.AFTER_MESSAGE, afterMessage);
-        moved.put(QuietLabels.SLOT_RESTART, slotRestart);
-        moved.put(QuietLabels.POSITIONS, positionsLabel);
+        OffsetKey.COMMIT.put(moved, position);
+        OffsetKey.QUIET_SINCE.put(moved, since);
+        OffsetKey.QUIET_AFTER_MESSAGE.put(moved, afterMessage);
+        OffsetKey.SLOT_RESTART.put(moved, slotRestart);
+        OffsetKey.QUIET_POSITIONS.put(moved, positionsLabel);
         return SourceOffset.replaced(record, moved);
     }
 

@@ -1,19 +1,12 @@
 package io.outboxcdc.router.internal.connector.offset;
 
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import org.apache.kafka.connect.source.SourceRecord;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-
-import static io.outboxcdc.router.internal.connector.offset.SourceOffset.COMMIT_TIME;
-import static io.outboxcdc.router.internal.connector.offset.SourceOffset.LSN;
-import static io.outboxcdc.router.internal.connector.offset.SourceOffset.PROCESSED;
-import static io.outboxcdc.router.internal.connector.offset.SourceOffset.ROWS;
-import static io.outboxcdc.router.internal.connector.offset.SourceOffset.TRANSACTION;
-import static io.outboxcdc.router.internal.connector.offset.SourceOffset.TYPE;
-import static io.outboxcdc.router.internal.connector.offset.SourceOffset.number;
 
 /**
  * The position at which a connector resumes. PostgreSQL sends whole transactions in commit order. From the end of the last
@@ -26,7 +19,7 @@ public record ResumePoint(Map<String, ?> stored) {
 
     /** Empty if nothing has been streamed yet, or a snapshot must continue. */
     public static Optional<ResumePoint> of(Map<String, ?> stored) {
-        return stored.get(PROCESSED) == null || SourceOffset.isOfSnapshot(stored)
+        return !OffsetKey.PROCESSED.isIn(stored) || SourceOffset.isOfSnapshot(stored)
                 ? Optional.empty()
                 : Optional.of(new ResumePoint(stored));
     }
@@ -41,7 +34,7 @@ public record ResumePoint(Map<String, ?> stored) {
             Map<String, ?> offset = record.sourceOffset();
             if (offset == null || !isBehind(offset) || SourceOffset.isOfSnapshot(offset)) {
                 undelivered.add(record);
-            } else if (offset.get(PROCESSED) == null) {
+            } else if (!OffsetKey.PROCESSED.isIn(offset)) {
                 undelivered.add(SourceOffset.replaced(record, stored));
             }
         }
@@ -49,7 +42,7 @@ public record ResumePoint(Map<String, ?> stored) {
     }
 
     private boolean isBehind(Map<String, ?> offset) {
-        return offset.get(PROCESSED) == null || (isOfSameTransaction(offset) && wasRead(offset));
+        return !OffsetKey.PROCESSED.isIn(offset) || (isOfSameTransaction(offset) && wasRead(offset));
     }
 
     /**
@@ -60,26 +53,26 @@ public record ResumePoint(Map<String, ?> stored) {
         if (isBegin(offset) || isBegin(stored)) {
             return isBegin(offset);
         }
-        if (number(offset, LSN) != number(stored, LSN)) {
-            return number(offset, LSN) < number(stored, LSN);
+        if (OffsetKey.LSN.number(offset) != OffsetKey.LSN.number(stored)) {
+            return OffsetKey.LSN.number(offset) < OffsetKey.LSN.number(stored);
         }
         if (SourceOffset.isOfMessage(offset)) {
-            return SourceOffset.isOfMessage(stored) || stored.containsKey(SourceOffset.MESSAGE_BEFORE);
+            return SourceOffset.isOfMessage(stored) || OffsetKey.MESSAGE_BEFORE.isIn(stored);
         }
         return SourceOffset.isOfRow(offset)
-                && number(offset, ROWS)
-                        <= number(stored, SourceOffset.isOfRow(stored) ? ROWS : SourceOffset.ROWS_BEFORE);
+                && OffsetKey.ROWS.number(offset)
+                        <= (SourceOffset.isOfRow(stored) ? OffsetKey.ROWS : OffsetKey.ROWS_BEFORE).number(stored);
     }
 
     private static boolean isBegin(Map<String, ?> offset) {
-        return "BEGIN".equals(offset.get(TYPE));
+        return "BEGIN".equals(OffsetKey.TYPE.text(offset));
     }
 
     /** The transaction id alone is not enough, because a restored database reuses ids. */
     private boolean isOfSameTransaction(Map<String, ?> offset) {
-        long transaction = number(stored, TRANSACTION);
+        long transaction = OffsetKey.TRANSACTION.number(stored);
         return transaction != 0
-                && number(offset, TRANSACTION) == transaction
-                && number(offset, COMMIT_TIME) == number(stored, COMMIT_TIME);
+                && OffsetKey.TRANSACTION.number(offset) == transaction
+                && OffsetKey.COMMIT_TIME.number(offset) == OffsetKey.COMMIT_TIME.number(stored);
     }
 }

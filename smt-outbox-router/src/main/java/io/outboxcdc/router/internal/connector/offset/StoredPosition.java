@@ -1,6 +1,6 @@
 package io.outboxcdc.router.internal.connector.offset;
 
-import io.outboxcdc.sql.internal.task.QuietLabels;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +17,7 @@ import java.util.Optional;
 public record StoredPosition(
         Kind kind, long commit, long farthest, long transaction, long commitMicros, Optional<Quiet> quiet) {
 
-    /** The values of {@link QuietLabels}. */
+    /** The values of {@link OffsetKey#OF_KEEPALIVE}. */
     public record Quiet(long since, boolean afterMessage, long slotRestart, QuietPositions positions) {
 
         /** Whether the slot that the task read can be at this position. Before the last message, the slot's contents decide. */
@@ -36,25 +36,24 @@ public record StoredPosition(
 
     /** Empty for Debezium's first heartbeat and snapshot. Their LSN is the end of the WAL, which the stream has not reached. */
     public static Optional<StoredPosition> of(Map<String, ?> offset) {
-        long commit = SourceOffset.number(
-                offset, offset.get(SourceOffset.COMMIT) == null ? SourceOffset.PROCESSED : SourceOffset.COMMIT);
+        long commit = (OffsetKey.COMMIT.isIn(offset) ? OffsetKey.COMMIT : OffsetKey.PROCESSED).number(offset);
         if (commit == 0) {
             return Optional.empty();
         }
-        long time = SourceOffset.number(offset, SourceOffset.COMMIT_TIME);
+        long time = OffsetKey.COMMIT_TIME.number(offset);
         Optional<Quiet> quiet = Optional.of(new Quiet(
-                        SourceOffset.number(offset, QuietLabels.SINCE),
-                        Boolean.TRUE.equals(offset.get(QuietLabels.AFTER_MESSAGE)),
-                        SourceOffset.number(offset, QuietLabels.SLOT_RESTART),
-                        QuietPositions.parse(String.valueOf(offset.get(QuietLabels.POSITIONS)))))
+                        OffsetKey.QUIET_SINCE.number(offset),
+                        OffsetKey.QUIET_AFTER_MESSAGE.isTrue(offset),
+                        OffsetKey.SLOT_RESTART.number(offset),
+                        QuietPositions.parse(OffsetKey.QUIET_POSITIONS.text(offset))))
                 .filter(labels -> labels.since() != 0 && labels.since() < commit);
         if (!SourceOffset.isOfStream(offset)) {
             Kind kind = quiet.isPresent() ? Kind.BETWEEN_TRANSACTIONS : Kind.START;
             return Optional.of(new StoredPosition(kind, commit, commit, 0, time, quiet));
         }
-        long transaction = SourceOffset.number(offset, SourceOffset.TRANSACTION);
+        long transaction = OffsetKey.TRANSACTION.number(offset);
         boolean open = !SourceOffset.isBetweenTransactions(offset);
-        long farthest = Math.max(commit, SourceOffset.number(offset, SourceOffset.LSN));
+        long farthest = Math.max(commit, OffsetKey.LSN.number(offset));
         return Optional.of(new StoredPosition(
                 open ? Kind.IN_TRANSACTION : Kind.BETWEEN_TRANSACTIONS, commit, farthest, transaction, time, quiet));
     }

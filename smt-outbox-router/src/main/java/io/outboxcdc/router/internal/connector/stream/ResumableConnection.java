@@ -8,7 +8,7 @@ import io.debezium.connector.postgresql.spi.SlotCreationResult;
 import io.debezium.jdbc.JdbcConnection;
 import io.outboxcdc.router.internal.connector.continuity.SlotAttachment;
 import io.outboxcdc.router.internal.upstream.DebeziumField;
-import io.outboxcdc.sql.internal.task.QuietLabels;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,9 +39,9 @@ public final class ResumableConnection implements ReplicationConnection {
     public static Map<String, Object> offsetLabel() {
         try {
             DebeziumField.DRIVER_STREAM.in(Class.forName(DebeziumField.DRIVER_STREAM.owner()));
-            return Map.of(QuietLabels.SUPPORTED, true);
+            return Map.of(OffsetKey.KEEPALIVES.key, true);
         } catch (ReflectiveOperationException e) {
-            return Map.of(QuietLabels.SUPPORTED, false);
+            return Map.of(OffsetKey.KEEPALIVES.key, false);
         }
     }
 

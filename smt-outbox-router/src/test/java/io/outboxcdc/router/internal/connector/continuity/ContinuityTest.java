@@ -10,7 +10,7 @@ import io.outboxcdc.router.internal.connector.continuity.SlotOutline.End;
 import io.outboxcdc.router.internal.connector.continuity.SlotOutline.Mark;
 import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import io.outboxcdc.sql.internal.task.GapRule;
-import io.outboxcdc.sql.internal.task.QuietLabels;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.Receipt;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
@@ -107,8 +107,13 @@ class ContinuityTest {
         forks = fork == 0 ? Map.of() : Map.of(1L, fork);
         Map<String, Object> offset = new HashMap<>(
                 SourceOffset.startingAt(offset("COMMIT", message / 100), keepalive, message / 100 * SECOND));
-        offset.putAll(
-                Map.of(QuietLabels.SINCE, message, QuietLabels.AFTER_MESSAGE, true, QuietLabels.SLOT_RESTART, restart));
+        offset.putAll(Map.of(
+                OffsetKey.QUIET_SINCE.key,
+                message,
+                OffsetKey.QUIET_AFTER_MESSAGE.key,
+                true,
+                OffsetKey.SLOT_RESTART.key,
+                restart));
 
         assertThat(position(decide(offset, slot))).isEqualTo(start);
     }

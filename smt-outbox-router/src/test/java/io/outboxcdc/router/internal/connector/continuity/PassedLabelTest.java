@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.PassedTransactions;
 import io.outboxcdc.sql.internal.task.PassedTransactions.Bound;
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,7 @@ class PassedLabelTest {
         assertThat(PassedTransactions.of(offset, ROUTING + 1)).isEmpty();
         offset.put("lsn_commit", 151);
         assertThat(PassedTransactions.of(offset, ROUTING)).isEmpty();
-        assertThat(PassedTransactions.of(Map.of(PassedTransactions.LABEL, "1:x"), ROUTING))
+        assertThat(PassedTransactions.of(Map.of(OffsetKey.PASSED.key, "1:x"), ROUTING))
                 .isEmpty();
     }
 

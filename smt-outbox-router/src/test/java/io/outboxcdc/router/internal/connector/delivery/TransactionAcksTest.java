@@ -7,6 +7,7 @@ import io.outboxcdc.router.internal.connector.acks.Logs;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.router.internal.connector.acks.TopicMarks;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.Producer;
@@ -116,7 +117,7 @@ class TransactionAcksTest extends MockProducer<byte[], byte[]> implements Logs {
         producer.commitTransaction();
         JsonNode stored = new ObjectMapper().readTree(offsets.get(offsets.size() - 1));
         assertThat(stored.path("lsn").asInt()).isEqualTo(7);
-        return stored.path(AcksLabel.NAME).asText();
+        return stored.path(OffsetKey.ACKS.key).asText();
     }
 
     @Override

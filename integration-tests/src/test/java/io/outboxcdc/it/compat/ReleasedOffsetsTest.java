@@ -1,0 +1,75 @@
+package io.outboxcdc.it.compat;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.router.internal.connector.offset.StoredPosition;
+import io.outboxcdc.sql.internal.task.HoldPosition;
+import io.outboxcdc.sql.internal.task.ListPosition;
+import io.outboxcdc.sql.internal.task.OffsetFacts;
+import io.outboxcdc.sql.internal.task.OffsetKey;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.File;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The task and the tools understand the offsets that a worker with 0.7.0 stored. {@code StoredOffsetsIT} collects such files. */
+class ReleasedOffsetsTest {
+
+    @ParameterizedTest
+    @ValueSource(strings = {"exactly-once", "at-least-once"})
+    void everyKeyIsDeclaredWithItsType(String mode) throws IOException {
+        Map<String, Class<?>> declared = new HashMap<>();
+        for (OffsetKey each : OffsetKey.values()) {
+            declared.put(
+                    each.key,
+                    switch (each.type) {
+                        case NUMBER -> Number.class;
+                        case TEXT -> String.class;
+                        case BOOLEAN -> Boolean.class;
+                    });
+        }
+
+        assertThat(offsets(mode).values()).hasSize(5).allSatisfy(offset -> {
+            assertThat(declared.keySet()).containsAll(offset.keySet());
+            offset.forEach((key, value) -> assertThat(value).as(key).isInstanceOf(declared.get(key)));
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "row, IN_TRANSACTION",
+        "keepalive, BETWEEN_TRANSACTIONS",
+        "hold, BETWEEN_TRANSACTIONS",
+        "list, START",
+        "snapshot, START"
+    })
+    void eachKindIsRecognized(String name, StoredPosition.Kind kind) throws IOException {
+        for (String mode : List.of("exactly-once", "at-least-once")) {
+            Map<String, Object> offset = offsets(mode).get(name);
+            StoredPosition position = StoredPosition.of(offset).orElseThrow();
+
+            assertThat(position.kind()).isEqualTo(kind);
+            assertThat(position.commit()).isEqualTo(((Number) offset.get("lsn_commit")).longValue());
+            assertThat(position.quiet().isPresent()).isEqualTo(kind == StoredPosition.Kind.BETWEEN_TRANSACTIONS);
+            assertThat(HoldPosition.of(offset).isPresent()).isEqualTo(name.equals("hold"));
+            assertThat(ListPosition.of(offset).map(ListPosition::published).orElse(0L))
+                    .isEqualTo(name.equals("list") ? 200 : 0);
+            assertThat(new OffsetFacts(offset).isOfUnfinishedSnapshot()).isEqualTo(name.equals("snapshot"));
+            assertThat(new OffsetFacts(offset).systemId().orElseThrow()).containsOnlyDigits();
+        }
+    }
+
+    private static Map<String, Map<String, Object>> offsets(String mode) throws IOException {
+        return new ObjectMapper()
+                .readValue(
+                        new File("src/test/resources/released/offsets-0.7.0-" + mode + ".json"),
+                        new TypeReference<>() {});
+    }
+}
