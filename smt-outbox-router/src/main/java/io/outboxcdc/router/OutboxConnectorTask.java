@@ -27,12 +27,14 @@ import io.outboxcdc.router.internal.connector.hold.StockTaskLink;
 import io.outboxcdc.router.internal.connector.offset.CommitThrottle;
 import io.outboxcdc.router.internal.connector.offset.CommittedOffset;
 import io.outboxcdc.router.internal.connector.offset.EngineOffsets;
+import io.outboxcdc.router.internal.connector.offset.RecordOffset;
 import io.outboxcdc.router.internal.connector.offset.SlotConfirmer;
 import io.outboxcdc.router.internal.connector.recovery.ListPublisher;
 import io.outboxcdc.router.internal.connector.stream.ResumableConnection;
 import io.outboxcdc.router.internal.connector.tuning.IdentityRecord;
 import io.outboxcdc.router.internal.connector.tuning.StreamTuning;
 import io.outboxcdc.router.internal.smt.decode.Envelope;
+import io.outboxcdc.sql.internal.task.ListPosition;
 import io.outboxcdc.sql.internal.task.Safeguard;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -237,12 +239,9 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         if (!undelivered.isEmpty()) {
             commits.recordsPolled();
         }
-        return IdentityRecord.copiesOf(undelivered, this::labelled);
-    }
-
-    private Map<String, ?> labelled(Map<String, ?> offset) {
-        Map<String, ?> labelled = disabled.labelled(continuity.labelled(offset));
-        return list.isPresent() ? list.get().positioned(offset, labelled) : labelled;
+        RecordOffset.Labels labels = continuity.labels(disabled.label());
+        ListPosition listed = list.map(ListPublisher::position).orElse(null);
+        return IdentityRecord.copiesOf(undelivered, offset -> RecordOffset.labelled(offset, labels, listed));
     }
 
     /** With exactly-once, Connect calls this after the commit. A dropped record has no metadata, and its offset was not stored. */

@@ -14,6 +14,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -89,11 +90,13 @@ record OffsetHistory(Map<String, Object> offset, boolean sameSystem, boolean sam
                 .filter(passed -> sameTimeline && plan.options().trustsPast())
                 .map(passed -> passed.transactions().until())
                 .orElse(PassedTransactions.Bound.ORIGIN);
-        return new PassedTransactions(
+        Map<String, Object> labelled = new HashMap<>(next);
+        new PassedTransactions(
                         PassedTransactions.Bound.ORIGIN,
                         until,
                         PassedTransactions.routingOf(pipeline.settings().raw()))
-                .addedTo(next);
+                .addTo(labelled);
+        return labelled;
     }
 
     private static long fork(Connection replication, Server server, long timeline) throws SQLException {

@@ -157,12 +157,12 @@ class HoldLedgerIT extends EachPostgresVersion {
     @Test
     void aMissingPrivilegeToKeepRowsShowsAtTheStart() throws Exception {
         try (SimulatedWorker worker = holding()) {
-            assertThat(worker.disabled.labelled(Map.of())).isEmpty();
+            assertThat(worker.disabled.label()).isEmpty();
             database.run("REVOKE EXECUTE ON FUNCTION outbox_keep_rows FROM outbox_cdc");
 
             worker.restart();
 
-            assertThat(worker.disabled.labelled(Map.of())).isEqualTo(Map.of("outbox_safeguards_off", "KEPT_ROWS"));
+            assertThat(worker.disabled.label()).isEqualTo("KEPT_ROWS");
         }
     }
 

@@ -217,6 +217,12 @@ public enum OffsetKey {
         offset.put(key, value);
     }
 
+    public void putUnlessEmpty(Map<String, Object> offset, String value) {
+        if (!value.isEmpty()) {
+            put(offset, value);
+        }
+    }
+
     public void removeFrom(Map<String, ?> offset) {
         offset.remove(key);
     }

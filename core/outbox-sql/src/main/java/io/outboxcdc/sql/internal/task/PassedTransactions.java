@@ -2,7 +2,6 @@ package io.outboxcdc.sql.internal.task;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -64,11 +63,10 @@ public record PassedTransactions(Bound from, Bound until, long routing) {
                 : Optional.empty();
     }
 
-    /** A copy of the offset with this label, which is valid only at the offset's position. */
-    public Map<String, Object> addedTo(Map<String, ?> offset) {
-        Map<String, Object> labelled = new HashMap<>(offset);
+    /** Adds this label, which is valid only at the offset's position. */
+    public void addTo(Map<String, Object> offset) {
         OffsetKey.PASSED.put(
-                labelled,
+                offset,
                 LongStream.of(
                                 from.xid,
                                 from.lsn,
@@ -80,6 +78,5 @@ public record PassedTransactions(Bound from, Bound until, long routing) {
                                 OffsetKey.COMMIT.number(offset))
                         .mapToObj(number -> Long.toString(number, Character.MAX_RADIX))
                         .collect(Collectors.joining(":")));
-        return labelled;
     }
 }

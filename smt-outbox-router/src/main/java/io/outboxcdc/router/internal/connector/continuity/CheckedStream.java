@@ -1,8 +1,8 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
-import io.outboxcdc.router.internal.connector.offset.LabelledOffset;
 import io.outboxcdc.router.internal.connector.offset.QuietOffsets;
 import io.outboxcdc.router.internal.connector.offset.QuietRange;
+import io.outboxcdc.router.internal.connector.offset.RecordOffset;
 import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
 import io.outboxcdc.sql.internal.task.OffsetKey;
@@ -11,12 +11,11 @@ import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
 
 import java.sql.SQLException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 
 /**
  * One replication stream whose start position was checked. Debezium streams over a different connection than the check used, and
@@ -31,7 +30,6 @@ final class CheckedStream {
     private final TransactionSampler sampler;
     private final ReceiptWriter receipts;
     private final Map<String, Object> labels;
-    private final Supplier<Map<String, ?>> currentLabels = this::currentLabels;
     private final AtomicLong batches = new AtomicLong();
     private volatile long start;
     private volatile long confirmed;
@@ -107,18 +105,18 @@ final class CheckedStream {
         }
     }
 
-    Map<String, ?> labelled(Map<String, ?> offset) {
-        return sampler.labelled(new LabelledOffset(offset, currentLabels, start));
-    }
-
-    private Map<String, ?> currentLabels() {
-        Map<String, Object> all = new HashMap<>(labels);
-        OffsetKey.BATCHES.put(all, batches.get());
-        String acks = receipts.acksLabel();
-        if (!acks.isEmpty()) {
-            OffsetKey.ACKS.put(all, acks);
-        }
-        return all;
+    /** The labels of the batch that was just polled. */
+    RecordOffset.Labels labels(String safeguardsOff) {
+        long from = start;
+        Optional<PassedLabel> passed = sampler.label();
+        return offset -> {
+            SourceOffset.fillIn(offset, from);
+            offset.putAll(labels);
+            OffsetKey.BATCHES.put(offset, batches.get());
+            OffsetKey.ACKS.putUnlessEmpty(offset, receipts.acksLabel());
+            OffsetKey.SAFEGUARDS_OFF.putUnlessEmpty(offset, safeguardsOff);
+            passed.ifPresent(label -> label.addTo(offset));
+        };
     }
 
     /**

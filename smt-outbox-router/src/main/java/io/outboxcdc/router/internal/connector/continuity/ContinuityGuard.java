@@ -10,10 +10,12 @@ import io.outboxcdc.router.internal.connector.continuity.Decision.StartAt;
 import io.outboxcdc.router.internal.connector.continuity.Decision.TrustSlot;
 import io.outboxcdc.router.internal.connector.offset.LsnTally;
 import io.outboxcdc.router.internal.connector.offset.QuietOffsets;
+import io.outboxcdc.router.internal.connector.offset.RecordOffset;
 import io.outboxcdc.router.internal.connector.offset.ResumePoint;
 import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
 import io.outboxcdc.sql.internal.task.OffsetFacts;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -206,8 +208,10 @@ public final class ContinuityGuard {
                         overlap.map(snapshot -> snapshot.unpublished(following)).orElse(following));
     }
 
-    public Map<String, ?> labelled(Map<String, ?> offset) {
-        return stream.isPresent() ? stream.get().labelled(offset) : offset;
+    /** The labels of the batch that was just polled. A task that only takes a snapshot has no stream. */
+    public RecordOffset.Labels labels(String safeguardsOff) {
+        return stream.map(checked -> checked.labels(safeguardsOff))
+                .orElse(offset -> OffsetKey.SAFEGUARDS_OFF.putUnlessEmpty(offset, safeguardsOff));
     }
 
     /** What may be confirmed to the slot, given the offset that Kafka has committed; empty for nothing. For any thread. */

@@ -4,12 +4,9 @@ import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.PassedTransactions;
 import io.outboxcdc.sql.internal.task.PassedTransactions.Bound;
 
-import java.util.AbstractMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** Labels each offset of a stream with the newest sample that the offset has passed. Thread-safe. */
@@ -36,16 +33,8 @@ final class PassedLabel {
         samples.put(sample.lsn(), sample);
     }
 
-    /** A view, because every record has an offset and Connect reads only the last of a batch. */
-    Map<String, ?> addedTo(Map<String, ?> offset) {
-        return new AbstractMap<String, Object>() {
-            @Override
-            public Set<Map.Entry<String, Object>> entrySet() {
-                Map<String, Object> plain = new HashMap<>();
-                offset.forEach(plain::put);
-                return at(OffsetKey.COMMIT.number(plain)).addedTo(plain).entrySet();
-            }
-        };
+    void addTo(Map<String, Object> offset) {
+        at(OffsetKey.COMMIT.number(offset)).addTo(offset);
     }
 
     /** An offset at the stream's start can be inside a recovery list or a snapshot, and has passed nothing new. */

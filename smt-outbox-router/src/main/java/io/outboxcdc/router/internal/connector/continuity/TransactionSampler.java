@@ -87,8 +87,9 @@ final class TransactionSampler {
         }
     }
 
-    Map<String, ?> labelled(Map<String, ?> offset) {
-        return label.isPresent() ? label.get().addedTo(offset) : offset;
+    /** Empty before the first sample, unless the stored label continues. */
+    Optional<PassedLabel> label() {
+        return label;
     }
 
     void stop() {

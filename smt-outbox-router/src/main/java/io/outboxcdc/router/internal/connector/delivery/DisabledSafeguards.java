@@ -1,15 +1,10 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
-import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.Safeguard;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.AbstractMap;
-import java.util.Collections;
 import java.util.EnumSet;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -38,23 +33,9 @@ public final class DisabledSafeguards {
         }
     }
 
-    /**
-     * Adds the list to an offset. The result is a view, because every record has an offset and Connect reads only the last of a
-     * batch.
-     */
-    public Map<String, ?> labelled(Map<String, ?> offset) {
-        String names = label;
-        if (names.isEmpty()) {
-            return offset;
-        }
-        return new AbstractMap<String, Object>() {
-            @Override
-            public Set<Map.Entry<String, Object>> entrySet() {
-                Map<String, Object> all = new HashMap<>(offset);
-                OffsetKey.SAFEGUARDS_OFF.put(all, names);
-                return Collections.unmodifiableMap(all).entrySet();
-            }
-        };
+    /** The list for the offsets; empty while all are on. */
+    public String label() {
+        return label;
     }
 
     private void updateLabel() {

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.hold;
 
+import io.outboxcdc.router.internal.connector.offset.RecordOffset;
 import io.outboxcdc.router.internal.smt.decode.ChangeReader;
 import io.outboxcdc.router.internal.smt.decode.OutboxEvent;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -16,6 +17,6 @@ record Arrival(SourceRecord record, OutboxEvent event, Aggregate aggregate) {
     }
 
     long step() {
-        return SteppedOffset.stepOf(record);
+        return RecordOffset.stepOf(record);
     }
 }

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.hold;
 
+import io.outboxcdc.router.internal.connector.offset.RecordOffset;
 import io.outboxcdc.router.internal.connector.tuning.IdentityRecord;
 import io.outboxcdc.router.internal.smt.config.RouterOption;
 import io.outboxcdc.router.internal.smt.config.Settings;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 
 /**
  * Diverts the events of held aggregates from one replication stream to the {@link HoldLedger}, and merges released ones back in.
@@ -106,7 +108,7 @@ final class HoldingStream {
         if (!batch.released() && held.size() >= maxHeld && !held.contains(key)) {
             // Postpone the failure to the next batch, so that the earlier dead letters are committed and the operator
             // can resolve them.
-            if (SteppedOffset.stepOf(batch.records().get(0)) != letter.step()) {
+            if (RecordOffset.stepOf(batch.records().get(0)) != letter.step()) {
                 batch.postponeAfter(letter.step() - 1);
                 return false;
             }
@@ -204,7 +206,8 @@ final class HoldingStream {
     }
 
     private List<SourceRecord> stepped(List<SourceRecord> records) {
-        return IdentityRecord.copiesOf(records, offset -> new SteppedOffset(offset, ++step, session));
+        LongSupplier version = session::version;
+        return IdentityRecord.copiesOf(records, offset -> RecordOffset.stepped(offset, ++step, version));
     }
 
     private void maintain() throws SQLException {

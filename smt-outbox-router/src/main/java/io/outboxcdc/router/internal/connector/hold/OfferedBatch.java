@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.hold;
 
+import io.outboxcdc.router.internal.connector.offset.RecordOffset;
 import io.outboxcdc.router.internal.smt.decode.ChangeReader;
 import io.outboxcdc.router.internal.smt.route.Router;
 import io.outboxcdc.router.internal.smt.route.Verdict;
@@ -49,7 +50,7 @@ final class OfferedBatch {
     }
 
     Optional<Arrival> released(ConnectRecord<?> record) {
-        return Optional.ofNullable(released.get(SteppedOffset.stepOf(record)));
+        return Optional.ofNullable(released.get(RecordOffset.stepOf(record)));
     }
 
     Duration age() {
@@ -57,7 +58,7 @@ final class OfferedBatch {
     }
 
     Verdict decide(ConnectRecord<?> record, Router router) {
-        long step = SteppedOffset.stepOf(record);
+        long step = RecordOffset.stepOf(record);
         if (step > lastAdmitted || (!withheld.isEmpty() && withheld.contains(step))) {
             return new Verdict.Hold();
         }
@@ -73,7 +74,7 @@ final class OfferedBatch {
     }
 
     Optional<Verdict.DeadLetter> verdict(ConnectRecord<?> record) {
-        return verdicts.isEmpty() ? Optional.empty() : Optional.ofNullable(verdicts.get(SteppedOffset.stepOf(record)));
+        return verdicts.isEmpty() ? Optional.empty() : Optional.ofNullable(verdicts.get(RecordOffset.stepOf(record)));
     }
 
     List<Arrival> followersOf(Arrival letter, ChangeReader reader) {
@@ -105,8 +106,8 @@ final class OfferedBatch {
         List<SourceRecord> rest = lastAdmitted == Long.MAX_VALUE
                 ? List.of()
                 : records.stream()
-                        .filter(record -> SteppedOffset.stepOf(record) > lastAdmitted
-                                && !withheld.contains(SteppedOffset.stepOf(record)))
+                        .filter(record -> RecordOffset.stepOf(record) > lastAdmitted
+                                && !withheld.contains(RecordOffset.stepOf(record)))
                         .toList();
         return new OfferedBatch(rest, released);
     }

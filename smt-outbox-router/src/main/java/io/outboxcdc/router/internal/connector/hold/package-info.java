@@ -26,7 +26,7 @@
  *
  * <p>The task's thread polls, applies the router and commits Kafka transactions. It owns all state and all database connections, so
  * nothing is locked. With at-least-once, two volatile values cross threads: the slot confirmer reports the committed step through
- * {@code OutboxTaskLink.committed}, and Connect's offset committer reads the write count through {@code SteppedOffset}. Debezium calls
+ * {@code OutboxTaskLink.committed}, and Connect's offset committer reads the write count through {@code RecordOffset}. Debezium calls
  * {@code StockTaskLink} on its coordinator thread, which shares only concurrent maps with the router.
  */
 @NullMarked

@@ -59,6 +59,16 @@ public final class SourceOffset {
         return offset;
     }
 
+    /** Uses the stream's start for the positions that it has not read yet. */
+    public static void fillIn(Map<String, Object> offset, long start) {
+        offset.putIfAbsent(OffsetKey.COMMIT.key, start);
+        if (!OffsetKey.PROCESSED.isIn(offset)) {
+            // Before the first message, Debezium sets this LSN to the end of the WAL. The stock connector would resume
+            // there and skip events.
+            OffsetKey.LSN.put(offset, OffsetKey.QUIET_SINCE.isIn(offset) ? OffsetKey.COMMIT.number(offset) : start);
+        }
+    }
+
     static boolean isOfRow(Map<String, ?> offset) {
         return ROW_TYPES.contains(OffsetKey.TYPE.text(offset));
     }

@@ -102,11 +102,6 @@ public final class ListPublisher implements AutoCloseable {
         }
     }
 
-    /** Adds the position in the list to the {@code labelled} form of a record's offset. A streamed record follows the whole list. */
-    public Map<String, ?> positioned(Map<String, ?> offset, Map<String, ?> labelled) {
-        return new ListedOffset(labelled, offset instanceof ListedOffset listed ? listed.position() : position());
-    }
-
     /** Ends the list in the database once Kafka has committed all of it. Call it before the offset is confirmed to the slot. */
     public void committed(Map<String, ?> offset) {
         // With at-least-once, the offset can be that of an earlier stream, whose part of the list this one still
@@ -127,7 +122,8 @@ public final class ListPublisher implements AutoCloseable {
         reader.ifPresent(ListReader::close);
     }
 
-    private ListPosition position() {
+    /** The position after the last row that was polled. */
+    public ListPosition position() {
         return reader.map(ListReader::position).orElse(first);
     }
 

@@ -10,6 +10,7 @@ import io.debezium.processors.PostProcessorRegistry;
 import io.debezium.processors.spi.PostProcessor;
 import io.debezium.relational.TableSchema;
 import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
+import io.outboxcdc.router.internal.connector.offset.RecordOffset;
 import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import io.outboxcdc.sql.internal.task.ListPosition;
 import org.apache.kafka.connect.data.Struct;
@@ -62,7 +63,7 @@ final class ListedChanges {
         processors.forEach(processor -> processor.apply(key, change));
         return new SourceRecord(
                 partition,
-                new ListedOffset(startOffset, position),
+                RecordOffset.listed(startOffset, position),
                 table.topic(),
                 null,
                 schema.keySchema(),

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
+import io.outboxcdc.router.internal.connector.offset.RecordOffset;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.PassedTransactions;
 import io.outboxcdc.sql.internal.task.PassedTransactions.Bound;
@@ -7,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.util.HashMap;
 import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -39,7 +41,8 @@ class PassedLabelTest {
 
     @Test
     void aMovedOffsetOrAnotherRoutingVoidsTheLabel() {
-        Map<String, Object> offset = INITIAL.addedTo(Map.of("lsn_commit", 150));
+        Map<String, Object> offset = new HashMap<>(Map.of("lsn_commit", 150));
+        INITIAL.addTo(offset);
         assertThat(PassedTransactions.of(offset, ROUTING)).contains(INITIAL);
 
         assertThat(PassedTransactions.of(offset, ROUTING + 1)).isEmpty();
@@ -50,7 +53,7 @@ class PassedLabelTest {
     }
 
     private long until(long position) {
-        return PassedTransactions.of(label.addedTo(Map.of("lsn_commit", position)), ROUTING)
+        return PassedTransactions.of(RecordOffset.labelled(Map.of("lsn_commit", position), label::addTo, null), ROUTING)
                 .orElseThrow()
                 .until()
                 .xid();

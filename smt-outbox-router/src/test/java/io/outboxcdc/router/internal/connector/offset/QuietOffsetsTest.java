@@ -87,7 +87,9 @@ class QuietOffsetsTest {
 
     private Map<String, Object> advanced(Map<String, ?> offset, QuietRange quiet) {
         SourceRecord record = new SourceRecord(Map.of(), offset, "topic", null, null);
-        return new LabelledOffset(
-                offsets.advanced(List.of(record), 100, quiet, 50).get(0).sourceOffset(), Map::of, 100);
+        return RecordOffset.labelled(
+                offsets.advanced(List.of(record), 100, quiet, 50).get(0).sourceOffset(),
+                all -> SourceOffset.fillIn(all, 100),
+                null);
     }
 }
