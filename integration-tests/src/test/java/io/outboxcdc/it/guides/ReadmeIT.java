@@ -53,7 +53,7 @@ class ReadmeIT {
     void theArchiveOfTheReadmeUnpacksIntoAPluginPath(@TempDir Path pluginPath) throws Exception {
         String unpack = block("mvn -Dquick -DskipTests package -pl smt-outbox-router")
                 .lines()
-                .filter(line -> line.startsWith("tar "))
+                .filter(line -> line.startsWith("sh "))
                 .collect(Collectors.joining("\n"));
 
         Shell.run(unpack, Map.of("PLUGIN_PATH", pluginPath.toString()));

@@ -7,6 +7,7 @@ import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.ReservedPorts;
+import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.it.fixture.WalLimit;
@@ -25,6 +26,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,14 +37,16 @@ import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Runs the README's installation in one shell, on a default server and worker. Only ports and the superuser's password are replaced. */
+/** Runs the README's installation in one shell, without a superuser, on a default server and worker. Only ports and the login are replaced. */
 @Tag("ci")
-@RequiresProgram({"curl", "psql"})
+@RequiresProgram("curl")
 class ReadmeStepsIT {
 
     private static final String TOPIC = "outbox.event.invoice";
+    private static final String WAL_LIMIT = "max_slot_wal_keep_size=10GB";
 
     private final List<String> alerts = new CopyOnWriteArrayList<>();
+    private final int monitorPort = ReservedPorts.next();
     private HttpServer webhook;
 
     @TempDir
@@ -70,19 +74,23 @@ class ReadmeStepsIT {
                 Topics topics = new Topics(stack)) {
             restoreDefaults(stack);
             OutboxTable server = new OutboxTable(stack.postgres());
-            server.execute("CREATE DATABASE shop");
+            server.execute("CREATE ROLE admin LOGIN CREATEROLE REPLICATION PASSWORD 'admin'");
+            server.execute("GRANT pg_monitor TO admin WITH ADMIN OPTION");
+            server.execute("CREATE DATABASE shop OWNER admin");
             server.execute("CREATE ROLE shop_app LOGIN PASSWORD 'app'");
             OutboxTable application = new OutboxTable(
                     new PostgresAddress("localhost", stack.postgres().port(), "shop", "shop_app", "app"));
 
             try (LoggedProcess shell = followTheReadme(stack)) {
-                shell.awaitUntil(() -> server.slotIsRead("outbox"));
+                // The slot is also active during its creation, before the application may write.
+                shell.awaitUntil(() -> stack.connect().status("outbox").isPresent() && server.slotIsRead("outbox"));
                 application.execute(ReadmeIT.block("INSERT INTO outbox"));
                 assertThat(ReadmeIT.asTheReadmeShows(topics.await(TOPIC, ReadmeIT.EVENT, SOON)))
                         .isEqualTo(ReadmeIT.block("topic "));
                 assertThat(server.text("SHOW max_slot_wal_keep_size")).isEqualTo("10GB");
                 Files.createFile(folder.resolve("delivered"));
                 shell.awaitOutput("doctor passed");
+                shell.awaitUntil(this::maintenanceHasRun);
                 assertThat(alerts).isEmpty();
 
                 stack.connectProcess().stop();
@@ -107,11 +115,19 @@ class ReadmeStepsIT {
         }
     }
 
+    private boolean maintenanceHasRun() throws Exception {
+        String metrics = Shell.run("curl -sS http://127.0.0.1:" + monitorPort + "/metrics", Map.of());
+        return metrics.lines()
+                .anyMatch(line -> line.matches("outbox_slot_upkeep_rounds_total.*outcome=\"done\".*} [1-9].*"));
+    }
+
     private static void restoreDefaults(LocalStack stack) throws IOException {
         StackProcess postgres = stack.postgresProcess().orElseThrow();
         postgres.stop();
         Path file = stack.workFolder().resolve("postgres/data/postgresql.conf");
         Files.writeString(file, Files.readString(file).replaceAll("(?m)^(track_commit_timestamp|max_\\w+) = .*$", ""));
+        Files.writeString(file, WAL_LIMIT, StandardOpenOption.APPEND);
+        assertThat(TestHome.path().resolve("README.md")).content().contains(WAL_LIMIT);
         postgres.start();
         MinimalConnectorIT.restartWithDefaults(stack);
     }
@@ -125,6 +141,8 @@ class ReadmeStepsIT {
         connector.put("database.port", String.valueOf(stack.postgres().port()));
         Path minimal = Files.createDirectories(folder.resolve("connector-configs/minimal"));
         Files.writeString(minimal.resolve("outbox-connector.json"), ConnectorVariant.json(connector));
+        String retention = "connector-configs/minimal/slot-monitor.properties";
+        Files.copy(TestHome.path().resolve(retention), folder.resolve(retention));
 
         String script = String.join(
                 "\n",
@@ -136,11 +154,16 @@ class ReadmeStepsIT {
                 "./outboxctl doctor && echo doctor passed",
                 "wait");
         Map<String, String> replacements = Map.of(
-                "localhost:5432/", "localhost:" + stack.postgres().port() + "/",
-                "PGPASSWORD=...", "PGPASSWORD=" + stack.postgres().password(),
-                "http://localhost:8083", stack.connectUrl().toString(),
-                "localhost:9092", stack.bootstrapServers(),
-                "--port 8090", "--port " + ReservedPorts.next());
+                "localhost:5432/",
+                "localhost:" + stack.postgres().port() + "/",
+                "PGUSER=postgres PGPASSWORD=...",
+                "PGUSER=admin PGPASSWORD=admin",
+                "http://localhost:8083",
+                stack.connectUrl().toString(),
+                "localhost:9092",
+                stack.bootstrapServers(),
+                "--port 8090",
+                "--port " + monitorPort);
         for (Map.Entry<String, String> replacement : replacements.entrySet()) {
             assertThat(script).contains(replacement.getKey());
             script = script.replace(replacement.getKey(), replacement.getValue());
