@@ -42,10 +42,12 @@ final class ConnectorConfigs {
 
     private final ObjectNode exactlyOnce;
     private final ObjectNode atLeastOnce;
+    private final ObjectNode minimal;
 
     ConnectorConfigs(Path home) throws IOException {
         exactlyOnce = read(home, "outbox-connector.json");
         atLeastOnce = read(home, "outbox-connector-at-least-once.json");
+        minimal = read(home, "minimal/outbox-connector.json");
     }
 
     /** A contender's configuration, without the names that are specific to one connector instance. */
@@ -56,6 +58,7 @@ final class ConnectorConfigs {
         }
         return switch (publisher) {
             case OURS -> shipped;
+            case OURS_MINIMAL -> minimal.deepCopy().setAll(shipped.retain(SHARED));
             case OURS_HOLD -> shipped.put("transforms.outbox.on.invalid.event", "hold");
             case STOCK_DEFAULT -> stock(shipped);
             case STOCK_TUNED -> tuned(shipped, scenario.shape);

@@ -9,7 +9,9 @@ public enum Publisher {
     STOCK_DEFAULT("stock-default"),
     RELAY("relay"),
     /** Reads the slot and discards the rows, which shows the limit that PostgreSQL sets. */
-    RAW_SLOT("raw-slot");
+    RAW_SLOT("raw-slot"),
+    /** With the README's short configuration. */
+    OURS_MINIMAL("ours-minimal");
 
     private final String label;
 

@@ -88,6 +88,9 @@ public enum Scenario {
     }
 
     boolean includes(Publisher publisher) {
+        if (publisher == Publisher.OURS_MINIMAL) {
+            return this == DRAIN_240B_X10 || this == AT_LEAST_ONCE_DRAIN || this == AT_LEAST_ONCE_200;
+        }
         return switch (this) {
             case DRAIN_240B_X10 -> true;
             case DRAIN_240B_X1, DRAIN_4KB_X1, DRAIN_4KB_X10, LATENCY -> publisher != OURS_HOLD;
@@ -107,7 +110,8 @@ public enum Scenario {
         return switch (this) {
             case DRAIN_240B_X10 -> compared || publisher == OURS_HOLD;
             case DRAIN_4KB_X10, DRAIN_300P -> compared || publisher == RELAY;
-            case AT_LEAST_ONCE_DRAIN, AT_LEAST_ONCE_200, AT_LEAST_ONCE_2000, CLUSTER_AT_LEAST_ONCE -> compared;
+            case AT_LEAST_ONCE_200 -> compared || publisher == Publisher.OURS_MINIMAL;
+            case AT_LEAST_ONCE_DRAIN, AT_LEAST_ONCE_2000, CLUSTER_AT_LEAST_ONCE -> compared;
             case DRAIN_240B_X1, DRAIN_4KB_JSON, LATENCY, LATENCY_2000, LATENCY_200, IDLE_20, CLUSTER_2MS_LATENCY ->
                 compared;
 
