@@ -38,7 +38,6 @@ spec:
     max.batch.size: 8192
     max.queue.size: 32768
     max.queue.size.in.bytes: 4194304
-    driver.socketTimeout: 30
     errors.max.retries: -1
     retriable.restart.connector.wait.ms: 2000
     slot.max.retries: 60

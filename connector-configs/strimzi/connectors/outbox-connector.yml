@@ -38,7 +38,6 @@ spec:
     max.batch.size: 16384
     max.queue.size: 32768
     max.queue.size.in.bytes: 8388608
-    driver.socketTimeout: 30
     errors.max.retries: -1
     retriable.restart.connector.wait.ms: 2000
     slot.max.retries: 60

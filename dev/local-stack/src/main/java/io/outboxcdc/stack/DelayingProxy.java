@@ -2,6 +2,7 @@ package io.outboxcdc.stack;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -20,6 +21,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Forwards loopback ports, and delays each direction by half a round trip. As on a network, data in transit does not hold up the data
@@ -40,6 +42,7 @@ public final class DelayingProxy implements AutoCloseable {
     private final Set<Closeable> sockets = ConcurrentHashMap.newKeySet();
     private final Set<Closeable> silenced = ConcurrentHashMap.newKeySet();
     private final Map<Integer, Set<Socket>> byClientPort = new ConcurrentHashMap<>();
+    private final Map<Socket, OutputStream> filtered = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(work -> {
         Thread thread = new Thread(work, "delaying-proxy");
         thread.setDaemon(true);
@@ -93,6 +96,15 @@ public final class DelayingProxy implements AutoCloseable {
     /** Like {@link #silenceConnections}, for the one connection that the server knows by this client port. */
     public void silenceConnectionFrom(int clientPort) {
         silenced.addAll(byClientPort.getOrDefault(clientPort, Set.of()));
+    }
+
+    /** Passes what the server sends on the connection with this client port through a filter, which may block. */
+    public void filterRepliesTo(int clientPort, UnaryOperator<OutputStream> filter) throws IOException {
+        for (Socket socket : byClientPort.getOrDefault(clientPort, Set.of())) {
+            if (socket.getLocalPort() != clientPort) {
+                filtered.put(socket, filter.apply(socket.getOutputStream()));
+            }
+        }
     }
 
     /** Passes no data for this time, and then all that waits. */
@@ -183,7 +195,7 @@ public final class DelayingProxy implements AutoCloseable {
         if (silenced.contains(to)) {
             throw new IOException("The connection is silenced.");
         }
-        to.getOutputStream().write(chunk.bytes, begin, end - begin);
+        filtered.getOrDefault(to, to.getOutputStream()).write(chunk.bytes, begin, end - begin);
     }
 
     private long nanosUntilDue(Chunk chunk) {

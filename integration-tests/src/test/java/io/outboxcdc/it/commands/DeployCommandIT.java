@@ -164,6 +164,8 @@ class DeployCommandIT extends OnSharedPipeline {
         outbox.execute("ALTER ROLE outbox_monitor REPLICATION");
         assertThat(refusal("moved", moved)).contains("[OFFSET_PASSED] ");
         outbox.execute("ALTER ROLE outbox_monitor NOREPLICATION");
+        assertThat(run("moved", moved, "--dry-run").expect(0, SOON).everything())
+                .contains("[NOT_CHECKED] ", "slot moved");
         connect().delete("moved");
     }
 

@@ -21,12 +21,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.postgresql.PGConnection;
 
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import static io.outboxcdc.it.fixture.ConnectorVariant.ROUTER;
@@ -83,12 +87,17 @@ class SupportedVersionsIT {
         theConnectorResumesInsideATransaction("4.4.0", Releases.CURRENT);
     }
 
+    @Test
+    @Tag("full")
+    void theJarRunsOnTheOldestDebezium() throws Exception {
+        theConnectorResumesInsideATransaction("3.9.2", "3.2.2.Final");
+    }
+
     @ParameterizedTest(name = "Connect {0}, Debezium {1}")
     @Tag("full")
     @CsvSource({
         "3.8.1, current",
         "3.9.2, current",
-        "3.9.2, 3.2.2.Final",
         "4.0.2, current",
         "4.1.1, current",
         "4.2.2, 3.4.3.Final",
@@ -143,10 +152,20 @@ class SupportedVersionsIT {
         OutboxTable database = new OutboxTable(pipeline.stack().postgres());
         ConnectorVariant connector = ConnectorVariant.named(name).with("max.batch.size", "100");
         connector.createTable(database, "jsonb");
-        database.execute("""
-                INSERT INTO public.%1$s (id, aggregate_type, aggregate_id, event_type, payload)
-                SELECT gen_random_uuid(), '%1$s', '1', 'Happened', to_jsonb(nullif(n, %2$d)) FROM generate_series(0, 1000) n
-                """.formatted(name, INVALID_ROW));
+        String rows = IntStream.rangeClosed(0, 1_000)
+                .mapToObj(row ->
+                        "%s,%s,1,Happened,now,%s%n".formatted(UUID.randomUUID(), name, row == INVALID_ROW ? "" : row))
+                .collect(Collectors.joining());
+        // Without a volatile default to evaluate, COPY gives the rows of a page one WAL position.
+        try (Connection connection = database.connect()) {
+            connection
+                    .unwrap(PGConnection.class)
+                    .getCopyAPI()
+                    .copyIn(
+                            "COPY public." + name
+                                    + " (id, aggregate_type, aggregate_id, event_type, created_at, payload) FROM STDIN CSV",
+                            new StringReader(rows));
+        }
         return connector;
     }
 

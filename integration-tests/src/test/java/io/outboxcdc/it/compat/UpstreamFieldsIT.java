@@ -9,6 +9,7 @@ import io.outboxcdc.router.internal.upstream.PrivateField;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.net.URL;
@@ -63,11 +64,9 @@ class UpstreamFieldsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"3.2.2.Final", "3.4.3.Final", "3.7.1.Final", Releases.CURRENT})
-    void debeziumHasEveryField(String release) throws Exception {
-        String version = release.equals(Releases.CURRENT) ? System.getProperty("debezium.version") : release;
-        String artifact = "artifact=io.debezium:debezium-connector-postgres:" + version + ":tar.gz:plugin";
-        String postgres = Releases.fetch("debezium-" + version, "unpack", artifact);
+    @MethodSource("io.outboxcdc.it.fixture.Releases#debeziumMinors")
+    void debeziumHasEveryField(String version) throws Exception {
+        String postgres = Releases.debezium(version);
         // The binlog guard needs 3.3.
         String guarded = version.compareTo("3.5") < 0 ? "3.3.2.Final" : version;
         String binlog = Releases.fetch(
@@ -89,7 +88,7 @@ class UpstreamFieldsIT {
     }
 
     /** Earlier folders take precedence. */
-    private static List<String> missing(Set<? extends PrivateField> fields, String... folders) throws Exception {
+    static URLClassLoader loader(String... folders) throws Exception {
         List<URL> jars = new ArrayList<>();
         for (String folder : folders) {
             try (Stream<Path> files = Files.walk(Path.of(folder))) {
@@ -99,9 +98,12 @@ class UpstreamFieldsIT {
                 }
             }
         }
+        return new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+    }
+
+    private static List<String> missing(Set<? extends PrivateField> fields, String... folders) throws Exception {
         List<String> missing = new ArrayList<>();
-        try (URLClassLoader loader =
-                new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+        try (URLClassLoader loader = loader(folders)) {
             for (PrivateField field : fields) {
                 try {
                     field.in(Class.forName(field.owner(), false, loader));

@@ -6,8 +6,7 @@ import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.stack.DelayingProxy;
 import io.outboxcdc.stack.PostgresAddress;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 import java.util.Map;
 import java.util.stream.Stream;
@@ -19,9 +18,18 @@ import static org.awaitility.Awaitility.await;
 @Tag("full")
 class DroppedConnectionIT extends OperatedPipeline {
 
-    @ParameterizedTest
-    @ValueSource(strings = {"Debezium General", "Debezium Streaming"})
-    void theTaskReconnects(String application) throws Exception {
+    @Test
+    @Tag("ci")
+    void theTaskReplacesItsOrdinaryConnection() throws Exception {
+        assertReconnects("Debezium General");
+    }
+
+    @Test
+    void theTaskReplacesItsReplicationConnection() throws Exception {
+        assertReconnects("Debezium Streaming");
+    }
+
+    private static void assertReconnects(String application) throws Exception {
         PostgresAddress database = pipeline.stack().postgres();
         try (DelayingProxy proxy = new DelayingProxy()) {
             Map<String, String> settings = ConnectorVariant.shipped("minimal/outbox-connector.json");

@@ -5,12 +5,12 @@ import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.PipelineEnvironment;
 import io.outboxcdc.it.fixture.TestHome;
+import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
+import io.outboxcdc.stack.ConnectRest;
+import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.OutboxPipeline;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.quota.ClientQuotaAlteration;
-import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +23,7 @@ import java.util.Random;
 import java.util.UUID;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * With exactly once a batch is one Kafka transaction, and the task fails when that expires. A quota stands for all that makes
@@ -31,7 +32,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("full")
 class SlowBrokerIT {
 
-    private static final String TASKS_PRODUCER = "connector-producer-outbox-0";
     private static final String TOPIC = "outbox.event.order";
     private static final double BYTES_PER_SECOND = 1_500_000;
     private static final Duration AT_MOST = Duration.ofMinutes(5);
@@ -75,13 +75,28 @@ class SlowBrokerIT {
         }
     }
 
-    private static void throttle(String brokers) throws Exception {
-        ClientQuotaAlteration quota = new ClientQuotaAlteration(
-                new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, TASKS_PRODUCER)),
-                List.of(new ClientQuotaAlteration.Op("producer_byte_rate", BYTES_PER_SECOND)));
-        try (Admin admin = TestStacks.admin(brokers)) {
-            admin.alterClientQuotas(List.of(quota)).all().get();
+    @Test
+    void aQuotaThatExpiresATransactionIsNamed() throws Exception {
+        try (OutboxPipeline pipeline = TestStacks.start(TestHome.options());
+                Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
+            ConnectRest connect = pipeline.stack().connect();
+            TestKafka.of(pipeline.stack()).throttle("outbox", 200_000.0);
+            Map<UUID, OutboxRow> rows = rowsThatDoNotCompress();
+
+            new OutboxTable(pipeline.stack().postgres()).insertAll(rows);
+
+            ConnectorStatus failed = await().atMost(AT_MOST)
+                    .until(() -> connect.status("outbox").orElseThrow(), ConnectorStatus::hasFailed);
+            assertThat(failed.toString()).contains("TOPIC_STALLED", "producer_byte_rate");
+            TestKafka.of(pipeline.stack()).throttle("outbox", null);
+            connect.restart("outbox");
+            topics.await(TOPIC, List.copyOf(rows.keySet()).get(EVENTS - 1), AT_MOST);
+            assertThat(topics.idsOf(TOPIC)).containsExactlyElementsOf(rows.keySet());
         }
+    }
+
+    private static void throttle(String brokers) throws Exception {
+        new TestKafka(brokers).throttle("outbox", BYTES_PER_SECOND);
     }
 
     private static Map<UUID, OutboxRow> rowsThatDoNotCompress() {

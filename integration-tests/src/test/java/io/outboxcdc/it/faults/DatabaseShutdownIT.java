@@ -7,8 +7,6 @@ import io.outboxcdc.it.fixture.TestStacks;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import java.sql.SQLException;
 import java.time.Duration;
@@ -27,9 +25,18 @@ class DatabaseShutdownIT extends OperatedPipeline {
         pipeline.deployConnector();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {10, 40_000})
-    void whileTheConnectorIsPaused(int count) throws Exception {
+    @Test
+    void whilePausedWithRoomInTheQueue() throws Exception {
+        assertShutsDownDuringAPause(10);
+    }
+
+    @Test
+    @Tag("ci")
+    void whilePausedWithAFullQueue() throws Exception {
+        assertShutsDownDuringAPause(40_000);
+    }
+
+    private static void assertShutsDownDuringAPause(int count) throws Exception {
         String type = "paused" + count;
         delivered(OutboxRow.of(type));
         assertThat(run(0, "pause").everything()).doesNotContain("warning");

@@ -6,6 +6,7 @@ import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.platforms.MySqlServer.Flavor;
 import io.outboxcdc.stack.JvmProfile;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,8 +38,14 @@ class MySqlUpgradeIT {
     })
     void theConnectorResumesAtTheReleasesOffset(
             Flavor flavor, ReleasedBuild release, String debezium, @TempDir Path folder) throws Exception {
+        assertResumes(flavor, release.home(), debezium, System.getProperty("debezium.version"), folder);
+    }
+
+    private static void assertResumes(
+            Flavor flavor, Path buildBefore, String debeziumBefore, String debeziumAfter, Path folder)
+            throws Exception {
         try (MySqlPipeline pipeline = new MySqlPipeline(flavor, folder)) {
-            pipeline.use(release.home(), debezium);
+            pipeline.use(buildBefore, debeziumBefore);
             pipeline.start(JvmProfile.QUICK_START);
             pipeline.server.sql(insert(0, 50));
             pipeline.deploy();
@@ -49,7 +56,7 @@ class MySqlUpgradeIT {
             // A new snapshot would miss the deleted rows, and duplicate the delivered ones.
             pipeline.server.sql(insert(150, 250) + "DELETE FROM outbox WHERE id LIKE '16_';");
 
-            pipeline.use(TestHome.path(), System.getProperty("debezium.version"));
+            pipeline.use(TestHome.path(), debeziumAfter);
             pipeline.applyScript();
             pipeline.stack().connectProcess().start();
             pipeline.awaitIds(EVENTS, 248);
@@ -63,6 +70,11 @@ class MySqlUpgradeIT {
             assertThat(ids(pipeline, LETTERS, 3)).containsExactly(99, 199, 299);
             assertThat(pipeline.server.sql("SHOW TRIGGERS")).contains("outbox_replace_inserts", "outbox_check_update");
         }
+    }
+
+    @Test
+    void theGuardRunsOnTheOldestDebezium(@TempDir Path folder) throws Exception {
+        assertResumes(Flavor.MARIADB, TestHome.path(), "3.3.2.Final", "3.3.2.Final", folder);
     }
 
     private static List<Integer> ids(MySqlPipeline pipeline, String topic, int count) {

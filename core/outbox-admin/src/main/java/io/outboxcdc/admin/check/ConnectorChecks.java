@@ -3,6 +3,8 @@ package io.outboxcdc.admin.check;
 import io.outboxcdc.admin.check.Facts.Connector;
 import io.outboxcdc.admin.model.Pipeline;
 
+import java.util.List;
+
 /** The connector's heartbeat, its deployed version, and conflicts with other connectors. */
 final class ConnectorChecks {
 
@@ -48,15 +50,34 @@ final class ConnectorChecks {
 
     private static void deployed(Pipeline pipeline, Connector deployed, Findings out) {
         identity(pipeline, deployed.pipeline(), out);
-        if (deployed.version().matches("([0-2]\\.\\d+|3\\.[0-6])\\..*")) {
-            String problem =
-                    "Debezium " + deployed.version() + " can lose rows of COPY and overlapping transactions on restart";
-            out.warn("DEBEZIUM_VERSION", problem, "Upgrade to Debezium 3.7 or later.");
+        if (!pipeline.usesOutboxConnector()) {
+            debeziumsClass(pipeline, deployed.version(), out);
         }
         if (pipeline.differsFrom(deployed.pipeline(), "topic.prefix")) {
             String before = deployed.pipeline().settings().text("topic.prefix").orElse("");
             String problem = "the offset is stored under the prefix " + before + ": unconfirmed events are redelivered";
             out.warn("topic.prefix", problem, "Keep the prefix unless that is intended.");
+        }
+    }
+
+    /** The defects of older versions, which {@code OutboxConnector} avoids. */
+    private static void debeziumsClass(Pipeline pipeline, String version, Findings out) {
+        if (version.matches("([0-2]\\.\\d+|3\\.[0-6])\\..*")) {
+            String problem = "Debezium " + version + " can lose rows of COPY and overlapping transactions on restart";
+            out.warn(
+                    "DEBEZIUM_VERSION",
+                    problem,
+                    "Upgrade to Debezium 3.7 or later, or use OutboxConnector with 3.2 or later.");
+        }
+        for (String timeout : List.of("driver.socketTimeout", "database.socketTimeout")) {
+            boolean set = !pipeline.settings().text(timeout).orElse("0").equals("0");
+            if (set && version.matches("([0-2]\\.\\d+|3\\.[0-5])\\..*")) {
+                out.warn(
+                        timeout,
+                        "with " + timeout + ", the JDBC driver of Debezium " + version
+                                + " can lose events when the network pauses inside a message",
+                        "Remove " + timeout + ".");
+            }
         }
     }
 

@@ -18,6 +18,19 @@ public final class SlotAttachment {
         ELSEWHERE
     }
 
+    /** The slot, as a new session finds it. */
+    public enum Condition {
+        ACTIVE,
+        /** The slot is active, and the next checkpoint will wait for its WAL sender to exit. */
+        OVER_LIMIT,
+        INACTIVE,
+        /** The slot is missing, or this is another server or a later run of it. */
+        GONE
+    }
+
+    private static final String OVER_LIMIT =
+            "SELECT FROM pg_replication_slots WHERE slot_name = ? AND wal_status IN ('unreserved', 'lost')";
+
     private final StreamSettings settings;
     private final ServerSnapshot server;
     private volatile State state = State.CONNECTING;
@@ -70,11 +83,21 @@ public final class SlotAttachment {
         }
     }
 
-    /** Refreshes the slot's {@code restart_lsn}, and returns whether the slot is inactive. */
-    public boolean sampleShowsNoReader() throws SQLException {
-        try (Session session = Session.impatient(settings)) {
-            return sample(session).filter(slot -> !slot.active()).isPresent();
+    /** Opens a short session for {@link #condition}. */
+    public Session visit() throws SQLException {
+        return Session.impatient(settings);
+    }
+
+    /** Also refreshes the slot's {@code restart_lsn}. */
+    public Condition condition(Session session) throws SQLException {
+        Optional<Slot> slot = sample(session);
+        if (slot.isEmpty()) {
+            return Condition.GONE;
         }
+        if (!slot.get().active()) {
+            return Condition.INACTIVE;
+        }
+        return session.ifAllowed(OVER_LIMIT, row -> true, name()).isPresent() ? Condition.OVER_LIMIT : Condition.ACTIVE;
     }
 
     /** Opens the session of a {@link StalledReader}. */

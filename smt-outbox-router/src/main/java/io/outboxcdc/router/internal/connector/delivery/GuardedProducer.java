@@ -91,6 +91,7 @@ final class GuardedProducer {
                         return invoke(method, arguments);
                     } catch (RuntimeException e) {
                         throwIfStalled();
+                        noteThrottling(e);
                         throw Objects.requireNonNullElse(rejection, e);
                     }
                 });
@@ -237,7 +238,8 @@ final class GuardedProducer {
     private Exception explained(ProducerRecord<byte[], byte[]> record, Exception error) {
         boolean tooLarge = error instanceof RecordTooLargeException || error instanceof RecordBatchTooLargeException;
         if (!(tooLarge || error instanceof InvalidRecordException || error instanceof InvalidTimestampException)) {
-            return error;
+            noteThrottling(error);
+            return Objects.requireNonNullElse(rejection, error);
         }
         DeliveryException explained = new DeliveryException(
                 tooLarge ? TaskCode.RECORD_TOO_LARGE_FOR_KAFKA : TaskCode.RECORD_REFUSED,
@@ -250,6 +252,12 @@ final class GuardedProducer {
             rejection = explained;
         }
         return Objects.requireNonNullElse(rejection, explained);
+    }
+
+    private void noteThrottling(Exception error) {
+        if (rejection == null && offsetsTopic.isPresent()) {
+            Throttling.explain(error, producer).ifPresent(explained -> rejection = explained);
+        }
     }
 
     private static String name(ProducerRecord<byte[], byte[]> record) {

@@ -51,17 +51,17 @@ public final class ResumableConnection implements ReplicationConnection {
 
     @Override
     public ReplicationStream startStreaming(WalPositionLocator locator) throws SQLException, InterruptedException {
-        return watched(debezium.startStreaming(locator));
+        return watched(() -> debezium.startStreaming(locator));
     }
 
     @Override
     public ReplicationStream startStreaming(Lsn offset, WalPositionLocator locator)
             throws SQLException, InterruptedException {
-        return watched(debezium.startStreaming(offset, locator));
+        return watched(() -> debezium.startStreaming(offset, locator));
     }
 
-    private ReplicationStream watched(ReplicationStream started) throws SQLException {
-        ResumableStream stream = new ResumableStream(OpenStream.of(started, jdbc().connection(false)), this::resume);
+    private ReplicationStream watched(StreamStart start) throws SQLException, InterruptedException {
+        ResumableStream stream = new ResumableStream(StreamStart.withoutReadTimeout(jdbc(), start), this::resume);
         slot.attached(stream::quiet);
         watch = Optional.of(new StallWatch(stream, slot, acknowledged));
         watch.get().start();
@@ -76,10 +76,11 @@ public final class ResumableConnection implements ReplicationConnection {
         debezium.reconnect();
         Connection checked = jdbc().connection(false);
         Lsn from = Lsn.valueOf(Math.max(earliest, slot.resumePosition(checked, latest)));
-        ReplicationStream stream = debezium.startStreaming(from, new WalPositionLocator());
+        OpenStream stream =
+                StreamStart.withoutReadTimeout(jdbc(), () -> debezium.startStreaming(from, new WalPositionLocator()));
         slot.requireResumed(checked, latest);
         LOG.info("Reconnected to slot {} at {}", slot.name(), from.asString());
-        return OpenStream.of(stream, checked);
+        return stream;
     }
 
     /** Lifts the socket timeout, because the creation waits for all running transactions. Debezium has its own limit for that. */

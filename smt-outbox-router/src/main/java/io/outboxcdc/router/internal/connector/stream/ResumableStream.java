@@ -27,7 +27,6 @@ final class ResumableStream implements ReplicationStream {
     private volatile OpenStream current;
     private volatile @Nullable Lsn confirmed;
     private volatile boolean released;
-    private volatile boolean broken;
 
     /** Whether the reader is waiting for the server, as opposed to Debezium's queue. */
     private volatile boolean receiving;
@@ -62,9 +61,11 @@ final class ResumableStream implements ReplicationStream {
         return true;
     }
 
-    /** Makes the next read reconnect. */
-    void markBroken() {
-        broken = true;
+    /** Closes a connection that the server has lost. That also ends a read that waits for the rest of a message. */
+    synchronized void abandon() throws SQLException {
+        if (!released) {
+            release();
+        }
     }
 
     @Override
@@ -74,7 +75,16 @@ final class ResumableStream implements ReplicationStream {
             if (released) {
                 resume();
             }
-            OpenStream open = current;
+            // Debezium confirms nothing before its first message, which a quiet slot never sends.
+            return receive(processor) || first;
+        } finally {
+            receiving = false;
+        }
+    }
+
+    private boolean receive(ReplicationMessageProcessor processor) throws SQLException, InterruptedException {
+        OpenStream open = current;
+        try {
             boolean received = open.stream().readPending(message -> {
                 receiving = false;
                 long transaction = message.isTransactionalMessage()
@@ -87,18 +97,18 @@ final class ResumableStream implements ReplicationStream {
             if (!received) {
                 progress.idleAt(open.lastReceived());
             }
-            // Debezium confirms nothing before its first message, which a quiet slot never sends.
-            return received || first;
-        } finally {
-            receiving = false;
+            return received;
+        } catch (SQLException e) {
+            if (released && receiving) {
+                // The message was not counted, so the next connection delivers it.
+                return false;
+            }
+            throw e;
         }
     }
 
-    private synchronized long beginRead() throws SQLException {
+    private synchronized long beginRead() {
         receiving = true;
-        if (broken) {
-            release();
-        }
         return ++reads;
     }
 
@@ -111,7 +121,6 @@ final class ResumableStream implements ReplicationStream {
         current = reconnection.between(start.asLong(), progress.position());
         progress.reconnectedAt(current.stream().startLsn().asLong());
         startKeepAlive(Executors.newSingleThreadExecutor(StallWatch.daemons("outbox-keep-alive")));
-        broken = false;
         released = false;
         Lsn pending = confirmed;
         if (pending != null) {

@@ -1,24 +1,47 @@
 package io.outboxcdc.router.internal.connector.stream;
 
-/** Decides when a blocked reader has stalled. Counts one check per second instead of time, so that a suspended JVM is no stall. */
+/**
+ * Decides when a blocked reader should disconnect. Waiting is cheaper while it harms nothing, because a reconnection decodes a large
+ * transaction from its start. Counts one check per second instead of time, so that a suspended JVM is no stall. Thread-safe.
+ */
 final class StallTimer {
 
-    static final int SECONDS = 5;
+    /** A reader that returns this often empties its socket soon enough for any checkpoint or shutdown. */
+    private static final int BLOCKED_SECONDS = 5;
 
-    /** While Kafka acknowledges records, waiting is cheaper than a reconnection, which decodes a large transaction from its start. */
-    static final int SECONDS_WITH_PROGRESS = 60;
+    /** Outlasts a quota's throttling and the election of a partition leader. */
+    private static final int UNACKNOWLEDGED_SECONDS = 30;
+
+    /** The longest that the server waits if the task cannot ask it. */
+    private static final int UNOBSERVED_SECONDS = 40;
 
     private long lastReads = -1;
     private long lastAcknowledged;
     private long blockedFor;
     private long unacknowledgedFor;
+    private long unobservedFor;
+    private boolean serverWaits;
 
     /** Takes the current counts of the reader's reads and of Kafka's acknowledgements. */
-    boolean hasStalled(long reads, long acknowledged) {
+    synchronized boolean hasStalled(long reads, long acknowledged) {
         blockedFor = reads == lastReads ? blockedFor + 1 : 0;
         unacknowledgedFor = acknowledged == lastAcknowledged ? unacknowledgedFor + 1 : 0;
+        unobservedFor++;
         lastReads = reads;
         lastAcknowledged = acknowledged;
-        return Math.min(blockedFor, unacknowledgedFor) >= SECONDS || blockedFor >= SECONDS_WITH_PROGRESS;
+        serverWaits &= isBlocked();
+        return serverWaits
+                || Math.min(blockedFor, unacknowledgedFor) >= UNACKNOWLEDGED_SECONDS
+                || Math.min(blockedFor, unobservedFor) >= UNOBSERVED_SECONDS;
+    }
+
+    synchronized boolean isBlocked() {
+        return blockedFor >= BLOCKED_SECONDS;
+    }
+
+    /** Takes the server's answer: whether a shutdown or the WAL limit needs the WAL sender to exit. */
+    synchronized void observed(boolean waits) {
+        serverWaits = waits;
+        unobservedFor = 0;
     }
 }

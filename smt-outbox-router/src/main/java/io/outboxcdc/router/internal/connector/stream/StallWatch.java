@@ -2,6 +2,7 @@ package io.outboxcdc.router.internal.connector.stream;
 
 import io.outboxcdc.router.internal.connector.continuity.Session;
 import io.outboxcdc.router.internal.connector.continuity.SlotAttachment;
+import io.outboxcdc.router.internal.connector.continuity.SlotAttachment.Condition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +22,8 @@ final class StallWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(StallWatch.class);
     private static final int SECONDS_BETWEEN_SAMPLES = 30;
+    private static final int SECONDS_BETWEEN_SAMPLES_WHILE_BLOCKED = 3;
+    private static final String SHUTTING_DOWN = "57P03";
 
     private final ResumableStream stream;
     private final SlotAttachment slot;
@@ -31,6 +34,7 @@ final class StallWatch {
     /** Has the only access to the fields below. A slow server must not delay the clock. */
     private final ScheduledExecutorService database;
 
+    private final RetainedWal retained = new RetainedWal();
     private @Nullable Session stallNotice;
     private boolean wasReleased;
     private long seconds;
@@ -81,7 +85,8 @@ final class StallWatch {
         boolean released = stream.isReleased();
         boolean changed = released != wasReleased;
         wasReleased = released;
-        if (++seconds % SECONDS_BETWEEN_SAMPLES != 0 && !changed) {
+        int interval = timer.isBlocked() && !released ? SECONDS_BETWEEN_SAMPLES_WHILE_BLOCKED : SECONDS_BETWEEN_SAMPLES;
+        if (++seconds % interval != 0 && !changed) {
             return;
         }
         try {
@@ -93,13 +98,28 @@ final class StallWatch {
                 return;
             }
             closeNotice();
-            // The reader never blocks on its socket, so no timeout tells it of a connection that a proxy has dropped.
-            if (slot.sampleShowsNoReader() && !stream.isReleased()) {
-                LOG.warn("Reconnecting to slot {}, because the server has lost the task's connection", slot.name());
-                stream.markBroken();
-            }
+            sampleSlot();
         } catch (SQLException | RuntimeException e) {
+            if (e instanceof SQLException refusal && SHUTTING_DOWN.equals(refusal.getSQLState())) {
+                timer.observed(true);
+            }
             LOG.debug("Cannot reach the server of slot {}.", slot.name(), e);
+        }
+    }
+
+    private void sampleSlot() throws SQLException {
+        try (Session session = slot.visit()) {
+            Condition condition = slot.condition(session);
+            // No timeout tells the reader of a dropped connection. One that still runs notices another server itself.
+            boolean lost = condition == Condition.INACTIVE || (condition == Condition.GONE && timer.isBlocked());
+            if (lost && !stream.isReleased()) {
+                LOG.warn("Reconnecting to slot {}, because the server has lost the task's connection", slot.name());
+                stream.abandon();
+            }
+            timer.observed(condition == Condition.OVER_LIMIT);
+            if (condition == Condition.ACTIVE || condition == Condition.OVER_LIMIT) {
+                retained.free(session, slot.name());
+            }
         }
     }
 

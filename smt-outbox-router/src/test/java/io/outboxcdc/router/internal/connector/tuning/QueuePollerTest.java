@@ -17,12 +17,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class QueuePollerTest {
 
-    private final ChangeEventQueue<DataChangeEvent> queue = new ChangeEventQueue.Builder<DataChangeEvent>()
-            .pollInterval(Duration.ofSeconds(5))
-            .maxBatchSize(2)
-            .maxQueueSize(10)
-            .loggingContextSupplier(() -> LoggingContext.forConnector("test", "test", "test"))
-            .build();
+    private final ChangeEventQueue<DataChangeEvent> queue = smallQueue();
+
+    static ChangeEventQueue<DataChangeEvent> smallQueue() {
+        return new ChangeEventQueue.Builder<DataChangeEvent>()
+                .pollInterval(Duration.ofSeconds(5))
+                .maxBatchSize(2)
+                .maxQueueSize(10)
+                .loggingContextSupplier(() -> LoggingContext.forConnector("test", "test", "test"))
+                .build();
+    }
 
     @Test
     void batchesKeepTheirOrderAndTheConfiguredSize() throws Exception {

@@ -1,0 +1,52 @@
+package io.outboxcdc.it.twin;
+
+import io.outboxcdc.it.fixture.Releases;
+import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.it.fixture.SequencedEvents;
+import io.outboxcdc.stack.ConnectRest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.Map;
+
+import static io.outboxcdc.it.fixture.TestStacks.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** The README's file needs no change on any supported minor version, and each version resumes at the offset of the one before. */
+@Tag("full")
+@RequiresProgram("mvn")
+class EachDebeziumIT {
+
+    @Test
+    void theReadmesConnectorDeliversOnceAcrossARestart(@TempDir Path home) throws Exception {
+        try (ReadmePipeline pipeline = new ReadmePipeline(home, ReadmePipeline.OLDEST_DEBEZIUM, false);
+                SequencedEvents events =
+                        new SequencedEvents(pipeline.stack, pipeline.stack.postgres(), ReadmePipeline.TOPIC, 10, 100)) {
+            pipeline.deploy(Map.of());
+            ConnectRest connect = pipeline.stack.connect();
+            for (String debezium : Releases.debeziumMinors()) {
+                if (!debezium.equals(ReadmePipeline.OLDEST_DEBEZIUM)) {
+                    pipeline.stack.connectProcess().stop();
+                    pipeline.install(debezium);
+                    pipeline.stack.connectProcess().start();
+                }
+                assertThat(connect.plugins())
+                        .anyMatch(plugin -> plugin.version().equals(debezium));
+                events.write(100);
+                pipeline.database.awaitConfirmed(SOON);
+
+                connect.stop(ReadmePipeline.NAME);
+                await().atMost(SOON).until(pipeline.database::slotIsFree);
+                events.write(100);
+                connect.resume(ReadmePipeline.NAME);
+
+                events.assertAllArriveOnce();
+                pipeline.database.awaitConfirmed(SOON);
+            }
+            assertThat(pipeline.stack.connectProcess().log()).content().doesNotContain("Cannot tune", "HEAP_LIMIT");
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.outboxcdc.router.internal.connector.tuning;
+
+import io.debezium.config.Configuration;
+import io.debezium.connector.base.ChangeEventQueue;
+import io.debezium.pipeline.DataChangeEvent;
+import io.debezium.pipeline.spi.ChangeEventCreator;
+import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class StreamTuningTest {
+
+    private static final SourceRecord RECORD = new SourceRecord(Map.of(), Map.of(), "topic", null, null);
+
+    /** Has the fields of Debezium's coordinator, except for the gauges. */
+    static final class Coordinator {
+        final Dispatcher eventDispatcher = new Dispatcher();
+    }
+
+    static final class Dispatcher {
+        ChangeEventCreator changeEventCreator = DataChangeEvent::new;
+        final ChangeEventQueue<DataChangeEvent> queue = QueuePollerTest.smallQueue();
+    }
+
+    private final DisabledSafeguards disabled = new DisabledSafeguards();
+
+    @Test
+    void missingGaugesLeaveTheHeapLimitAndThePollerOn() throws Exception {
+        Coordinator coordinator = new Coordinator();
+        StreamTuning tuning = new StreamTuning(coordinator, Optional.empty(), Configuration.empty(), true, disabled);
+        DataChangeEvent event = coordinator.eventDispatcher.changeEventCreator.createDataChangeEvent(RECORD);
+
+        coordinator.eventDispatcher.queue.enqueue(event);
+
+        assertThat(event).isInstanceOf(RowSizedEvent.class);
+        assertThat(tuning.poll(List::of)).containsExactly(RECORD);
+        assertThat(disabled.label()).isEmpty();
+        tuning.stop();
+    }
+
+    @Test
+    void aMissingHeapLimitIsReportedAndDebeziumStillDelivers() throws Exception {
+        StreamTuning tuning = new StreamTuning(new Object(), Optional.empty(), Configuration.empty(), true, disabled);
+
+        assertThat(tuning.poll(() -> List.of(RECORD))).containsExactly(RECORD);
+        assertThat(disabled.label()).contains("HEAP_LIMIT");
+        tuning.stop();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, '', 5", "true, 500, 500", "false, '', 500", "false, 20, 20"})
+    void onlyTheDefaultPauseOfAtLeastOnceIsShortened(boolean atLeastOnce, String configured, long millis) {
+        Map<String, String> settings = configured.isEmpty() ? Map.of() : Map.of("poll.interval.ms", configured);
+
+        assertThat(StreamTuning.pause(Configuration.from(settings), atLeastOnce))
+                .hasMillis(millis);
+    }
+}
