@@ -12,6 +12,7 @@ data:
     http.address=0.0.0.0
     state.file=/var/lib/slot-monitor/slot-monitor.state
     http.token=${env:OUTBOX_MONITOR_TOKEN:-}
+    alert.incidents=on
     databases=shop
     database.shop.jdbc.url=jdbc:postgresql://${env:OUTBOX_DB_HOST}:${env:OUTBOX_DB_PORT}/${env:OUTBOX_DB_NAME}
     database.shop.user=${env:OUTBOX_MONITOR_USER}

@@ -999,7 +999,7 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "The task is RUNNING but its slot is inactive (database shop, slot outbox)"
+              summary: "No task reads the slot (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxreadermissing
   - name: OutboxReaderMissing does not fire on the look-alike
     interval: 1m
@@ -1674,3 +1674,22 @@ tests:
             exp_annotations:
               summary: "Checkpoints are blocked, so no WAL is removed (database shop)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxcheckpointblocked
+  - name: OutboxRecoveryServiceGone fires, but not for a restart
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_recovery_service_up{database="shop", slot="outbox"}'
+        values: '1 0 1 0x10'
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: OutboxRecoveryServiceGone
+        exp_alerts: []
+      - eval_time: 5m
+        alertname: OutboxRecoveryServiceGone
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              database: shop
+              slot: outbox
+            exp_annotations:
+              summary: "The recovery service is gone (database shop, slot outbox)"
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxrecoveryservicegone

@@ -13,7 +13,7 @@ groups:
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdiskfullinminutes
       - alert: OutboxCheckpointBlocked
         expr: '(outbox_slot_checkpoint_blocked == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxCheckpointBlocked", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
-        for: 30s
+        for: 60s
         keep_firing_for: 60s
         labels:
           severity: page
@@ -293,8 +293,17 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: The task is RUNNING but its slot is inactive (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: No task reads the slot (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxreadermissing
+      - alert: OutboxRecoveryServiceGone
+        expr: '(outbox_slot_recovery_service_up == 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxRecoveryServiceGone", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
+        for: 120s
+        keep_firing_for: 60s
+        labels:
+          severity: warning
+        annotations:
+          summary: The recovery service is gone (database {{ $labels.database }}, slot {{ $labels.slot }})
+          runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxrecoveryservicegone
       - alert: OutboxFailoverNotReady
         expr: '(outbox_slot_failover_ready == 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxFailoverNotReady", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
         for: 300s

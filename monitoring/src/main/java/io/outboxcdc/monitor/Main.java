@@ -18,11 +18,21 @@ import java.util.List;
 public final class Main {
 
     private static final Flag ONCE = Flag.withoutValue("--once", "prints the slots and exits");
+    private static final Flag TEST_ALERT =
+            Flag.withoutValue("--test-alert", "sends a test notification, prints the answer and exits");
     private static final Flag JSON = Flag.withoutValue("--json", "makes --once print JSON");
     private static final Flag OUTPUT = new Flag("--output", "text|json", "the format of --once", Main::requireFormat);
 
-    static final List<Flag> FLAGS =
-            List.of(OptionFlags.WAL_VOLUME, OptionFlags.PORT, OptionFlags.WEBHOOK_URL, Flag.CHECK, ONCE, JSON, OUTPUT);
+    static final List<Flag> FLAGS = List.of(
+            OptionFlags.WAL_VOLUME,
+            OptionFlags.PORT,
+            OptionFlags.WEBHOOK_URL,
+            OptionFlags.INCIDENTS,
+            TEST_ALERT,
+            Flag.CHECK,
+            ONCE,
+            JSON,
+            OUTPUT);
 
     private static final String FOOTER = """
 
@@ -38,7 +48,7 @@ public final class Main {
     }
 
     private static Program.Check checker(FlagValues flags) {
-        requireOnceForFormat(flags);
+        requireCompatible(flags);
         return file -> {
             OptionFlags.apply(flags, file);
             new StateFile(ConfigurationReader.read(file, AlertRule.names()).stateFile()).requireFolder();
@@ -46,7 +56,7 @@ public final class Main {
     }
 
     private static Program.Start starter(FlagValues flags) {
-        requireOnceForFormat(flags);
+        requireCompatible(flags);
         return file -> start(flags, file);
     }
 
@@ -56,6 +66,9 @@ public final class Main {
         OptionFlags.apply(flags, file);
         boolean namesSlots = ConfigurationReader.namesSlots(file);
         Configuration given = ConfigurationReader.read(file, AlertRule.names());
+        if (flags.has(TEST_ALERT)) {
+            System.exit(ReceiverCheck.run(given.alerts(), System.out, System.err));
+        }
         Configuration configuration = namesSlots ? given : SlotDiscovery.apply(given);
         if (flags.has(ONCE)) {
             boolean json = flags.has(JSON) || flags.value(OUTPUT).orElse("").equalsIgnoreCase("json");
@@ -66,7 +79,11 @@ public final class Main {
     }
 
     @SuppressWarnings("SystemOut") // before there is a log
-    private static void requireOnceForFormat(FlagValues flags) {
+    private static void requireCompatible(FlagValues flags) {
+        if (flags.has(TEST_ALERT) && (flags.has(ONCE) || flags.has(Flag.CHECK))) {
+            System.err.println("--test-alert cannot be combined with --once or --check.");
+            System.exit(Flag.USAGE_EXIT_CODE);
+        }
         if (!flags.has(ONCE) && (flags.has(JSON) || flags.has(OUTPUT))) {
             System.err.println("--json and --output need --once.");
             System.exit(Flag.USAGE_EXIT_CODE);

@@ -10,7 +10,6 @@ import io.outboxcdc.health.internal.sample.SlotStatus;
 import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.state.DebeziumServerAdvice;
 import io.outboxcdc.health.internal.state.Failover;
-import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.Mismatch.Skipped;
 import io.outboxcdc.health.internal.state.OutboxFacts;
 import io.outboxcdc.health.internal.state.Remedy;
@@ -69,7 +68,7 @@ record SlotDetails(Snapshot snapshot, List<Measurement> measurements) {
     private String found(AlertRule rule, SlotStatus slot) {
         List<String> sentences = new ArrayList<>();
         if (rule.metrics().contains(Metric.LOST_ETA_SECONDS)) {
-            slot.measures().forecast().first().map(SlotDetails::forecast).ifPresent(sentences::add);
+            slot.measures().forecast().first().map(Alert::forecast).ifPresent(sentences::add);
         }
         for (Metric metric : rule.metrics()) {
             Measurement.ofSlot(measurements, metric, slot.expected())
@@ -119,6 +118,11 @@ record SlotDetails(Snapshot snapshot, List<Measurement> measurements) {
         if (slot.finding().state() != SlotState.OK || sentences.isEmpty()) {
             sentences.add(state(slot));
         }
+        if (rule.metrics().contains(Metric.LOST_ETA_SECONDS)
+                && slot.finding().state() == SlotState.OK
+                && !slot.observation().isSlotActive()) {
+            sentences.add(slot.finding().describe() + " Run its client now, or raise max_slot_wal_keep_size.");
+        }
         return sentences.stream().flatMap(String::lines).distinct().collect(Collectors.joining("\n"));
     }
 
@@ -133,7 +137,7 @@ record SlotDetails(Snapshot snapshot, List<Measurement> measurements) {
         if (finding.state() != SlotState.MISSING && !finding.cause().contains(held)) {
             sentences.add("It holds " + held + ".");
         }
-        slot.measures().forecast().first().map(SlotDetails::forecast).ifPresent(sentences::add);
+        slot.measures().forecast().first().map(Alert::forecast).ifPresent(sentences::add);
         if (!finding.next().isEmpty()) {
             sentences.add(finding.next());
         }
@@ -154,6 +158,9 @@ record SlotDetails(Snapshot snapshot, List<Measurement> measurements) {
                                 : "Run outboxctl deadletters list."));
             case HELD_AGGREGATES ->
                 Optional.of(Words.count(Math.round(value), "held aggregate") + ". Run outboxctl deadletters list.");
+            case RECOVERY_SERVICE_UP ->
+                Optional.of(
+                        "A lost slot would not be recovered. Start outboxctl slot recover --watch again, or read its log.");
             case HEARTBEAT_OVERDUE_SECONDS -> Optional.of("The next heartbeat is " + Words.duration(value) + " late.");
             case LAG_SECONDS -> Optional.of("The lag is " + Words.duration(value) + ".");
             case SPILLED_RECENTLY_BYTES ->
@@ -167,9 +174,5 @@ record SlotDetails(Snapshot snapshot, List<Measurement> measurements) {
     private static String partitions(OutboxFacts outbox) {
         return "The outbox has partitions for the next "
                 + Words.duration(outbox.aheadSeconds().orElse(0)) + "; after that no event can be written.";
-    }
-
-    private static String forecast(Forecast.Event event) {
-        return Alert.FORECAST + event.what() + " in " + Words.duration(event.seconds()) + ".";
     }
 }

@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.KafkaHistory;
 import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.metric.Measurements;
@@ -12,16 +13,13 @@ import io.outboxcdc.health.internal.verdict.AlertCondition;
 import io.outboxcdc.health.internal.verdict.HealthReport;
 import io.outboxcdc.monitor.act.Actions;
 import io.outboxcdc.monitor.alert.Alert;
-import io.outboxcdc.monitor.alert.AlertDispatcher;
 import io.outboxcdc.monitor.alert.AlertEngine;
-import io.outboxcdc.monitor.alert.AlertmanagerReceiver;
-import io.outboxcdc.monitor.alert.Delivery;
-import io.outboxcdc.monitor.alert.LogReceiver;
 import io.outboxcdc.monitor.alert.Receiver;
-import io.outboxcdc.monitor.alert.WebhookReceiver;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.inspect.Inspection;
-import io.outboxcdc.monitor.serve.Manual;
+import io.outboxcdc.monitor.internal.incident.Incident;
+import io.outboxcdc.monitor.internal.incident.Incidents;
+import io.outboxcdc.monitor.internal.incident.Topology;
 import io.outboxcdc.monitor.serve.Pages;
 import io.outboxcdc.monitor.serve.Trends;
 import io.outboxcdc.monitor.serve.View;
@@ -37,16 +35,13 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** A running monitor. One thread samples, evaluates the rules and takes actions. Other threads serve the latest sample and send alerts. */
 public final class SlotMonitor implements AutoCloseable {
@@ -62,7 +57,8 @@ public final class SlotMonitor implements AutoCloseable {
     private final Sources sources;
     private final Sampler sampler;
     private final AlertEngine engine;
-    private final List<AlertDispatcher> dispatchers = new ArrayList<>();
+    private final Notifier notifier;
+    private final RecoveryServices recoveryServices;
     private final Actions actions;
     private final StateFile stateFile;
     private final KafkaHistory watch = new KafkaHistory();
@@ -77,6 +73,7 @@ public final class SlotMonitor implements AutoCloseable {
     private final ScheduledExecutorService loop;
     private final AtomicBoolean told = new AtomicBoolean();
     private Instant savedAt = Instant.EPOCH;
+    private List<Incident> incidents = List.of();
     private long samples;
     private long begun;
 
@@ -98,6 +95,7 @@ public final class SlotMonitor implements AutoCloseable {
         this.upkeep = new UpkeepSchedule(configuration);
         this.audits = new AuditSchedule(configuration, () -> view.snapshot());
         this.unresolved = new UnresolvedWatch(configuration.databases(), configuration.clusters());
+        this.recoveryServices = new RecoveryServices(sources);
         this.stateFile = new StateFile(configuration.stateFile());
         this.site = new Inspection(
                 configuration,
@@ -108,18 +106,15 @@ public final class SlotMonitor implements AutoCloseable {
                         LONGEST_SAMPLE.plus(configuration.sampleInterval()),
                         configuration.httpToken().isPresent()));
         this.server = ReadOnlyServer.start(configuration.httpAddress(), configuration.httpPort(), site);
-        String runbook = alerts.runbook().orElse(server.url() + Manual.RUNBOOK);
-        List<Receiver> receivers = new ArrayList<>(more);
-        receivers.add(new LogReceiver());
-        alerts.webhook().ifPresent(url -> receivers.add(new WebhookReceiver(url, runbook)));
-        alerts.alertmanager().ifPresent(url -> receivers.add(new AlertmanagerReceiver(url, runbook, clock)));
+        String runbook = alerts.runbook()
+                .orElseGet(() ->
+                        RunbookLink.of(configuration.httpAddress(), server.url().getPort()));
         this.loop = new ScheduledThreadPoolExecutor(
                 1,
                 Daemons.named("slot-monitor"),
                 // An alert that is sent during shutdown is covered by the final save.
                 new DiscardPolicy());
-        receivers.forEach(
-                receiver -> dispatchers.add(new AlertDispatcher(new Delivery(receiver, clock), this::onAlertSent)));
+        this.notifier = new Notifier(alerts, more, runbook, clock, this::onAlertSent);
     }
 
     private void onAlertSent() {
@@ -175,7 +170,7 @@ public final class SlotMonitor implements AutoCloseable {
             Thread.currentThread().interrupt();
             loop.shutdownNow();
         }
-        dispatchers.forEach(AlertDispatcher::close);
+        notifier.close();
         if (samples > 0) {
             save(clock.instant());
         }
@@ -190,14 +185,13 @@ public final class SlotMonitor implements AutoCloseable {
             engine.restore(state.alerts(), away);
             state.kafka().ifPresent(seen -> watch.restore(seen, away));
             actions.restore(state.restarts());
-            deliveries()
-                    .forEach(delivery ->
-                            delivery.restore(state.receivers().getOrDefault(delivery.name(), Delivery.Saved.NONE)));
+            notifier.restore(state);
+            state.incidents().ifPresent(saved -> incidents = saved.open());
+            // Disabling the alert is how an operator retires the service.
+            if (!configuration.alerts().disabled().contains(AlertRule.RECOVERY_SERVICE_GONE.alertName())) {
+                state.recoveryServices().ifPresent(recoveryServices::restore);
+            }
         });
-    }
-
-    private Stream<Delivery> deliveries() {
-        return dispatchers.stream().map(AlertDispatcher::delivery);
     }
 
     private void tick() {
@@ -229,6 +223,8 @@ public final class SlotMonitor implements AutoCloseable {
         List<Measurement> measurements = new ArrayList<>(Measurements.of(
                 snapshot, new Measurements.Extras(samples, actions.counts(now), watch, upkeep.counts())));
         measurements.addAll(unresolved.measure(snapshot));
+        measurements.addAll(recoveryServices.measure(snapshot));
+        measurements.addAll(notifier.measure());
         List<Alert> alerts = engine.evaluate(now, measurements, details.of(snapshot, measurements, upkeep.counts()));
         List<AlertCondition> conditions = AlertCondition.of(
                 snapshot,
@@ -237,14 +233,16 @@ public final class SlotMonitor implements AutoCloseable {
                 (rule, labels) -> alerts.stream()
                         .anyMatch(
                                 alert -> alert.rule() == rule && alert.labels().equals(labels)));
+        List<Incident> changed = Incidents.after(incidents, alerts, Topology.of(snapshot), now);
+        incidents = changed.stream().filter(Incident::open).toList();
         view = view.after(
                         snapshot,
                         measurements,
                         alerts,
                         HealthReport.of(snapshot, unresolved.backlogs(), conditions),
                         trends.after(snapshot, sampler.histories()))
-                .withParked(unresolved.parkedInboxes());
-        dispatchers.forEach(dispatcher -> dispatcher.take(alerts));
+                .with(unresolved.parkedInboxes(), incidents, notifier.notices());
+        notifier.take(alerts, changed);
         if (Duration.between(savedAt, now).abs().compareTo(SAVE_EVERY) >= 0) {
             save(now);
         }
@@ -253,11 +251,17 @@ public final class SlotMonitor implements AutoCloseable {
     private void save(Instant now) {
         // Wait for the next interval even if the write fails, because the log may be on the same full disk.
         savedAt = now;
-        Map<String, Delivery.Saved> receivers = new HashMap<>();
-        deliveries().forEach(delivery -> receivers.put(delivery.name(), delivery.save()));
+        StateFile.SavedIncidents open = new StateFile.SavedIncidents(incidents, notifier.saveNotifications());
         try {
-            stateFile.write(
-                    new StateFile.State(now, sampler.save(), engine.save(), receivers, actions.save(), watch.save()));
+            stateFile.write(new StateFile.State(
+                    now,
+                    sampler.save(),
+                    engine.save(),
+                    notifier.saveAlerts(),
+                    actions.save(),
+                    watch.save(),
+                    open,
+                    recoveryServices.save()));
         } catch (IOException e) {
             LOG.warn("The state file {} cannot be written: {}", configuration.stateFile(), e.getMessage());
         }

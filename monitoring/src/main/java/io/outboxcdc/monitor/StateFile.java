@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.outboxcdc.health.internal.alert.AlertRule;
@@ -12,8 +13,11 @@ import io.outboxcdc.health.internal.metric.KafkaHistory;
 import io.outboxcdc.health.internal.sample.Sampler;
 import io.outboxcdc.health.internal.state.TimeSeries;
 import io.outboxcdc.monitor.act.RestartPlan;
+import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
 import io.outboxcdc.monitor.alert.Delivery;
+import io.outboxcdc.monitor.internal.incident.Incident;
+import io.outboxcdc.monitor.internal.incident.Notification;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,27 +56,43 @@ record StateFile(Path file) {
      *
      * @param written the time of the save; empty in files of earlier versions
      * @param receivers the sent and pending alerts of each receiver
-     * @param kafka what was observed in Kafka; empty in files of earlier versions
+     * @param kafka what was observed in Kafka; like the components after it, empty in files of earlier versions
      */
     record State(
             int form,
             Optional<Instant> written,
             Sampler.Saved samples,
             List<AlertEngine.Track> alerts,
-            Map<String, Delivery.Saved> receivers,
+            Map<String, Delivery.Saved<Alert>> receivers,
             Map<String, RestartPlan> restarts,
-            Optional<KafkaHistory.Saved> kafka) {
+            Optional<KafkaHistory.Saved> kafka,
+            Optional<SavedIncidents> incidents,
+            Optional<Map<String, Boolean>> recoveryServices) {
 
         State(
                 Instant written,
                 Sampler.Saved samples,
                 List<AlertEngine.Track> alerts,
-                Map<String, Delivery.Saved> receivers,
+                Map<String, Delivery.Saved<Alert>> receivers,
                 Map<String, RestartPlan> restarts,
-                KafkaHistory.Saved kafka) {
-            this(FORM, Optional.of(written), samples, alerts, receivers, restarts, Optional.of(kafka));
+                KafkaHistory.Saved kafka,
+                SavedIncidents incidents,
+                Map<String, Boolean> recoveryServices) {
+            this(
+                    FORM,
+                    Optional.of(written),
+                    samples,
+                    alerts,
+                    receivers,
+                    restarts,
+                    Optional.of(kafka),
+                    Optional.of(incidents),
+                    Optional.of(recoveryServices));
         }
     }
+
+    /** The open incidents, and the sent and pending notifications of each receiver. */
+    record SavedIncidents(List<Incident> open, Map<String, Delivery.Saved<Notification>> receivers) {}
 
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)
     private interface AsArray {}
@@ -98,6 +118,7 @@ record StateFile(Path file) {
         try {
             JsonNode content = JSON.readTree(file.toFile());
             leaveOutRulesOfOtherVersions(content);
+            leaveOutUnreadableIncidents(content);
             return content.path("form").asInt() == FORM
                     ? Optional.of(JSON.treeToValue(content, State.class))
                     : Optional.empty();
@@ -117,6 +138,18 @@ record StateFile(Path file) {
                 if (!RULES.contains(alerts.next().path("rule").asText())) {
                     alerts.remove();
                 }
+            }
+        }
+    }
+
+    /** Incidents can name the rules of another version too. The firing alerts then open them again. */
+    private static void leaveOutUnreadableIncidents(JsonNode content) {
+        if (content instanceof ObjectNode state && state.hasNonNull("incidents")) {
+            try {
+                JSON.treeToValue(state.get("incidents"), SavedIncidents.class);
+            } catch (IOException e) {
+                LOG.warn("The saved incidents cannot be read, so those that are still open will notify again.");
+                state.remove("incidents");
             }
         }
     }

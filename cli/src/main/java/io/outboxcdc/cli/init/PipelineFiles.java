@@ -132,6 +132,8 @@ record PipelineFiles(
                 state.file=%1$s-monitor.state
                 # With a token, the page also lists dead letters and held aggregates, and finds events.
                 http.token=${env:%2$sMONITOR_TOKEN:-}
+                # Set alert.webhook.url or alert.alertmanager.url to receive incidents, and try it with --test-alert.
+                alert.incidents=on
 
                 databases=%1$s
                 database.%1$s.jdbc.url=jdbc:postgresql://${env:%2$sDB_HOST}:${env:%2$sDB_PORT}/${env:%2$sDB_NAME}

@@ -224,9 +224,11 @@ final class SlotRecoverCommand extends PipelineCommand {
                 listener -> new SlotWatcher(options, interval, progress, listener),
                 new RecoveryReport(output)::update);
         interruption.endsInOrder();
-        do {
-            service.checkAll();
-        } while (!interruption.await(interval));
+        try (service) {
+            do {
+                service.checkAll();
+            } while (!interruption.await(interval));
+        }
         return 0;
     }
 

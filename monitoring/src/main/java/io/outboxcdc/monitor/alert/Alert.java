@@ -1,7 +1,10 @@
 package io.outboxcdc.monitor.alert;
 
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.Remedy;
+import io.outboxcdc.monitor.internal.delivery.Deliverable;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -27,12 +30,17 @@ public record Alert(
         String detail,
         String reason,
         Instant since,
-        Optional<Instant> resolved) {
+        Optional<Instant> resolved)
+        implements Deliverable<Alert> {
 
     static final String CLEARING = "The condition has been clear since ";
 
     /** Begins a detail whose first line says more exactly what the rule's summary says. */
     public static final String FORECAST = "At the current rate, ";
+
+    public static String forecast(Forecast.Event event) {
+        return FORECAST + event.what() + " in " + Words.duration(event.seconds()) + ".";
+    }
 
     /** The most urgent fact, without a full stop. */
     public String headline() {
@@ -46,7 +54,7 @@ public record Alert(
         return detail.startsWith(CLEARING);
     }
 
-    /** Names the alert; the same from when it is raised until it is resolved. */
+    @Override
     public String key() {
         return key(rule, labels);
     }
@@ -56,6 +64,7 @@ public record Alert(
     }
 
     /** Alerts about the same database or Connect cluster form a group, which is sent as one message. */
+    @Override
     public String group() {
         return labels.getOrDefault("database", labels.getOrDefault("cluster", ""));
     }
@@ -86,7 +95,12 @@ public record Alert(
                 + rule.alertName()
                 + (labels.isEmpty() ? "" : " " + labels)
                 + (resolved.isPresent() ? ", previously: " : ": ")
-                + (text().startsWith(FORECAST) ? text() : Remedy.paragraphs(rule.summary() + ".\n" + text()));
+                + describe();
+    }
+
+    /** The summary, the finding and the remedy. */
+    public String describe() {
+        return text().startsWith(FORECAST) ? text() : Remedy.paragraphs(rule.summary() + ".\n" + text());
     }
 
     /** The text after the summary: the finding and the remedy, or the time at which it resolved. */

@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.alert;
 
+import io.outboxcdc.monitor.internal.delivery.Deliverable;
 import io.outboxcdc.service.Daemons;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,19 +13,19 @@ import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import java.util.concurrent.TimeUnit;
 
 /** Notifies one receiver on its own thread, so that it cannot delay sampling. Thread-safe. */
-public final class AlertDispatcher implements AutoCloseable {
+public final class AlertDispatcher<T extends Deliverable<T>> implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AlertDispatcher.class);
 
     /** How long {@link #close} waits for pending alerts. The remaining ones are sent after the next start. */
     private static final long SHUTDOWN_TIMEOUT_SECONDS = 6;
 
-    private final Delivery delivery;
+    private final Delivery<T> delivery;
     private final Runnable afterSend;
     private final ExecutorService thread;
 
     /** {@code afterSend} runs on the dispatcher's thread after each accepted message. */
-    public AlertDispatcher(Delivery delivery, Runnable afterSend) {
+    public AlertDispatcher(Delivery<T> delivery, Runnable afterSend) {
         this.delivery = delivery;
         this.afterSend = afterSend;
         // One queued run is enough, because it sends everything that is pending.
@@ -38,12 +39,12 @@ public final class AlertDispatcher implements AutoCloseable {
                 new DiscardPolicy());
     }
 
-    public Delivery delivery() {
+    public Delivery<T> delivery() {
         return delivery;
     }
 
     /** Queues a sample's alerts for sending, without blocking. */
-    public void take(List<Alert> alerts) {
+    public void take(List<T> alerts) {
         delivery.take(alerts);
         thread.execute(this::round);
     }

@@ -3,6 +3,7 @@ package io.outboxcdc.monitor.alert;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.health.internal.alert.Severity;
 
 import java.io.IOException;
 import java.net.URI;
@@ -68,5 +69,16 @@ public final class AlertmanagerReceiver implements Receiver {
                     .ifPresent(end -> one.put("endsAt", end.toString()));
         }
         post.json(list.toString());
+    }
+
+    /** Sends a warning that resolves by itself, and returns the HTTP status. */
+    public int test(String text) throws IOException {
+        ArrayNode list = JSON.createArrayNode();
+        ObjectNode alert = list.addObject();
+        alert.putObject("labels").put("alertname", "OutboxTestNotification").put("severity", Severity.WARNING.label());
+        alert.putObject("annotations").put("summary", text);
+        alert.put("startsAt", clock.instant().toString());
+        alert.put("endsAt", clock.instant().plus(TOLD_WITHIN).toString());
+        return post.json(list.toString());
     }
 }

@@ -1,5 +1,7 @@
 package io.outboxcdc.monitor.alert;
 
+import io.outboxcdc.monitor.internal.delivery.Deliverable;
+import io.outboxcdc.monitor.internal.delivery.Destination;
 import io.outboxcdc.sql.internal.Backoff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +27,7 @@ import java.util.stream.Stream;
  * one message per group. A failed message is retried even if the alert has resolved, and both sent and pending alerts survive a
  * restart. Thread-safe, because samples arrive during a send.
  */
-public final class Delivery {
+public final class Delivery<T extends Deliverable<T>> {
 
     private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
 
@@ -35,20 +37,22 @@ public final class Delivery {
     private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(5), LONGEST_PAUSE);
     private static final Duration REPEAT = Duration.ofMinutes(1);
 
-    private final Receiver receiver;
+    private final Destination<T> receiver;
     private final InstantSource clock;
     private final Map<String, String> told = new HashMap<>();
-    private final Map<String, Alert> begun = new LinkedHashMap<>();
-    private final Map<String, Alert> ended = new LinkedHashMap<>();
-    private final Set<String> refused = new HashSet<>();
+    private final Map<String, T> begun = new LinkedHashMap<>();
+    private final Map<String, T> ended = new LinkedHashMap<>();
+
+    /** Why the last message of each group failed. */
+    private final Map<String, String> refused = new HashMap<>();
     /** When each group was last sent. */
     private final Map<String, Instant> toldAt = new HashMap<>();
 
-    private List<Alert> current = List.of();
+    private List<T> current = List.of();
     private int failures;
     private Instant notBefore = Instant.EPOCH;
 
-    private record Message(String group, List<Alert> alerts) {}
+    private record Message<T>(String group, List<T> alerts) {}
 
     /**
      * The state that survives a restart.
@@ -56,14 +60,16 @@ public final class Delivery {
      * @param told the cause last sent for each firing alert, by the alert's key
      * @param waiting the firing and resolved alerts that have not been sent yet
      */
-    public record Saved(Map<String, String> told, List<Alert> waiting) {
+    public record Saved<T>(Map<String, String> told, List<T> waiting) {
 
         /** The state of a new receiver. */
-        public static final Saved NONE = new Saved(Map.of(), List.of());
+        public static <T> Saved<T> none() {
+            return new Saved<>(Map.of(), List.of());
+        }
     }
 
     /** Tracks notifications for this receiver. */
-    public Delivery(Receiver receiver, InstantSource clock) {
+    public Delivery(Destination<T> receiver, InstantSource clock) {
         this.receiver = receiver;
         this.clock = clock;
     }
@@ -73,15 +79,20 @@ public final class Delivery {
         return receiver.name();
     }
 
+    /** Why the receiver has not accepted a message that is still due. */
+    public synchronized Optional<String> failure() {
+        return refused.values().stream().findFirst();
+    }
+
     /** What has to survive a restart. */
-    public synchronized Saved save() {
-        List<Alert> waiting = new ArrayList<>(begun.values());
+    public synchronized Saved<T> save() {
+        List<T> waiting = new ArrayList<>(begun.values());
         waiting.addAll(ended.values());
-        return new Saved(Map.copyOf(told), waiting);
+        return new Saved<>(Map.copyOf(told), waiting);
     }
 
     /** Restores the previous run's state. */
-    public synchronized void restore(Saved saved) {
+    public synchronized void restore(Saved<T> saved) {
         told.putAll(saved.told());
         saved.waiting().forEach(alert -> (alert.resolved().isPresent() ? ended : begun).put(alert.key(), alert));
     }
@@ -91,10 +102,10 @@ public final class Delivery {
      *
      * @param alerts the firing alerts, and those that have just resolved
      */
-    public synchronized void take(List<Alert> alerts) {
+    public synchronized void take(List<T> alerts) {
         current = alerts;
         Set<String> known = new HashSet<>();
-        for (Alert alert : alerts) {
+        for (T alert : alerts) {
             String key = alert.key();
             known.add(key);
             if (alert.resolved().isEmpty()) {
@@ -102,7 +113,7 @@ public final class Delivery {
                 if (alert.reason().equals(told.get(key))) {
                     begun.remove(key);
                 } else {
-                    begun.put(key, alert);
+                    begun.merge(key, alert, (unsent, next) -> next.replaces(unsent) ? next : unsent);
                 }
             } else if (told.containsKey(key) || begun.containsKey(key)) {
                 ended.put(key, alert);
@@ -112,6 +123,11 @@ public final class Delivery {
         // Forget alerts that a configuration change removed, or they would count as sent when they fire again.
         told.keySet().retainAll(known);
         begun.keySet().retainAll(known);
+        Set<String> groups = Stream.concat(alerts.stream(), ended.values().stream())
+                .map(T::group)
+                .collect(Collectors.toSet());
+        toldAt.keySet().retainAll(groups);
+        refused.keySet().retainAll(groups);
     }
 
     /**
@@ -120,7 +136,7 @@ public final class Delivery {
      * @return whether the receiver accepted a message, in which case more may be due
      */
     public boolean sendNext() {
-        Optional<Message> next = next();
+        Optional<Message<T>> next = next();
         if (next.isEmpty()) {
             return false;
         }
@@ -134,19 +150,19 @@ public final class Delivery {
         return true;
     }
 
-    private synchronized Optional<Message> next() {
+    private synchronized Optional<Message<T>> next() {
         Instant now = clock.instant();
         if (now.isBefore(notBefore) && now.plus(LONGEST_PAUSE).isAfter(notBefore)) {
             return Optional.empty();
         }
-        Map<String, List<Alert>> groups = due(
+        Map<String, List<T>> groups = due(
                 current.stream().filter(alert -> isToRepeat(now, alert.group())).toList());
         // A message that is always rejected must not block those about other databases.
         return groups.entrySet().stream()
-                .min(Comparator.<Map.Entry<String, List<Alert>>, Boolean>comparing(
-                                group -> refused.contains(group.getKey()))
+                .min(Comparator.<Map.Entry<String, List<T>>, Boolean>comparing(
+                                group -> refused.containsKey(group.getKey()))
                         .thenComparing(group -> toldAt.getOrDefault(group.getKey(), Instant.EPOCH)))
-                .map(group -> new Message(group.getKey(), group.getValue()));
+                .map(group -> new Message<>(group.getKey(), group.getValue()));
     }
 
     /**
@@ -161,23 +177,23 @@ public final class Delivery {
                         >= 0;
     }
 
-    private Map<String, List<Alert>> due(List<Alert> repeated) {
-        Map<String, Alert> firing = new LinkedHashMap<>(begun);
+    private Map<String, List<T>> due(List<T> repeated) {
+        Map<String, T> firing = new LinkedHashMap<>(begun);
         repeated.stream().filter(alert -> alert.resolved().isEmpty()).forEach(alert -> firing.put(alert.key(), alert));
-        Map<String, List<Alert>> groups = Stream.concat(firing.values().stream(), ended.values().stream())
-                .collect(Collectors.groupingBy(Alert::group, Collectors.toCollection(ArrayList::new)));
+        Map<String, List<T>> groups = Stream.concat(firing.values().stream(), ended.values().stream())
+                .collect(Collectors.groupingBy(T::group, Collectors.toCollection(ArrayList::new)));
         groups.values()
                 .forEach(list -> list.sort(
-                        Comparator.comparing((Alert alert) -> alert.resolved().isPresent())
+                        Comparator.comparing((T alert) -> alert.resolved().isPresent())
                                 .thenComparing(alert -> alert.rule().severity())
-                                .thenComparing(Alert::rule)));
+                                .thenComparing(T::rule)));
         return groups;
     }
 
-    private synchronized void refused(Message message, IOException why) {
+    private synchronized void refused(Message<T> message, IOException why) {
         Duration pause = BACKOFF.delay(++failures);
         notBefore = clock.instant().plus(pause);
-        refused.add(message.group());
+        refused.put(message.group(), String.valueOf(why.getMessage()));
         LOG.warn(
                 "Failed to send {} alerts to the {}: {}. Retrying in {} s.",
                 message.alerts().size(),
@@ -186,11 +202,11 @@ public final class Delivery {
                 pause.toSeconds());
     }
 
-    private synchronized void taken(Message message) {
+    private synchronized void taken(Message<T> message) {
         failures = 0;
         refused.remove(message.group());
         toldAt.put(message.group(), clock.instant());
-        for (Alert alert : message.alerts()) {
+        for (T alert : message.alerts()) {
             // A sample may have updated the same alert during the send.
             if (alert.resolved().isPresent()) {
                 told.remove(alert.key());

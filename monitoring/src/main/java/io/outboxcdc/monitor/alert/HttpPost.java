@@ -23,7 +23,8 @@ final class HttpPost {
         this.url = url;
     }
 
-    void json(String body) throws IOException {
+    /** Returns the status of an accepted request. */
+    int json(String body) throws IOException {
         int status;
         try {
             HttpRequest request = HttpRequest.newBuilder(url)
@@ -40,5 +41,6 @@ final class HttpPost {
         if (status >= FIRST_REFUSAL) {
             throw new IOException(url.getHost() + " returned HTTP " + status);
         }
+        return status;
     }
 }

@@ -3,6 +3,7 @@ package io.outboxcdc.monitor.alert;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.state.Remedy;
 
 import java.io.IOException;
@@ -37,6 +38,16 @@ public final class WebhookReceiver implements Receiver {
         ObjectNode message = JSON.createObjectNode();
         message.put("text", text(alerts));
         message.put("group", group);
+        post(message, alerts);
+    }
+
+    /** Sends a message without alerts, and returns the HTTP status. */
+    public int test(String text) throws IOException {
+        return post(JSON.createObjectNode().put("text", text).put("group", "test"), List.of());
+    }
+
+    /** Adds the alerts to a message, posts it, and returns the HTTP status. */
+    public int post(ObjectNode message, List<Alert> alerts) throws IOException {
         ArrayNode list = message.putArray("alerts");
         for (Alert alert : alerts) {
             ObjectNode one = list.addObject();
@@ -48,9 +59,9 @@ public final class WebhookReceiver implements Receiver {
             one.put("summary", alert.rule().summary());
             one.put("detail", alert.text());
             one.put("since", alert.since().toString());
-            one.put("runbook_url", page(alert));
+            one.put("runbook_url", page(alert.rule()));
         }
-        post.json(message.toString());
+        return post.json(message.toString());
     }
 
     /** Includes the runbook link, because a chat service shows only this text. */
@@ -58,11 +69,12 @@ public final class WebhookReceiver implements Receiver {
         return Alert.withoutRepeats(alerts).stream()
                 .map(alert -> alert.resolved().isPresent()
                         ? alert.line()
-                        : Remedy.paragraphs(alert.line() + "\nWhat to do: " + page(alert)))
+                        : Remedy.paragraphs(alert.line() + "\nWhat to do: " + page(alert.rule())))
                 .collect(Collectors.joining("\n"));
     }
 
-    private String page(Alert alert) {
-        return runbook + "#" + alert.rule().anchor();
+    /** The link to the rule's section in the runbook. */
+    public String page(AlertRule rule) {
+        return runbook + "#" + rule.anchor();
     }
 }

@@ -40,6 +40,7 @@ public record Configuration(
      *
      * @param holds how long a rule's condition has to hold, where that differs from the rule, by the rule's name
      * @param disabled names of rules that are not raised here
+     * @param incidents whether the webhook and Alertmanager receive incidents instead of each alert
      */
     public record Alerts(
             Duration resolveAfter,
@@ -47,7 +48,8 @@ public record Configuration(
             Optional<URI> alertmanager,
             Optional<String> runbook,
             Map<String, Duration> holds,
-            Set<String> disabled) {}
+            Set<String> disabled,
+            boolean incidents) {}
 
     /** What the monitor may do by itself. */
     public record Actions(

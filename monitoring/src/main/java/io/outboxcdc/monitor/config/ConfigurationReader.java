@@ -89,7 +89,7 @@ public final class ConfigurationReader {
                 clusters.stream()
                         .map(cluster -> new ClusterSection(cluster).read().watching(slots))
                         .toList(),
-                thresholds(),
+                thresholds(targets),
                 alerts(),
                 new Actions(
                         entries.isOn(Option.ACTION_RESTART),
@@ -116,13 +116,16 @@ public final class ConfigurationReader {
         return audits;
     }
 
-    private Thresholds thresholds() {
+    private Thresholds thresholds(List<DatabaseTarget> targets) {
+        Map<String, Duration> schedules = new HashMap<>();
+        targets.forEach(target -> schedules.putAll(new ScheduleSection(entries.of(target.name())).read(target)));
         return new Thresholds(
                 entries.duration(Option.STALLED_AFTER),
                 entries.duration(Option.CATCHING_UP_LAG),
                 entries.size(Option.HELD_BYTES),
                 entries.duration(Option.WRITER_AGE),
-                entries.size(Option.UNSENT_BYTES));
+                entries.size(Option.UNSENT_BYTES),
+                schedules);
     }
 
     private Alerts alerts() {
@@ -140,7 +143,8 @@ public final class ConfigurationReader {
                 entries.httpUrl(Option.ALERT_ALERTMANAGER, NO_LOGIN),
                 entries.optional(Option.ALERT_RUNBOOKS),
                 holds,
-                disabled);
+                disabled,
+                entries.isOn(Option.ALERT_INCIDENTS));
     }
 
     /** The values to redact from alerts. Every occurrence is removed, so including a name or a number would make alerts unreadable. */

@@ -102,6 +102,11 @@ enum Option {
             Kind.TEXT,
             "",
             "The connector that reads the slot, as cluster/connector."),
+    SLOT_CADENCE(
+            "database.<database>.slot.<slot>.cadence",
+            Kind.DURATION,
+            "",
+            "Time between the runs of a [scheduled reader](#scheduled-readers)."),
     SLOT_FAILOVER(
             "database.<database>.slot.<slot>.failover.required",
             Kind.SWITCH,
@@ -141,12 +146,17 @@ enum Option {
             "How long a condition must be clear before its alert resolves."),
     ALERT_WEBHOOK("alert.webhook.url", Kind.SECRET, "", "Webhook that receives alerts as JSON."),
     ALERT_ALERTMANAGER("alert.alertmanager.url", Kind.TEXT, "", "Alertmanager (API v2) that receives alerts."),
+    ALERT_INCIDENTS(
+            "alert.incidents",
+            Kind.SWITCH,
+            "off",
+            "Send [incidents](#incidents) to the webhook and Alertmanager, instead of each alert."),
     ALERT_RUNBOOKS(
             "alert.runbook.url",
             Kind.TEXT,
             "",
-            "Runbook URL for links in alerts. Defaults to the monitor's own address, which recipients may be"
-                    + " unable to reach."),
+            "Runbook URL for links in alerts. Defaults to the monitor's own copy, or to the page's path in the"
+                    + " manual if the monitor listens on loopback."),
     ALERT_FOR(
             "alert.<rule>.for",
             Kind.DURATION,

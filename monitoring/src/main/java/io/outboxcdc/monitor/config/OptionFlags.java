@@ -21,12 +21,17 @@ public final class OptionFlags {
             "a webhook that receives alerts as JSON",
             url -> HttpUrl.parse(url, ConfigurationReader.NO_LOGIN));
 
+    public static final Flag INCIDENTS = Flag.withoutValue("--incidents", "notifies per incident instead of per alert");
+
     private OptionFlags() {}
 
     public static void apply(FlagValues flags, ConfigurationFile file) {
         flags.value(PORT).ifPresent(port -> file.override(Option.HTTP_PORT.key(), port));
         flags.value(WEBHOOK_URL).ifPresent(url -> file.override(Option.ALERT_WEBHOOK.key(), url));
         flags.value(WAL_VOLUME).ifPresent(size -> setVolume(file, size));
+        if (flags.has(INCIDENTS)) {
+            file.override(Option.ALERT_INCIDENTS.key(), "on");
+        }
     }
 
     private static void requireVolume(String size) {

@@ -11,6 +11,7 @@ import io.outboxcdc.health.internal.state.SlotState;
 import io.outboxcdc.health.internal.verdict.Health;
 import io.outboxcdc.health.internal.verdict.Stage;
 import io.outboxcdc.monitor.alert.Alert;
+import io.outboxcdc.monitor.internal.incident.Topology;
 
 import java.util.EnumSet;
 import java.util.List;
@@ -37,8 +38,7 @@ record Overview(View view) {
     }
 
     /**
-     * The first command that an operator should run for this alert. The page groups a pipeline's alerts by this command, because
-     * alerts with the same command have the same cause. Empty if no command of ours applies.
+     * The first command that an operator should run for this alert. Empty if no command of ours applies.
      */
     String command(Alert alert) {
         List<SlotStatus> about = concerned(alert.labels()).toList();
@@ -60,6 +60,7 @@ record Overview(View view) {
                 .isPresent();
         String command = switch (alert.rule()) {
             case DEAD_LETTERS, DEAD_LETTERS_MANY, DEAD_LETTERS_UNRESOLVED -> "outboxctl deadletters list";
+            case RECOVERY_SERVICE_GONE -> "outboxctl slot recover --watch";
             case AGGREGATES_HELD -> "outboxctl holds list";
             case INBOX_PARKED ->
                 forEach("outboxctl inbox list", view.parkedInboxes().getOrDefault(alert.group(), List.of()).stream());
@@ -79,17 +80,7 @@ record Overview(View view) {
 
     /** The alert's slot, or else all slots of its database or Connect cluster. */
     private Stream<SlotStatus> concerned(Map<String, String> labels) {
-        return view.snapshot().slots().stream().filter(slot -> isAbout(labels, slot.expected()));
-    }
-
-    private static boolean isAbout(Map<String, String> labels, ExpectedSlot slot) {
-        return labels.containsKey("database")
-                ? slot.database().equals(labels.get("database"))
-                        && slot.slot().equals(labels.getOrDefault("slot", slot.slot()))
-                : slot.connector()
-                        .filter(connector -> connector.cluster().equals(labels.get("cluster"))
-                                && connector.name().equals(labels.getOrDefault("connector", connector.name())))
-                        .isPresent();
+        return view.snapshot().slots().stream().filter(slot -> Topology.isAbout(labels, slot.expected()));
     }
 
     /** The pipelines that an alert with these labels is about. A database without slots counts as one. */

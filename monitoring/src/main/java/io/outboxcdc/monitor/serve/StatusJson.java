@@ -19,6 +19,8 @@ import io.outboxcdc.health.internal.state.ServerFacts.Holder;
 import io.outboxcdc.health.internal.state.TimeSeries.Point;
 import io.outboxcdc.health.internal.verdict.Stage;
 import io.outboxcdc.monitor.alert.Alert;
+import io.outboxcdc.monitor.internal.incident.Incident;
+import io.outboxcdc.monitor.internal.incident.Scope;
 
 import java.util.Comparator;
 import java.util.List;
@@ -120,6 +122,7 @@ final class StatusJson {
         health(detail, view);
         detail.put("token_configured", tokenConfigured);
         detail.set("notices", JSON.valueToTree(view.snapshot().notices()));
+        detail.set("receiver_failures", JSON.valueToTree(view.receiverFailures()));
         new PipelineRows(view).addTo(detail.putArray("overview"));
         detail.set("wal", JSON.valueToTree(SlotSummary.all(view.snapshot())));
         ArrayNode slots = detail.putArray("slots");
@@ -181,25 +184,7 @@ final class StatusJson {
                     .map(Holder::describe)
                     .forEach(holders::add);
         }
-        ArrayNode alerts = detail.putArray("alerts");
-        List<Alert> urgentFirst = view.alerts().stream()
-                .sorted(Comparator.comparing(alert -> alert.rule().severity()))
-                .toList();
-        Set<String> clearing =
-                urgentFirst.stream().filter(Alert::clearing).map(Alert::key).collect(Collectors.toSet());
-        for (Alert alert : Alert.withoutRepeats(urgentFirst)) {
-            ObjectNode json = alerts.addObject();
-            json.put("name", alert.rule().alertName());
-            json.put("severity", alert.rule().severity().label());
-            json.put("summary", alert.headline());
-            json.put("about", String.join(" ", alert.labels().values()));
-            json.put("since", alert.since().toEpochMilli());
-            json.put("detail", alert.text());
-            json.put("clearing", clearing.contains(alert.key()));
-            json.put("subject", overview.subject(alert));
-            json.put("command", overview.command(alert));
-            overview.pipelines(alert.labels()).forEach(json.putArray("pipelines")::add);
-        }
+        incidents(detail, view);
         ArrayNode resolved = detail.putArray("resolved");
         for (Alert alert : pipeline.isPresent() ? view.resolved() : List.<Alert>of()) {
             ObjectNode json = resolved.addObject()
@@ -209,6 +194,44 @@ final class StatusJson {
             overview.pipelines(alert.labels()).forEach(json.putArray("pipelines")::add);
         }
         return detail.toString();
+    }
+
+    /** Adds the open incidents, pages first, and their alerts, causes first. */
+    private static void incidents(ObjectNode detail, View view) {
+        Overview overview = new Overview(view);
+        ArrayNode incidents = detail.putArray("incidents");
+        ArrayNode alerts = detail.putArray("alerts");
+        for (Incident incident : view.incidents().stream()
+                .sorted(Comparator.comparing(Incident::severity))
+                .toList()) {
+            ObjectNode json = incidents
+                    .addObject()
+                    .put("id", incident.id())
+                    .put("subject", incident.group().subject().toString())
+                    .put("since", incident.latest().since().toEpochMilli());
+            incident.group().affected().stream().map(Scope::name).forEach(json.putArray("pipelines")::add);
+            List<Alert> firing = incident.group().alerts();
+            Set<String> clearing =
+                    firing.stream().filter(Alert::clearing).map(Alert::key).collect(Collectors.toSet());
+            for (Alert alert : Alert.withoutRepeats(firing)) {
+                alert(alerts.addObject(), alert, overview)
+                        .put("incident", incident.id())
+                        .put("clearing", clearing.contains(alert.key()));
+            }
+        }
+    }
+
+    private static ObjectNode alert(ObjectNode json, Alert alert, Overview overview) {
+        json.put("name", alert.rule().alertName());
+        json.put("severity", alert.rule().severity().label());
+        json.put("summary", alert.headline());
+        json.put("about", String.join(" ", alert.labels().values()));
+        json.put("since", alert.since().toEpochMilli());
+        json.put("detail", alert.text());
+        json.put("subject", overview.subject(alert));
+        json.put("command", overview.command(alert));
+        overview.pipelines(alert.labels()).forEach(json.putArray("pipelines")::add);
+        return json;
     }
 
     private static Optional<OutboxFacts> outbox(View view, SlotStatus slot) {

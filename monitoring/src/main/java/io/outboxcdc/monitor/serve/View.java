@@ -5,6 +5,7 @@ import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.verdict.HealthReport;
 import io.outboxcdc.monitor.alert.Alert;
+import io.outboxcdc.monitor.internal.incident.Incident;
 
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
  * @param histories for the charts
  * @param parkedInboxes the inboxes that have parked messages, by database
  * @param resolved the latest alerts that have ended since the monitor started, newest first
+ * @param incidents the open ones
  */
 public record View(
         Snapshot snapshot,
@@ -25,7 +27,9 @@ public record View(
         Histories histories,
         Readiness readiness,
         Map<String, List<TableId>> parkedInboxes,
-        List<Alert> resolved) {
+        List<Alert> resolved,
+        List<Incident> incidents,
+        List<String> receiverFailures) {
     private static final int RESOLVED_KEPT = 200;
 
     /** Before the first sample. */
@@ -37,6 +41,8 @@ public record View(
             Histories.NONE,
             Readiness.NONE,
             Map.of(),
+            List.of(),
+            List.of(),
             List.of());
 
     /** The view after another sample. {@code raised} has the firing alerts, and those that this sample resolved. */
@@ -51,10 +57,13 @@ public record View(
                 lines,
                 readiness.next(next),
                 parkedInboxes,
-                Stream.concat(ended, resolved.stream()).limit(RESOLVED_KEPT).toList());
+                Stream.concat(ended, resolved.stream()).limit(RESOLVED_KEPT).toList(),
+                incidents,
+                receiverFailures);
     }
 
-    public View withParked(Map<String, List<TableId>> inboxes) {
-        return new View(snapshot, measurements, alerts, health, histories, readiness, inboxes, resolved);
+    public View with(Map<String, List<TableId>> inboxes, List<Incident> open, List<String> failures) {
+        return new View(
+                snapshot, measurements, alerts, health, histories, readiness, inboxes, resolved, open, failures);
     }
 }

@@ -107,30 +107,29 @@ function runbook(alert, className) {
   return link("docs/how-to/react-to-a-slot-alert.md#" + alert.name.toLowerCase(), alert.name, className);
 }
 
-/** Alerts with the same subject and command have one cause. The first is the most urgent, and names it. */
-function causeCard(group, key) {
-  const since = Math.min(...group.map(alert => alert.since));
-  const names = element("p", "names");
-  names.append(...group.map(alert => runbook(alert, alert.severity === "page" ? "bad" : "middling")));
-  const details = element("details");
-  details.dataset.key = key;
-  details.append(element("summary", "quiet", "Details"), ...group.flatMap(alert => advice(alert.summary + ". " + afterSummary(alert))));
-  const clearing = group.every(alert => alert.clearing);
+/** The incident's first alert is its cause, and names it. */
+function incidentCard(incident, alerts) {
   const card = element("div", "group");
-  card.append(heading(group[0].summary, group[0].subject + ", for " + duration((Date.now() - since) / 1000)),
-    names, ...clearing ? advice("The condition has ended, and the alert is about to resolve.")
-      : group[0].command ? [commandBox(group[0].command)] : advice(afterSummary(group[0])), details);
+  card.append(heading(alerts[0]?.summary ?? "Waiting for events to flow again",
+    incident.subject + ", for " + duration((Date.now() - incident.since) / 1000)));
+  if (alerts.length === 0) return card;
+  const names = element("p", "names");
+  const byName = new Map(alerts.map(alert => [alert.name, alert]));
+  names.append(...[...byName.values()].map(alert => runbook(alert, alert.clearing ? "quiet" : alert.severity === "page" ? "bad" : "middling")));
+  const details = element("details");
+  details.dataset.key = incident.id;
+  details.append(element("summary", "quiet", "Details"), ...alerts.flatMap(alert => advice(alert.summary + ". " + afterSummary(alert))));
+  card.append(names, ...alerts[0].clearing ? advice("The condition has ended, and the alert is about to resolve.")
+    : alerts[0].command ? [commandBox(alerts[0].command)] : advice(afterSummary(alerts[0])), details);
   return card;
 }
 
-function showAlerts(alerts, resolved) {
-  const groups = new Map();
-  for (const alert of alerts) {
-    const key = alert.subject + "\n" + alert.command;
-    groups.set(key, [...groups.get(key) ?? [], alert]);
-  }
-  const cards = [...groups].slice(0, ROWS_PER_PAGE).map(([key, group]) => causeCard(group, key));
-  if (groups.size > cards.length) cards.push(element("p", "quiet", "and " + (groups.size - cards.length) + " more; open a pipeline to see its alerts"));
+function showIncidents(detail, own) {
+  const alertsOf = incident => detail.alerts.filter(alert => alert.incident === incident.id && own(alert));
+  const incidents = detail.incidents.filter(incident => own(incident) || alertsOf(incident).length);
+  const resolved = selected ? detail.resolved.filter(own) : [];
+  const cards = incidents.slice(0, ROWS_PER_PAGE).map(incident => incidentCard(incident, alertsOf(incident)));
+  if (incidents.length > cards.length) cards.push(element("p", "quiet", "and " + (incidents.length - cards.length) + " more; open a pipeline to see its alerts"));
   replaceChildren(byId("alerts"), cards.length ? cards : [element("p", "group quiet", "None.")]);
   byId("alerts-section").classList.toggle("firing", cards.length > 0);
   byId("resolved-section").hidden = resolved.length === 0;
@@ -152,6 +151,7 @@ function brief(stage) {
 }
 
 function showHeadline(detail, rows, alerts) {
+  if ((selected ?? detail).verdict === "HEALTHY" && detail.receiver_failures.length) return showVerdict("DEGRADED", "alerts are not delivered");
   if ((selected ?? detail).verdict === "HEALTHY" && alerts.length) {
     const open = alerts.filter(alert => !alert.clearing).length;
     return open ? showVerdict("ALERTING", count(open, "alert") + " to review") : showVerdict("RECOVERING", count(alerts.length, "alert") + " clearing");
@@ -208,8 +208,9 @@ function show(detail) {
   const age = Date.now() - detail.time;
   freshness.className = age > STALE_MS ? "stale" : "";
   freshness.textContent = age > STALE_MS ? "The last sample is " + duration(age / 1000) + " old" : "Sampling; " + count(detail.alerts.length, "active alert");
-  replaceChildren(byId("notices"), detail.notices.flatMap(notice => advice(notice)));
-  byId("notices").hidden = detail.notices.length === 0;
+  const notices = [...detail.receiver_failures.flatMap(text => advice(text, "bad")), ...detail.notices.flatMap(text => advice(text))];
+  replaceChildren(byId("notices"), notices);
+  byId("notices").hidden = notices.length === 0;
   const rows = selectable(detail);
   selected = rows.length === 1 ? rows[0] : rows.find(row => row.pipeline === place().get("pipeline"));
   const narrowed = Boolean(selected) && rows.length > 1;
@@ -219,14 +220,14 @@ function show(detail) {
   if (age > STALE_MS) showVerdict("UNKNOWN", "no current sample");
   else showHeadline(detail, rows, detail.alerts.filter(own));
   showOverview(detail.overview, selected);
-  showAlerts(detail.alerts.filter(own), selected ? detail.resolved.filter(own) : []);
+  showIncidents(detail, own);
   document.querySelectorAll(".pipeline").forEach(part => part.hidden = !selected);
   if (selected) showPipeline(detail, detail.alerts.filter(own));
 }
 
 function showPipeline(detail, alerts) {
   const slots = detail.slots.filter(slot => selected.parts.includes(slotKey(slot)));
-  const explained = slot => alerts.some(alert => alert.subject === slotKey(slot) && alert.command.includes("slot recover"));
+  const explained = slot => alerts.some(alert => alert.subject === slotKey(slot) && /slot recover.*--dry-run/.test(alert.command));
   const plain = slots.some(slot => !slot.serves_outbox);
   byId("find-section").hidden = plain;
   byId("connectors-section").hidden = plain && !slots[0].connector;

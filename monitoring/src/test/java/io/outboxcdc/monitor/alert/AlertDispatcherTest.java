@@ -25,8 +25,8 @@ class AlertDispatcherTest {
     @Test
     void aHungReceiverDelaysNoSampleAndLaterReceivesAllAlerts() throws Exception {
         AtomicInteger remembered = new AtomicInteger();
-        try (AlertDispatcher dispatcher =
-                new AlertDispatcher(new Delivery(new Hanging(), Clock.systemUTC()), remembered::incrementAndGet)) {
+        try (AlertDispatcher<Alert> dispatcher =
+                new AlertDispatcher<>(new Delivery<>(new Hanging(), Clock.systemUTC()), remembered::incrementAndGet)) {
             dispatcher.take(List.of(alert("a")));
             entered.await();
 
@@ -44,7 +44,8 @@ class AlertDispatcherTest {
 
     @Test
     void shutdownWaitsForPendingDeliveries() throws Exception {
-        AlertDispatcher dispatcher = new AlertDispatcher(new Delivery(new Hanging(), Clock.systemUTC()), () -> {});
+        AlertDispatcher<Alert> dispatcher =
+                new AlertDispatcher<>(new Delivery<>(new Hanging(), Clock.systemUTC()), () -> {});
         dispatcher.take(List.of(alert("a")));
         entered.await();
         answer.countDown();

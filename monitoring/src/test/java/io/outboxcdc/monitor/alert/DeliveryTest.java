@@ -67,7 +67,7 @@ class DeliveryTest {
 
     @Test
     void anAlertAndItsResolutionAreEachSentOnce() {
-        Delivery delivery = webhook();
+        Delivery<Alert> delivery = webhook();
 
         deliver(delivery, NOW, List.of(alert(AlertRule.SLOT_MISSING)));
         deliver(delivery, NOW.plusSeconds(5), List.of(alert(AlertRule.SLOT_MISSING)));
@@ -86,7 +86,7 @@ class DeliveryTest {
     /** For example, Kafka is available again, but the connector has been stopped meanwhile. */
     @Test
     void anAlertIsResentWhenItsReasonChanges() {
-        Delivery delivery = webhook();
+        Delivery<Alert> delivery = webhook();
 
         for (String reason : List.of("no Kafka", "no Kafka", "connector stopped", "connector stopped")) {
             deliver(
@@ -118,7 +118,7 @@ class DeliveryTest {
 
     @Test
     void aFailedDeliveryIsRetriedUntilItSucceedsOnce() {
-        Delivery delivery = webhook();
+        Delivery<Alert> delivery = webhook();
         answer = 503;
         assertThat(deliver(delivery, NOW, List.of(alert(AlertRule.SLOT_LOST)))).isFalse();
         answer = 200;
@@ -133,7 +133,7 @@ class DeliveryTest {
 
     @Test
     void anEndThatWasNotTakenIsNotForgotten() {
-        Delivery delivery = webhook();
+        Delivery<Alert> delivery = webhook();
         deliver(delivery, NOW, List.of(alert(AlertRule.SLOT_LOST)));
         answer = 503;
         deliver(delivery, NOW.plusSeconds(10), List.of(ended(AlertRule.SLOT_LOST)));
@@ -146,7 +146,7 @@ class DeliveryTest {
 
     @Test
     void anAlertThatResolvedBeforeDeliveryIsSentOnceWithItsResolution() {
-        Delivery delivery = webhook();
+        Delivery<Alert> delivery = webhook();
         answer = 503;
         deliver(delivery, NOW, List.of(alert(AlertRule.SLOT_LOST)));
         deliver(delivery, NOW.plusSeconds(1), List.of(alert(AlertRule.SLOT_LOST), alert(AlertRule.LAG_HIGH)));
@@ -167,17 +167,17 @@ class DeliveryTest {
                                 "firing OutboxLagHigh",
                                 "resolved OutboxSlotLost",
                                 "resolved OutboxLagHigh"));
-        assertThat(delivery.save()).isEqualTo(Delivery.Saved.NONE);
+        assertThat(delivery.save()).isEqualTo(Delivery.Saved.none());
     }
 
     @Test
     void undeliveredAlertsSurviveARestart() {
-        Delivery before = webhook();
+        Delivery<Alert> before = webhook();
         answer = 503;
         deliver(before, NOW, List.of(alert(AlertRule.SLOT_LOST)));
         deliver(before, NOW.plusSeconds(1), List.of(ended(AlertRule.SLOT_LOST)));
         answer = 200;
-        Delivery after = webhook();
+        Delivery<Alert> after = webhook();
         after.restore(before.save());
 
         deliver(after, NOW.plusSeconds(2), List.of());
@@ -187,7 +187,7 @@ class DeliveryTest {
 
     @Test
     void aNewAlertWaitsHalfAMinuteAtMostHoweverLongNothingWasTaken() {
-        Delivery delivery = webhook();
+        Delivery<Alert> delivery = webhook();
         answer = 503;
         int second = 0;
         for (; second < 3600; second++) {
@@ -202,7 +202,7 @@ class DeliveryTest {
 
     @Test
     void aMessageThatIsRefusedForGoodDoesNotHoldUpThoseAboutOtherDatabases() {
-        Delivery delivery = webhook();
+        Delivery<Alert> delivery = webhook();
         refused = "poison";
         List<Alert> alerts =
                 Stream.of("a", "poison", "b", "z").map(DeliveryTest::unreadable).toList();
@@ -227,9 +227,9 @@ class DeliveryTest {
 
     @Test
     void aRestartResendsNothing() {
-        Delivery before = webhook();
+        Delivery<Alert> before = webhook();
         deliver(before, NOW, List.of(alert(AlertRule.SLOT_LOST)));
-        Delivery after = webhook();
+        Delivery<Alert> after = webhook();
         after.restore(before.save());
 
         deliver(after, NOW.plusSeconds(60), List.of(alert(AlertRule.SLOT_LOST)));
@@ -240,7 +240,7 @@ class DeliveryTest {
 
     @Test
     void aFiringAlertIsResentToAlertmanager() {
-        Delivery delivery = new Delivery(
+        Delivery<Alert> delivery = new Delivery<>(
                 new AlertmanagerReceiver(url(), "runbook.md", Clock.fixed(NOW, ZoneOffset.UTC)), () -> time);
 
         deliver(delivery, NOW, List.of(alert(AlertRule.SLOT_LOST)));
@@ -259,7 +259,7 @@ class DeliveryTest {
     /** Else it would end, in the middle of a disaster, what it does not hear of. */
     @Test
     void anAlertIsResentToAlertmanagerAfterTheClockIsSetBack() {
-        Delivery delivery = new Delivery(
+        Delivery<Alert> delivery = new Delivery<>(
                 new AlertmanagerReceiver(url(), "runbook.md", Clock.fixed(NOW, ZoneOffset.UTC)), () -> time);
         deliver(delivery, NOW, List.of(alert(AlertRule.SLOT_LOST)));
 
@@ -281,7 +281,7 @@ class DeliveryTest {
     /** It tells nobody of an alert that is over when it hears of it. */
     @Test
     void alertmanagerTakesALateAlertForOneThatLastsAMomentLonger() {
-        Delivery delivery = new Delivery(
+        Delivery<Alert> delivery = new Delivery<>(
                 new AlertmanagerReceiver(url(), "runbook.md", Clock.fixed(NOW.plusSeconds(600), ZoneOffset.UTC)),
                 () -> time);
         answer = 503;
@@ -297,12 +297,12 @@ class DeliveryTest {
         });
     }
 
-    private Delivery webhook() {
-        return new Delivery(new WebhookReceiver(url(), "runbook.md"), () -> time);
+    private Delivery<Alert> webhook() {
+        return new Delivery<>(new WebhookReceiver(url(), "runbook.md"), () -> time);
     }
 
     /** Whether anything was taken. */
-    private boolean deliver(Delivery delivery, Instant at, List<Alert> alerts) {
+    private boolean deliver(Delivery<Alert> delivery, Instant at, List<Alert> alerts) {
         time = at;
         delivery.take(alerts);
         boolean taken = false;

@@ -64,14 +64,22 @@ class PrometheusRulesTest {
     @ParameterizedTest
     @EnumSource
     void theFileIsWrittenFromTheRules(Rules rules) throws IOException {
-        Path file = FOLDER.resolve(rules.file);
+        assertGenerated(FOLDER.resolve(rules.file), rules.expected());
+    }
+
+    @Test
+    void alertmanagersFileIsWrittenFromTheFaults() throws IOException {
+        assertGenerated(Path.of("alertmanager/alertmanager.yml"), AlertmanagerConfig.yaml());
+    }
+
+    private static void assertGenerated(Path file, String expected) throws IOException {
         if (Boolean.getBoolean(WRITE)) {
-            Files.writeString(file, rules.expected());
+            Files.writeString(file, expected);
         }
 
         assertThat(Files.readString(file))
                 .as("write it anew: mvn test -pl monitoring -Dtest=PrometheusRulesTest -DargLine=-D%s=true", WRITE)
-                .isEqualTo(rules.expected());
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest

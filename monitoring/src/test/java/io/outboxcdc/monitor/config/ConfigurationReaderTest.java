@@ -235,6 +235,22 @@ class ConfigurationReaderTest {
                 .hasMessageNotContaining("hush");
     }
 
+    @Test
+    void aCadenceNeedsAWatchedSlotAndAPlausibleInterval() throws ConfigurationException {
+        String key = "database.shop.slot.etl.cadence";
+
+        assertThat(read(Map.of("database.shop.slots", "*", key, "5min"))
+                        .thresholds()
+                        .schedules())
+                .isEqualTo(Map.of("shop/etl", Duration.ofMinutes(5)));
+        assertThatThrownBy(() -> read(Map.of("database.shop.slots", "outbox", key, "5min")))
+                .hasMessageContaining(key);
+        for (String wrong : List.of("0s", "400d", "nightly")) {
+            assertThatThrownBy(() -> read(Map.of("database.shop.slots", "*", key, wrong)))
+                    .hasMessageContaining(key);
+        }
+    }
+
     private static Configuration read(Map<String, String> more) throws ConfigurationException {
         Map<String, String> all = new HashMap<>(LEAST);
         all.putAll(more);

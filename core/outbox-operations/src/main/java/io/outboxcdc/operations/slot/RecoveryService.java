@@ -15,13 +15,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Watches a connector or all its shards, one after the other, and outlasts any failure. Reports only changes. Not thread-safe. */
-public final class RecoveryService {
+public final class RecoveryService implements AutoCloseable {
     private final SlotConnector pipeline;
     private final Function<String, RecoveryTarget> targets;
     private final Function<Consumer<Update>, SlotWatcher> newWatcher;
     private final BiConsumer<String, Update> listener;
     private final Map<String, SlotWatcher> watchers = new HashMap<>();
     private final Map<String, Update> reported = new HashMap<>();
+    private final ServicePresence presence = new ServicePresence();
 
     /** {@code targets} and {@code listener} take a connector's name. */
     public RecoveryService(
@@ -38,14 +39,21 @@ public final class RecoveryService {
     public void checkAll() throws InterruptedException {
         for (String name : connectors()) {
             try {
+                RecoveryTarget target = targets.apply(name);
+                presence.announce(target.address(), target.slot());
                 watchers.computeIfAbsent(name, key -> newWatcher.apply(update -> report(name, update)))
-                        .check(targets.apply(name));
+                        .check(target);
             } catch (SQLException e) {
                 report(name, new Update(State.RETRYING, "Database: " + SqlErrors.firstLine(e)));
             } catch (RuntimeException e) {
                 report(name, new Update(State.RETRYING, Objects.requireNonNullElse(e.getMessage(), e.toString())));
             }
         }
+    }
+
+    @Override
+    public void close() {
+        presence.close();
     }
 
     /** Lists the connectors for every check, because resharding replaces them. */

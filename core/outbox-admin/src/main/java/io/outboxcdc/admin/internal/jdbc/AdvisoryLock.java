@@ -3,6 +3,7 @@ package io.outboxcdc.admin.internal.jdbc;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 
 /** The locks that keep two runs of an operation apart. Released versions use the same names. */
 public record AdvisoryLock(String name) {
@@ -16,6 +17,24 @@ public record AdvisoryLock(String name) {
 
     public static AdvisoryLock slotRecovery(String slot) {
         return new AdvisoryLock(SLOT_RECOVERY_PREFIX + slot);
+    }
+
+    /** The instances of the recovery service share this lock while they watch the slot. It excludes nothing. */
+    public static AdvisoryLock recoveryService(String slot) {
+        return new AdvisoryLock("outboxctl slot watch " + slot);
+    }
+
+    /** Those of the locks that any session holds, read in one query. */
+    public static List<AdvisoryLock> held(Connection connection, List<AdvisoryLock> locks) throws SQLException {
+        Object names = locks.stream().map(AdvisoryLock::name).toArray(String[]::new);
+        return Sql.list(connection, """
+                SELECT name FROM unnest(?::text[]) name WHERE hashtextextended(name, 0) IN (
+                    SELECT classid::bigint << 32 | objid::bigint FROM pg_locks WHERE locktype = 'advisory' AND granted)""", row -> new AdvisoryLock(row.getString(1)), names);
+    }
+
+    /** Shares the lock until the session ends. */
+    public void share(Connection connection) throws SQLException {
+        Sql.execute(connection, "SELECT pg_advisory_lock_shared(hashtextextended(?, 0))", name);
     }
 
     /** Locks until the session ends. Waits briefly, because the session of a killed run can linger. */
@@ -40,9 +59,6 @@ public record AdvisoryLock(String name) {
 
     /** Whether any session holds it. */
     public boolean isHeld(Connection connection) throws SQLException {
-        return Sql.hasRows(
-                connection,
-                "SELECT FROM pg_locks WHERE locktype = 'advisory' AND granted AND (classid::bigint << 32 | objid::bigint) = hashtextextended(?, 0)",
-                name);
+        return !held(connection, List.of(this)).isEmpty();
     }
 }

@@ -30,7 +30,7 @@ public enum AlertRule {
             Hold.TWO_SAMPLES,
             "The WAL disk will be full within 45 minutes"),
     CHECKPOINT_BLOCKED(
-            PAGE, is(Metric.CHECKPOINT_BLOCKED, 1), Hold.HALF_MINUTE, "Checkpoints are blocked, so no WAL is removed"),
+            PAGE, is(Metric.CHECKPOINT_BLOCKED, 1), Hold.MINUTE, "Checkpoints are blocked, so no WAL is removed"),
     SLOT_MISSING(PAGE, state(SlotState.MISSING), Hold.NONE, "The slot does not exist"),
     SLOT_LOST(PAGE, state(SlotState.LOST), Hold.NONE, "The slot has been invalidated"),
     OFFSET_GAP(
@@ -150,7 +150,8 @@ public enum AlertRule {
             above(Metric.CONNECTOR_FAILED_TASKS, 0).and(atLeast(Metric.CONNECTOR_RESTARTS_RECENTLY, 3)),
             Hold.NONE,
             "A task is failing repeatedly"),
-    READER_MISSING(PAGE, is(Metric.READER_MISSING, 1), Hold.MINUTES_2, "The task is RUNNING but its slot is inactive"),
+    READER_MISSING(PAGE, is(Metric.READER_MISSING, 1), Hold.MINUTES_2, "No task reads the slot"),
+    RECOVERY_SERVICE_GONE(WARNING, is(Metric.RECOVERY_SERVICE_UP, 0), Hold.MINUTES_2, "The recovery service is gone"),
     FAILOVER_NOT_READY(WARNING, is(Metric.FAILOVER_READY, 0), Hold.MINUTES_5, "The slot would not survive a failover"),
     DEAD_LETTERS(WARNING, above(Metric.DEAD_LETTERS_RECENTLY, 0), Hold.NONE, "Rows went to the dead-letter topic"),
     DEAD_LETTERS_MANY(PAGE, above(Metric.DEAD_LETTERS_RECENTLY, 100), Hold.NONE, "The dead-letter rate is high"),

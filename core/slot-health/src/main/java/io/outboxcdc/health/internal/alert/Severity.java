@@ -9,6 +9,10 @@ public enum Severity {
     /** Needs attention within a day. */
     WARNING;
 
+    public boolean isAtLeast(Severity other) {
+        return compareTo(other) <= 0;
+    }
+
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -134,7 +134,7 @@ public final class Measurements {
                 server.map(known -> Failover.problems(status.expected(), facts, known)
                                 .isEmpty())
                         .orElse(true));
-        flag(Metric.READER_MISSING, sample.mismatch().readerMissing());
+        flag(Metric.READER_MISSING, status.lacksReader());
         kafka(status);
         if (!status.expected().isDiscovered()) {
             outbox(status, server.filter(any -> status.expected().servesOutbox()));

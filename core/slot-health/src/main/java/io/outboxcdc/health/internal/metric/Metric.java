@@ -39,6 +39,7 @@ public enum Metric {
     SPILL_ON_DISK_BYTES(Of.SLOT, "Current size of spill files; PostgreSQL 15 and later"),
     FAILOVER_READY(Of.SLOT, "0 if failover is required and the slot would not survive it"),
     READER_MISSING(Of.SLOT, "1 if a task is or should be running, but the slot is inactive"),
+    RECOVERY_SERVICE_UP(Of.SLOT, "Whether the recovery service watches the slot; only once it has been seen"),
     HEARTBEAT_AGE_SECONDS(Of.SLOT, "Age of the latest heartbeat visible to a read_committed consumer"),
     HEARTBEAT_OVERDUE_SECONDS(Of.SLOT, "Age of that heartbeat beyond the heartbeat interval"),
     DEAD_LETTERS(Kind.COUNTER, Of.SLOT, "Dead letters since monitoring began"),
@@ -101,6 +102,7 @@ public enum Metric {
             Of.GROUP, "Time for which events have waited in a partition without a commit by the group"),
 
     ACTIONS(Kind.COUNTER, Of.ACTION, "Actions attempted by the monitor"),
+    RECEIVER_UP(Of.RECEIVER, "0 while the receiver refuses a notification or is unreachable"),
     SAMPLES(Kind.COUNTER, Of.MONITOR, "Samples taken"),
     LAST_SAMPLE_TIMESTAMP_SECONDS(Of.MONITOR, "Unix time of the last sample"),
     SAMPLE_DURATION_SECONDS(Of.MONITOR, "Duration of the last sample");
@@ -122,6 +124,7 @@ public enum Metric {
         GROUP("cluster", "group", "topic"),
         ACTION("action", "outcome"),
         UPKEEP("database", "outcome"),
+        RECEIVER("receiver"),
         MONITOR();
 
         private final List<String> labels;

@@ -1,5 +1,6 @@
 package io.outboxcdc.health.internal.read;
 
+import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Lsn;
@@ -99,6 +100,11 @@ public final class PostgresReader implements AutoCloseable {
         return connection
                 .attempt(open -> Lsn.parse(Sql.text(open, ServerSql.HEAD)))
                 .value();
+    }
+
+    /** Those of the locks that any session holds. */
+    public Reading<List<AdvisoryLock>> heldLocks(List<AdvisoryLock> locks) {
+        return connection.attempt(open -> AdvisoryLock.held(open, locks));
     }
 
     /** Gives an idle connector something to confirm. */

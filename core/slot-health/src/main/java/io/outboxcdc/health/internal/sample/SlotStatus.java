@@ -5,6 +5,7 @@ import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.SlotFacts;
+import io.outboxcdc.health.internal.state.SlotState;
 import io.outboxcdc.health.internal.state.StateFinding;
 import io.outboxcdc.health.internal.state.TimeLag;
 
@@ -70,6 +71,18 @@ public record SlotStatus(StateFinding finding, Instant since, Observation observ
                         own.growth,
                         forecast,
                         own.spilledRecently));
+    }
+
+    /** Whether a task should be reading the slot. That includes a failed task, unless another fault has its own page. */
+    public boolean lacksReader() {
+        boolean failed = observation
+                .connectorFacts()
+                .filter(facts -> facts.state().equals("FAILED")
+                        || (facts.state().equals("RUNNING")
+                                && !facts.failedTasks().isEmpty()))
+                .isPresent();
+        return observation.mismatch().readerMissing()
+                || (failed && finding.state().impact() == SlotState.Impact.STALLED && !observation.isKafkaDown());
     }
 
     public double standstillSeconds() {

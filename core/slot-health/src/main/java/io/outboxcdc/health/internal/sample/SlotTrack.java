@@ -9,7 +9,6 @@ import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.WorkerSettings;
 import io.outboxcdc.health.internal.sample.SlotStatus.Measures;
 import io.outboxcdc.health.internal.state.AcceptedFilter;
-import io.outboxcdc.health.internal.state.DeliveryLag;
 import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.Growth;
 import io.outboxcdc.health.internal.state.IdleDetector;
@@ -18,13 +17,13 @@ import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.Promotion;
 import io.outboxcdc.health.internal.state.Reconnections;
 import io.outboxcdc.health.internal.state.RetentionTrack;
+import io.outboxcdc.health.internal.state.Schedule;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.SlotFacts;
 import io.outboxcdc.health.internal.state.SlotMemory;
 import io.outboxcdc.health.internal.state.SlotState;
 import io.outboxcdc.health.internal.state.StateDecision;
 import io.outboxcdc.health.internal.state.StateFinding;
-import io.outboxcdc.health.internal.state.TimeLag;
 import io.outboxcdc.health.internal.state.TimeSeries;
 import io.outboxcdc.health.internal.state.TimeSeries.Point;
 
@@ -33,7 +32,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.function.Function;
 
 /** A slot's history. Not thread-safe. */
 final class SlotTrack {
@@ -52,7 +50,9 @@ final class SlotTrack {
     private final Growth growth;
     private final IdleDetector idle = new IdleDetector();
     private final RetentionTrack retention = new RetentionTrack();
-    private final Reconnections reconnections = new Reconnections();
+    private final Reconnections reconnections;
+    private final LagTrack lag;
+    private final Optional<Schedule> schedule;
     private final TimeSeries retained;
     private final TimeSeries unconfirmed = new TimeSeries(ServerTrack.KEPT_MILLIS);
     private final TimeSeries spilled = new TimeSeries(RECENTLY.toMillis());
@@ -60,8 +60,6 @@ final class SlotTrack {
     private Optional<SlotMemory> memory = Optional.empty();
     private ExpectedSlot expected;
     private AcceptedFilter filter = new AcceptedFilter(Optional.empty());
-    private Growth.Ages ages = Growth.Ages.NONE;
-    private boolean lagEstablished;
     private SlotState state = SlotState.UNKNOWN;
     private Instant since = Instant.EPOCH;
     private Measures measures = Measures.NONE;
@@ -81,6 +79,10 @@ final class SlotTrack {
         this.decision = decision;
         this.assumedCadence = Cadence.of(expected.assumedPipeline(), WorkerSettings.UNKNOWN);
         this.publication = expected.publication();
+        this.schedule = Optional.ofNullable(decision.thresholds().schedules().get(expected.key()))
+                .map(Schedule::new);
+        this.reconnections = new Reconnections(schedule);
+        this.lag = new LagTrack(idle, schedule, decision.thresholds());
         this.growth = new Growth(decision.thresholds(), interval);
         this.retained = new TimeSeries(expected.isDiscovered() ? DISCOVERED_KEPT_MILLIS : ServerTrack.KEPT_MILLIS);
     }
@@ -190,8 +192,8 @@ final class SlotTrack {
     /** How often the pipeline should show progress. Uses the last known worker settings while the offset cannot be read. */
     Cadence cadence(Optional<ConnectorFacts> connector, Optional<StoredOffset> offset) {
         worker = offset.map(StoredOffset::worker).orElse(worker);
-        return connector
-                .map(found -> Cadence.of(found.pipelineOf(expected), worker))
+        return schedule.map(Schedule::cadence)
+                .or(() -> connector.map(found -> Cadence.of(found.pipelineOf(expected), worker)))
                 .orElse(assumedCadence);
     }
 
@@ -203,35 +205,8 @@ final class SlotTrack {
         return reconnections;
     }
 
-    /** Adds the lag to a sample. */
     Observation withLag(Observation sample, TimeSeries heads) {
-        Instant now = sample.now();
-        Function<Lsn, TimeLag> age = position -> TimeLag.of(heads, position, now.toEpochMilli());
-        Optional<TimeLag> ofSent =
-                sample.walsender().flatMap(SlotFacts.Walsender::sent).map(age);
-        long tolerated = decision.thresholds().catchingUpLag().toSeconds();
-        Optional<Instant> idleUntil = idle.after(
-                sample,
-                ofSent.filter(lag -> !lag.atLeast() && lag.seconds() <= tolerated)
-                        .isPresent());
-        TimeLag confirmed = sample.slot()
-                .flatMap(SlotFacts::confirmed)
-                .filter(any -> !idleUntil.equals(Optional.of(now)))
-                .map(age)
-                .orElse(new TimeLag(0, false))
-                .since(idleUntil, now);
-        ages = new Growth.Ages(
-                confirmed, ofSent.orElse(confirmed).since(idleUntil.map(time -> time.minusSeconds(tolerated)), now));
-        TimeLag lag = DeliveryLag.of(sample, confirmed, ages.sent());
-        if (sample.recovery().isPresent()) {
-            // The events of a recovery are late by design. One that stalls is reported as such.
-            lag = new TimeLag(0, false);
-        } else if (lagEstablished && sample.isSlotActive() && lag.seconds() <= tolerated) {
-            // The evidence of a recent offset can expire shortly before the next flush.
-            lag = new TimeLag(lag.seconds(), false);
-        }
-        lagEstablished = sample.isSlotActive() && !lag.atLeast();
-        return sample.with(lag, idleUntil);
+        return lag.addTo(sample, heads);
     }
 
     boolean isBeingDecoded(Instant now, Optional<SlotFacts> slot) {
@@ -247,7 +222,8 @@ final class SlotTrack {
         if (sample.storedOffset().isPresent()) {
             taskChecksContinuity = sample.taskChecksContinuity();
         }
-        StateFinding finding = decision.of(sample);
+        StateFinding usual = decision.of(sample);
+        StateFinding finding = schedule.map(runs -> runs.adapt(usual, sample)).orElse(usual);
         if (finding.state() != state || since.equals(Instant.EPOCH)) {
             state = finding.state();
             since = sample.now();
@@ -269,8 +245,10 @@ final class SlotTrack {
             unconfirmed.add(millis, unconfirmedBytes);
         }
         OptionalDouble rate = slot.filter(found -> !found.isLost()).isPresent()
-                ? OptionalDouble.of(
-                        Math.max(sample.retention().growth(), growth.after(sample, state, since, ages, server.heads())))
+                ? OptionalDouble.of(Math.max(
+                        sample.retention().growth(),
+                        schedule.map(runs -> runs.growth(sample, server.heads()))
+                                .orElseGet(() -> growth.after(sample, state, since, lag.ages(), server.heads()))))
                 : OptionalDouble.empty();
         return new Measures(
                 slot,

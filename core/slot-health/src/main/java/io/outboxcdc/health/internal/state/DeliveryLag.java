@@ -12,7 +12,7 @@ import java.time.Duration;
 public final class DeliveryLag {
 
     /** The time that storing an offset and confirming it may take. */
-    private static final Duration GRACE = Duration.ofSeconds(15);
+    static final Duration GRACE = Duration.ofSeconds(15);
 
     private DeliveryLag() {}
 
@@ -52,7 +52,7 @@ public final class DeliveryLag {
                         .isPresent();
     }
 
-    private static boolean isStreaming(Observation sample) {
+    static boolean isStreaming(Observation sample) {
         return sample.isSlotActive()
                 && !sample.isKafkaDown()
                 && sample.connectorFacts().map(ConnectorFacts::saysRunning).orElse(true);

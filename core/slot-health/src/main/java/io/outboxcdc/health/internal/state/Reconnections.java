@@ -21,6 +21,18 @@ public final class Reconnections {
     private Instant lastAttempt = Instant.EPOCH;
     private int attempts;
 
+    /** The time between the last two attempts. A scheduled job retries less often than a service. */
+    private Duration pace = Duration.ZERO;
+
+    private final Duration steady;
+
+    public Reconnections(Optional<Schedule> schedule) {
+        // A scheduled run may stay connected for its whole interval.
+        steady = schedule.map(Schedule::allowance)
+                .filter(time -> time.compareTo(STEADY) > 0)
+                .orElse(STEADY);
+    }
+
     public int after(Instant now, SlotFacts slot, Lsn flushed) {
         SlotFacts before = previous.orElse(slot);
         previous = Optional.of(slot);
@@ -28,13 +40,18 @@ public final class Reconnections {
         boolean attempted = slot.active()
                 ? !slot.slot().activePid().equals(before.slot().activePid())
                 : !before.active() && decoded(slot) > decoded(before);
+        Duration sinceAttempt = Duration.between(lastAttempt, now).abs();
         if (!slot.confirmed().equals(before.confirmed()) || slot.unconfirmedBytes(flushed) == 0) {
             attempts = 0;
         } else if (attempted) {
+            pace = attempts == 0 ? Duration.ZERO : sinceAttempt;
             attempts++;
             lastAttempt = now;
-        } else if (Duration.between(lastAttempt, now).abs().compareTo(slot.active() ? STEADY : GIVEN_UP) > 0) {
+        } else if (slot.active() && sinceAttempt.compareTo(steady) > 0) {
             attempts = 0;
+        } else if (!slot.active() && sinceAttempt.compareTo(GIVEN_UP.plus(pace)) > 0) {
+            // The client seems to have given up. If it returns, the count continues.
+            return 0;
         }
         return attempts;
     }

@@ -42,6 +42,7 @@ public record AlertCondition(String name, Health health, String summary, Map<Str
             AlertRule.SLOT_INACTIVE_LONG,
             AlertRule.STALLED_DOWNSTREAM_LONG,
             AlertRule.READER_MISSING,
+            AlertRule.RECOVERY_SERVICE_GONE,
             AlertRule.AUDIT_STALLED,
             AlertRule.CONSUMER_STALLED,
             AlertRule.DEAD_LETTERS_MANY);

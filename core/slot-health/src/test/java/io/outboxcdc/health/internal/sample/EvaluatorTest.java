@@ -1,5 +1,6 @@
 package io.outboxcdc.health.internal.sample;
 
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.health.internal.read.DatabaseTarget;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.SampleBuilder;
@@ -26,6 +27,7 @@ class EvaluatorTest {
     private Evaluator evaluator = evaluator();
     private int second;
     private int confirmedAt;
+    private boolean discovered;
 
     @Test
     void aQuietOutboxIsHealthyUntilAnEventWaits() {
@@ -110,6 +112,47 @@ class EvaluatorTest {
         assertThat(first.measures().lag().atLeast()).isEqualTo(!known);
     }
 
+    @Test
+    void aDeliveredBacklogIsNoLagWhileItsOffsetAwaitsTheFlush() {
+        Supplier<SampleBuilder> resumed = () -> beating().heartbeat(SampleBuilder.NOW.plusSeconds(second));
+        run(880, () -> beating().kafkaDown().offsetUnreadable());
+
+        assertThat(run(60, resumed)).allMatch(slot -> slot.measures().lag().seconds() < 15);
+
+        run(30, () -> beating().inactive());
+        assertThat(run(60, resumed))
+                .as("the flush never came")
+                .allMatch(slot -> slot.measures().lag().seconds() > 900);
+    }
+
+    @Test
+    void aJobThatNeverConfirmsKeepsItsLagAndIsSeenToReconnect() {
+        discovered = true;
+        for (int attempt = 1; attempt <= 3; attempt++) {
+            run(290, () -> healthy().inactive());
+            assertThat(run(10, SampleBuilder::healthy))
+                    .allMatch(slot -> slot.measures().lag().seconds() >= second - 10);
+        }
+
+        assertThat(run(290, () -> healthy().inactive()))
+                .allMatch(slot -> slot.finding().reason().contains("reconnects without progress"));
+        assertThat(run(300, () -> healthy().inactive()))
+                .last()
+                .matches(slot -> slot.finding().state() == SlotState.INACTIVE);
+    }
+
+    @Test
+    void aFailedTaskLeavesItsSlotWithoutAReader() {
+        assertThat(run(5, () -> healthy().inactive().connector("RUNNING", "FAILED")))
+                .allMatch(SlotStatus::lacksReader);
+        assertThat(run(5, () -> healthy().inactive().connector("STOPPED", "FAILED")))
+                .noneMatch(SlotStatus::lacksReader);
+    }
+
+    private static SampleBuilder beating() {
+        return healthy().config(Map.of("heartbeat.interval.ms", "1000", "heartbeat.action.query", "SELECT 1"));
+    }
+
     private static SampleBuilder quiet(long events, long rolledBack) {
         return healthy().config(Map.of("heartbeat.interval.ms", "5000")).inserted(events, rolledBack);
     }
@@ -130,8 +173,15 @@ class EvaluatorTest {
                     "shop",
                     read.server(),
                     read.headAfterOffset(),
-                    List.of(new Evaluator.Input(
-                            read.expected(), read.connector(), read.connectorFacts(), read.kafka()))));
+                    List.of(
+                            discovered
+                                    ? new Evaluator.Input(
+                                            ExpectedSlot.discovered("shop", "outbox"),
+                                            Optional.empty(),
+                                            Optional.empty(),
+                                            Optional.empty())
+                                    : new Evaluator.Input(
+                                            read.expected(), read.connector(), read.connectorFacts(), read.kafka()))));
         }
         return all;
     }

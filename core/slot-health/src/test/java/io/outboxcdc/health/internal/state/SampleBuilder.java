@@ -346,7 +346,7 @@ public final class SampleBuilder {
     }
 
     /** The newest heartbeat that Kafka has is of this time. */
-    SampleBuilder heartbeat(Instant time) {
+    public SampleBuilder heartbeat(Instant time) {
         kafka = Optional.of(Reading.known(new KafkaFacts(Optional.of(time), 0, Map.of())));
         return this;
     }

@@ -1,0 +1,83 @@
+package io.outboxcdc.operations.slot;
+
+import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.service.Daemons;
+import org.jspecify.annotations.Nullable;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Shows the monitor that the recovery service is running, by an advisory lock for each slot in an otherwise idle session. Its own
+ * thread reconnects, because the next check can be an hour away, or wait for Kafka Connect. Thread-safe.
+ */
+final class ServicePresence implements AutoCloseable {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("recovery-presence"));
+    private final Set<String> slots = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean started = new AtomicBoolean();
+
+    // Only the thread uses these two.
+    private final Set<String> locked = new HashSet<>();
+    private @Nullable Connection session;
+
+    /** All slots of one service are in the same database. */
+    void announce(DatabaseAddress address, String slot) {
+        slots.add(slot);
+        if (!started.getAndSet(true)) {
+            var unused = thread.scheduleWithFixedDelay(() -> renew(address), 0, 5, TimeUnit.SECONDS);
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.execute(this::disconnect);
+        thread.shutdown();
+    }
+
+    private void renew(DatabaseAddress address) {
+        try {
+            Connection open = session == null ? RecoverySession.open(address, TIMEOUT) : session;
+            session = open;
+            if (Sql.isTrue(open, "SELECT pg_is_in_recovery()")) {
+                // After a failover, the address may resolve to the new primary.
+                disconnect();
+                return;
+            }
+            for (String slot : slots) {
+                if (locked.add(slot)) {
+                    AdvisoryLock.recoveryService(slot).share(open);
+                }
+            }
+        } catch (SQLException | RuntimeException e) {
+            // The service's checks report an unreachable database.
+            disconnect();
+        }
+    }
+
+    private void disconnect() {
+        Connection open = session;
+        session = null;
+        locked.clear();
+        try {
+            if (open != null) {
+                open.close();
+            }
+        } catch (SQLException e) {
+            // The server releases the locks of a broken session.
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.outboxcdc.monitor;
+
+import io.outboxcdc.health.internal.metric.Measurement;
+import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.monitor.alert.Alert;
+import io.outboxcdc.monitor.alert.AlertDispatcher;
+import io.outboxcdc.monitor.alert.AlertmanagerReceiver;
+import io.outboxcdc.monitor.alert.Delivery;
+import io.outboxcdc.monitor.alert.LogReceiver;
+import io.outboxcdc.monitor.alert.Receiver;
+import io.outboxcdc.monitor.alert.WebhookReceiver;
+import io.outboxcdc.monitor.config.Configuration;
+import io.outboxcdc.monitor.internal.delivery.Deliverable;
+import io.outboxcdc.monitor.internal.delivery.Destination;
+import io.outboxcdc.monitor.internal.incident.Incident;
+import io.outboxcdc.monitor.internal.incident.Notification;
+
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Passes each sample's alerts or incidents to the receivers, and reports the receivers that refuse them. */
+final class Notifier implements AutoCloseable {
+
+    private final List<AlertDispatcher<Alert>> ofAlerts = new ArrayList<>();
+    private final List<AlertDispatcher<Alert>> ofLeads = new ArrayList<>();
+    private final List<AlertDispatcher<Notification>> ofIncidents = new ArrayList<>();
+    private final Clock clock;
+    private final Runnable afterSend;
+
+    Notifier(Configuration.Alerts settings, List<Receiver> more, String runbook, Clock clock, Runnable afterSend) {
+        this.clock = clock;
+        this.afterSend = afterSend;
+        more.forEach(receiver -> add(ofAlerts, receiver));
+        add(ofAlerts, new LogReceiver());
+        settings.webhook().map(url -> new WebhookReceiver(url, runbook)).ifPresent(webhook -> {
+            if (settings.incidents()) {
+                add(ofIncidents, new IncidentWebhook(webhook));
+            } else {
+                add(ofAlerts, webhook);
+            }
+        });
+        settings.alertmanager()
+                .ifPresent(url ->
+                        add(settings.incidents() ? ofLeads : ofAlerts, new AlertmanagerReceiver(url, runbook, clock)));
+    }
+
+    void take(List<Alert> alerts, List<Incident> incidents) {
+        ofAlerts.forEach(dispatcher -> dispatcher.take(alerts));
+        ofLeads.forEach(dispatcher -> dispatcher.take(incidents.stream()
+                .flatMap(incident -> incident.leads().stream())
+                .toList()));
+        ofIncidents.forEach(dispatcher ->
+                dispatcher.take(incidents.stream().map(Incident::latest).toList()));
+    }
+
+    List<Measurement> measure() {
+        return all().map(AlertDispatcher::delivery)
+                .map(delivery -> new Measurement(
+                        Metric.RECEIVER_UP,
+                        List.of(delivery.name()),
+                        delivery.failure().isEmpty() ? 1 : 0))
+                .toList();
+    }
+
+    List<String> notices() {
+        return all().map(AlertDispatcher::delivery)
+                .flatMap(delivery -> delivery.failure().stream()
+                        .map(why -> "Alerts do not reach the " + delivery.name() + ": " + why + ". Check alert."
+                                + delivery.name() + ".url."))
+                .toList();
+    }
+
+    Map<String, Delivery.Saved<Alert>> saveAlerts() {
+        return save(Stream.concat(ofAlerts.stream(), ofLeads.stream()));
+    }
+
+    Map<String, Delivery.Saved<Notification>> saveNotifications() {
+        return save(ofIncidents.stream());
+    }
+
+    void restore(StateFile.State state) {
+        restore(ofAlerts, state.receivers());
+        restore(ofLeads, state.receivers());
+        state.incidents().ifPresent(saved -> restore(ofIncidents, saved.receivers()));
+    }
+
+    private static <T extends Deliverable<T>> void restore(
+            List<AlertDispatcher<T>> dispatchers, Map<String, Delivery.Saved<T>> saved) {
+        for (AlertDispatcher<T> dispatcher : dispatchers) {
+            dispatcher
+                    .delivery()
+                    .restore(saved.getOrDefault(dispatcher.delivery().name(), Delivery.Saved.none()));
+        }
+    }
+
+    @Override
+    public void close() {
+        all().forEach(AlertDispatcher::close);
+    }
+
+    private <T extends Deliverable<T>> void add(List<AlertDispatcher<T>> dispatchers, Destination<T> receiver) {
+        dispatchers.add(new AlertDispatcher<>(new Delivery<>(receiver, clock), afterSend));
+    }
+
+    private Stream<AlertDispatcher<?>> all() {
+        return Stream.of(ofAlerts, ofLeads, ofIncidents).flatMap(List::stream);
+    }
+
+    private static <T extends Deliverable<T>> Map<String, Delivery.Saved<T>> save(
+            Stream<AlertDispatcher<T>> dispatchers) {
+        return dispatchers
+                .map(AlertDispatcher::delivery)
+                .collect(Collectors.toMap(Delivery::name, Delivery::save, (first, last) -> last));
+    }
+}

@@ -1,0 +1,76 @@
+package io.outboxcdc.monitor;
+
+import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.health.internal.metric.Measurement;
+import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.sample.Sources;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Remembers the slots that {@code outboxctl slot recover --watch} has watched, and measures whether it still does. Not thread-safe. */
+final class RecoveryServices {
+
+    private final Sources sources;
+
+    /** Whether the service was running at the last reading, by the slot's key. */
+    private final Map<String, Boolean> running = new HashMap<>();
+
+    RecoveryServices(Sources sources) {
+        this.sources = sources;
+    }
+
+    Map<String, Boolean> save() {
+        return Map.copyOf(running);
+    }
+
+    void restore(Map<String, Boolean> saved) {
+        running.putAll(saved);
+    }
+
+    List<Measurement> measure(Snapshot snapshot) {
+        List<Measurement> all = new ArrayList<>();
+        for (Snapshot.DatabaseStatus database : snapshot.databases()) {
+            List<ExpectedSlot> slots = snapshot.slotsOf(database.name()).stream()
+                    .map(SlotStatus::expected)
+                    .filter(ExpectedSlot::servesOutbox)
+                    .toList();
+            // A standby does not show the locks of its primary.
+            if (database.reading()
+                    .value()
+                    .filter(server -> !server.inRecovery())
+                    .isPresent()) {
+                read(database.name(), slots);
+            }
+            for (ExpectedSlot slot : slots) {
+                Optional.ofNullable(running.get(slot.key()))
+                        .ifPresent(up -> all.add(new Measurement(
+                                Metric.RECOVERY_SERVICE_UP, List.of(slot.database(), slot.slot()), up ? 1 : 0)));
+            }
+        }
+        return all;
+    }
+
+    private void read(String database, List<ExpectedSlot> slots) {
+        Map<String, AdvisoryLock> locks = new HashMap<>();
+        slots.forEach(slot -> locks.put(slot.key(), AdvisoryLock.recoveryService(slot.slot())));
+        running.keySet().removeIf(key -> key.startsWith(database + "/") && !locks.containsKey(key));
+        if (locks.isEmpty()) {
+            return;
+        }
+        sources.database(database)
+                .heldLocks(List.copyOf(locks.values()))
+                .value()
+                .ifPresent(held -> locks.forEach((key, lock) -> {
+                    if (held.contains(lock) || running.containsKey(key)) {
+                        running.put(key, held.contains(lock));
+                    }
+                }));
+    }
+}

@@ -1,0 +1,29 @@
+package io.outboxcdc.monitor.internal.incident;
+
+import io.outboxcdc.health.internal.alert.Severity;
+import io.outboxcdc.monitor.alert.Alert;
+
+import java.util.Comparator;
+
+/** A firing alert of an incident, and the pipeline or other object that it is about. */
+public record Member(Alert alert, Scope scope) {
+
+    /** Puts first the alert that best names the incident. */
+    static final Comparator<Member> CAUSE_FIRST = Comparator.comparing((Member member) -> member.alert.clearing())
+            .thenComparing(Member::severity)
+            .thenComparing(Member::fault)
+            .thenComparing(member -> member.alert.rule());
+
+    Fault fault() {
+        return Fault.of(alert.rule());
+    }
+
+    Severity severity() {
+        return alert.rule().severity();
+    }
+
+    /** Alerts with the same key need one notification between them. */
+    String faultKey() {
+        return fault() + " " + (fault().isSecondary() ? scope : Scope.of(alert.labels()));
+    }
+}

@@ -1,0 +1,121 @@
+package io.outboxcdc.monitor.internal.incident;
+
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.SlotRegistration;
+import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.state.Forecast;
+import io.outboxcdc.health.internal.state.Observation;
+import io.outboxcdc.health.internal.state.SlotState;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What incidents need to know of a sample: which slots form a pipeline, what they depend on, and whether events flow. */
+public record Topology(List<Slot> slots, Set<String> unreadableDatabases) {
+
+    enum Flow {
+        STOPPED,
+        /** Nothing shows a stall, but the connector has yet to confirm anything, or a replay is unfinished. */
+        UNPROVEN,
+        FLOWING
+    }
+
+    /** {@code outage} is the unreachable database or cluster that the slot's client depends on. */
+    record Slot(ExpectedSlot expected, Flow flow, Optional<Scope> outage, Optional<Forecast.Event> forecast) {
+
+        Scope scope() {
+            return new Scope(expected.servesOutbox() ? Scope.Type.PIPELINE : Scope.Type.SLOT, expected.pipelineKey());
+        }
+    }
+
+    public static Topology of(Snapshot snapshot) {
+        return new Topology(
+                snapshot.slots().stream()
+                        .map(slot -> new Slot(
+                                slot.expected(),
+                                flow(slot),
+                                outage(slot.observation()),
+                                slot.measures().forecast().first()))
+                        .toList(),
+                snapshot.databases().stream()
+                        .filter(database -> database.reading().value().isEmpty())
+                        .map(Snapshot.DatabaseStatus::name)
+                        .collect(Collectors.toSet()));
+    }
+
+    /** Whether an alert with these labels is about the slot, its connector, its database or its cluster. */
+    public static boolean isAbout(Map<String, String> labels, ExpectedSlot slot) {
+        return labels.containsKey("database")
+                ? slot.database().equals(labels.get("database"))
+                        && slot.slot().equals(labels.getOrDefault("slot", slot.slot()))
+                : slot.connector()
+                        .filter(connector -> connector.cluster().equals(labels.get("cluster"))
+                                && connector.name().equals(labels.getOrDefault("connector", connector.name())))
+                        .isPresent();
+    }
+
+    Scope scopeOf(Map<String, String> labels) {
+        boolean ofOneSlot = labels.containsKey("slot") || labels.containsKey("connector");
+        return slots.stream()
+                .filter(slot -> ofOneSlot && isAbout(labels, slot.expected))
+                .map(Slot::scope)
+                .findFirst()
+                .orElseGet(() -> Scope.of(labels));
+    }
+
+    Stream<Slot> slotsOf(Scope scope) {
+        return slots.stream().filter(slot -> slot.scope().equals(scope));
+    }
+
+    Optional<Scope> outageOf(Scope scope) {
+        return slotsOf(scope).flatMap(slot -> slot.outage.stream()).findFirst();
+    }
+
+    /** Whether this is a pipeline that is not known to deliver. After a restart, an unreadable database may list no slots. */
+    boolean awaitsDelivery(Scope scope) {
+        return scope.type() == Scope.Type.PIPELINE
+                && (slotsOf(scope).anyMatch(slot -> slot.flow != Flow.FLOWING)
+                        || unreadableDatabases.stream()
+                                .anyMatch(name -> scope.name().startsWith(name + "/")));
+    }
+
+    private static Flow flow(SlotStatus slot) {
+        Observation sample = slot.observation();
+        if (sample.isRelayed()) {
+            return Flow.FLOWING;
+        }
+        SlotState state = slot.finding().state();
+        if (!state.flows()) {
+            return state.impact() == SlotState.Impact.STALLED || state == SlotState.LOST || state == SlotState.MISSING
+                    ? Flow.STOPPED
+                    : Flow.UNPROVEN;
+        }
+        boolean confirmed = sample.idleUntil().equals(Optional.of(sample.now()))
+                || sample.memory()
+                        .reader()
+                        .map(reader -> !reader.since().isAfter(sample.memory().progressed()))
+                        .orElse(state == SlotState.OK);
+        boolean replaying = sample.recovery().isPresent()
+                || sample.server()
+                        .value()
+                        .map(server -> server.registered().get(slot.expected().slot()))
+                        .filter(SlotRegistration::replayPending)
+                        .isPresent();
+        return confirmed && !replaying ? Flow.FLOWING : Flow.UNPROVEN;
+    }
+
+    private static Optional<Scope> outage(Observation sample) {
+        if (sample.server().value().isEmpty()) {
+            return Optional.of(new Scope(Scope.Type.DATABASE, sample.expected().database()));
+        }
+        return sample.expected()
+                .connector()
+                .filter(any -> sample.isKafkaDown() || sample.connectFailure().isPresent())
+                .map(connector -> new Scope(Scope.Type.CLUSTER, connector.cluster()));
+    }
+}

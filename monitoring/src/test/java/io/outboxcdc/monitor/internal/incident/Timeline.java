@@ -1,0 +1,124 @@
+package io.outboxcdc.monitor.internal.incident;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.monitor.alert.Alert;
+import io.outboxcdc.monitor.alert.Delivery;
+import io.outboxcdc.monitor.internal.delivery.Destination;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Feeds chosen alerts through the incidents to a receiver. Each of the pipelines "a" and "b" has a slot and a connector of its name. */
+final class Timeline implements Destination<Notification> {
+
+    private static final ObjectMapper JSON = new ObjectMapper().registerModules(new Jdk8Module(), new JavaTimeModule());
+
+    final List<Notification> received = new ArrayList<>();
+    final Map<String, Alert> firing = new LinkedHashMap<>();
+    List<Incident> incidents = List.of();
+    Topology.Flow flow = Topology.Flow.FLOWING;
+    boolean kafkaDown;
+    boolean refusing;
+
+    private Instant now = Instant.parse("2026-03-01T12:00:00Z");
+    private Delivery<Notification> delivery = new Delivery<>(this, () -> now);
+
+    record Saved(List<Incident> incidents, Delivery.Saved<Notification> delivery) {}
+
+    /** Waits, then takes a sample in which these alerts have begun. */
+    Timeline fire(int seconds, String pipeline, AlertRule... rules) {
+        pass(seconds);
+        Stream.of(rules).map(rule -> alert(rule, pipeline)).forEach(alert -> firing.putIfAbsent(alert.key(), alert));
+        return pass(1);
+    }
+
+    Timeline end(int seconds, String pipeline, AlertRule... rules) {
+        pass(seconds);
+        Stream.of(rules).forEach(rule -> firing.remove(alert(rule, pipeline).key()));
+        return pass(1);
+    }
+
+    Timeline repairAll() {
+        firing.clear();
+        flow = Topology.Flow.FLOWING;
+        kafkaDown = false;
+        refusing = false;
+        return pass(60);
+    }
+
+    Timeline pass(int seconds) {
+        now = now.plusSeconds(seconds);
+        incidents = Incidents.after(
+                incidents, List.copyOf(firing.values()), new Topology(List.of(slot("a"), slot("b")), Set.of()), now);
+        delivery.take(incidents.stream().map(Incident::latest).toList());
+        boolean more = true;
+        while (more) {
+            more = delivery.sendNext();
+        }
+        return this;
+    }
+
+    void restart() throws IOException {
+        Saved saved = JSON.readValue(JSON.writeValueAsBytes(new Saved(incidents, delivery.save())), Saved.class);
+        incidents = saved.incidents();
+        delivery = new Delivery<>(this, () -> now);
+        delivery.restore(saved.delivery());
+    }
+
+    /** The urgency of each notification, and the rule that caused it. */
+    List<String> told() {
+        return received.stream()
+                .map(each -> each.message().split(" ", 2)[0] + (each.resolved().isPresent() ? "" : " " + each.rule()))
+                .toList();
+    }
+
+    @Override
+    public String name() {
+        return "test";
+    }
+
+    @Override
+    public void send(String group, List<Notification> notifications) throws IOException {
+        if (refusing) {
+            throw new IOException("HTTP 404");
+        }
+        received.addAll(notifications);
+    }
+
+    private Alert alert(AlertRule rule, String pipeline) {
+        Map<String, String> labels = new LinkedHashMap<>();
+        rule.condition()
+                .of()
+                .labels()
+                .forEach(name -> labels.put(name, name.matches("database|cluster") ? "main" : pipeline));
+        return new Alert(rule, labels, "", "", now, Optional.empty());
+    }
+
+    private Topology.Slot slot(String name) {
+        ExpectedSlot slot = new ExpectedSlot(
+                "main",
+                name,
+                name,
+                "public.outbox",
+                Optional.of(new ExpectedSlot.ConnectorRef("main", name)),
+                false,
+                Optional.empty(),
+                Set.of());
+        return new Topology.Slot(
+                slot,
+                flow,
+                Optional.of(new Scope(Scope.Type.CLUSTER, "main")).filter(any -> kafkaDown),
+                Optional.empty());
+    }
+}
