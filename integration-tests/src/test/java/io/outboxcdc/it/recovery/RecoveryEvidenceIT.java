@@ -1,5 +1,6 @@
 package io.outboxcdc.it.recovery;
 
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ExpiredRecords;
 import io.outboxcdc.it.fixture.OutboxTable;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -79,6 +81,35 @@ class RecoveryEvidenceIT {
             }
             events.assertAllArriveOnce();
             stack.connect().delete(name);
+        }
+    }
+
+    @Test
+    void eventsThatWereDeliveredBesideAnOpenTransactionAreNotReplayedUnasked() throws Exception {
+        LocalStack stack = servers.stack();
+        try (RepairPipeline own = new RepairPipeline(stack, "beside", Layout.SHIPPED, Map.of());
+                SequencedEvents events = new SequencedEvents(stack, own.address, "beside.event.order", 10, 100)) {
+            events.write(10);
+            ExpiredRecords.awaitPassed(stack, own.address, own.name, "true");
+            try (Connection open = own.address.connect()) {
+                open.setAutoCommit(false);
+                Sql.execute(open, "CREATE TABLE elsewhere ()");
+                events.write(300);
+                events.awaitArrived(310, RepairPipeline.SOON);
+                ExpiredRecords.awaitSampled(stack, own.address, own.name);
+                ExpiredRecords.purge(stack, "beside.event.order");
+                own.stop(own.shards.get(0));
+            }
+            own.execute("SELECT pg_drop_replication_slot('beside')");
+            events.write(30);
+
+            assertThat(own.run("slot recover").expect(1).text()).contains("--removed-records");
+            CommandResult skipped = own.run("slot recover --accept-loss --removed-records=skip");
+
+            assertThat(skipped.number("/not_replayed/PASSED")).isEqualTo(10);
+            assertThat(skipped.number("/not_replayed/UNCERTAIN")).isEqualTo(300);
+            events.assertAllArriveOnce();
+            stack.connect().delete(own.name);
         }
     }
 

@@ -149,6 +149,8 @@ class StoredOffsetsIT {
                                 ? value.toString()
                                 : value.getNodeType().name();
                 }));
+        // Any transaction that happens to be open, such as autovacuum's, adds this key.
+form.remove("outbox_passed_xmax");
         return form;
     }
 }

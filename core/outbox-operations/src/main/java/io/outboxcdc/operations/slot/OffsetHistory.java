@@ -86,14 +86,13 @@ record OffsetHistory(Map<String, Object> offset, boolean sameSystem, boolean sam
         if (plan.options().since().isPresent() || plan.skipsUncertainRows()) {
             return next;
         }
-        PassedTransactions.Bound until = passed(pipeline)
+        Optional<PassedTransactions> earlier = passed(pipeline)
                 .filter(passed -> sameTimeline && plan.options().trustsPast())
-                .map(passed -> passed.transactions().until())
-                .orElse(PassedTransactions.Bound.ORIGIN);
+                .map(PassedEvidence::transactions);
         Map<String, Object> labelled = new HashMap<>(next);
         new PassedTransactions(
                         PassedTransactions.Bound.ORIGIN,
-                        until,
+earlier.map(PassedTransactions::until).orElse(PassedTransactions.Bound.ORIGIN), earlier.map(PassedTransactions::xmax).orElse(0L),
                         PassedTransactions.routingOf(pipeline.settings().raw()))
                 .addTo(labelled);
         return labelled;

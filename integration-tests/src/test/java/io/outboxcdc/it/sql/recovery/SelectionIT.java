@@ -57,6 +57,8 @@ class SelectionIT extends SelectionCase {
             compact start -a1 a2 -b1 pass                           |                | b1    | RECORD=1, PASSED=1       | 0 | 0
             a1 reregister a2 start-at-slot pass expire              |                |       | PASSED=2                 | 0 | 0
             start a1 pass a2 expire                                 |                | a2    | PASSED=1                 | 0 | 0
+            start a1 pass a2 pass-beside-open expire -b1            |                | a2 b1 | PASSED=1                 | 1 | 0
+            start a1 pass -b1 a2 pass-beside-open                   |                | b1    | RECORD=2                 | 0 | 0
             # What they must not excuse
             start a1 -b1 pass                                       |                | b1    | RECORD=1                 | 0 | 0
             start a1 pass expire delete-topic                       |                | a1    |                          | 0 | 0

@@ -17,6 +17,7 @@ import java.util.Optional;
 /**
  * {@link PassedEvidence} as conditions on rows, narrowed by what the database knows.
  *
+ * @param xmax see {@link PassedTransactions#xmax}
  * @param earliest an older row may have been skipped, and got a passed transaction id from an UPDATE
  * @param latest a newer row has a transaction id that a restore has handed out again
  * @param recent an older row with a transaction id after the range was more likely updated than inserted
@@ -25,7 +26,7 @@ import java.util.Optional;
  */
 record PassedRange(
         long from,
-        long until,
+        long until, long xmax,
         Instant earliest,
         Instant latest,
         Instant recent,
@@ -80,7 +81,7 @@ record PassedRange(
         Duration margin = MappedTable.clockMargin(scope.tables());
         return Optional.of(new PassedRange(
                 Math.max(firstPublished(scope), registered.isPresent() ? 0 : first.xid()),
-                end.xid(),
+end.xid(), Math.min(evidence.transactions().xmax(), next),
                 registered.orElse(first.time()).minus(margin),
                 mayBeRestored ? end.time().minus(margin) : end.time().plus(margin),
                 end.time().minus(margin).minus(LONG_TRANSACTION),
@@ -112,9 +113,9 @@ record PassedRange(
                         !needsTime);
     }
 
-    /** The condition that a row was written after the range. The connector can have delivered it only in its last seconds. */
+    /** The condition that a row is so new that the connector can have delivered it only in its last seconds. */
     String precedes(String xact, String created) {
         return "%s AND (%s < %s) IS NOT TRUE"
-                .formatted(Transactions.since(xact, until), created, Sql.timestamp(recent));
+                .formatted(Transactions.since(xact, xmax), created, Sql.timestamp(recent));
     }
 }

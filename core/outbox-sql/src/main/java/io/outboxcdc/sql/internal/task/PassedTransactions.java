@@ -5,6 +5,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -16,9 +17,11 @@ import java.util.stream.Stream;
  *
  * @param from the first transaction, and the position and time at which reading began
  * @param until every older transaction had ended by its position and time, and the offset is past that position
+ * @param xmax the transactions from {@code until} up to this one may or may not have been delivered; later ones were delivered at
+ *     most in the connector's last seconds
  * @param routing see {@link #routingOf}
  */
-public record PassedTransactions(Bound from, Bound until, long routing) {
+public record PassedTransactions(Bound from, Bound until, long xmax, long routing) {
 
     /**
      * SQL for the oldest transaction that may still write to this database, in the statement's snapshot. A subtransaction has a
@@ -31,6 +34,8 @@ public record PassedTransactions(Bound from, Bound until, long routing) {
 
     private static final Pattern FORMAT = Pattern.compile("[0-9a-z]{1,12}(:[0-9a-z]{1,12}){7}");
 
+    private static final long LAST_SECONDS_MICROS = 10_000_000;
+
     /** A full transaction id, with a WAL position and the server's time in epoch microseconds. */
     public record Bound(long xid, long lsn, long micros) {
         /** Precedes every transaction. */
@@ -39,6 +44,11 @@ public record PassedTransactions(Bound from, Bound until, long routing) {
         public Instant time() {
             return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
         }
+    }
+
+    /** For a range that no open transaction holds back. */
+    public PassedTransactions(Bound from, Bound until, long routing) {
+        this(from, until, until.xid(), routing);
     }
 
     /** A digest of the connector settings that can keep a row from Kafka. */
@@ -59,12 +69,32 @@ public record PassedTransactions(Bound from, Bound until, long routing) {
         Bound from = new Bound(numbers[0], numbers[1], numbers[2]);
         Bound until = new Bound(numbers[3], numbers[4], numbers[5]);
         return numbers[6] == routing && numbers[7] == OffsetKey.COMMIT.number(offset)
-                ? Optional.of(new PassedTransactions(from, until, routing))
+                ? Optional.of(new PassedTransactions(from, until, xmaxOf(offset, until), routing))
                 : Optional.empty();
+    }
+
+    /** In a backlog, or while sampling fails, the stream gets far beyond its last sample. Its own transaction id then shows how far. */
+    private static long xmaxOf(Map<String, ?> offset, Bound until) {
+        long sampled = Math.max(until.xid(), OffsetKey.PASSED_XMAX.number(offset));
+        long last = OffsetKey.TRANSACTION.number(offset);
+        if (last == 0
+                || until.equals(Bound.ORIGIN)
+                || new OffsetFacts(offset).lastMessage().isEmpty()
+                || OffsetKey.COMMIT_TIME.number(offset) - until.micros() < LAST_SECONDS_MICROS) {
+            return sampled;
+        }
+        boolean ended = Set.of("", "COMMIT").contains(OffsetKey.TYPE.text(offset));
+        // The stream has only the low 32 bits of an id.
+        int distance = (int) (last - until.xid());
+        return Math.max(sampled, until.xid() + distance + (ended ? 1 : 0));
     }
 
     /** Adds this label, which is valid only at the offset's position. */
     public void addTo(Map<String, Object> offset) {
+        // This has its own key, because 0.7.0 ignores a label with more numbers.
+        if (xmax > until.xid) {
+            OffsetKey.PASSED_XMAX.put(offset, xmax);
+        }
         OffsetKey.PASSED.put(
                 offset,
                 LongStream.of(

@@ -154,7 +154,7 @@ final class TransactionSampler {
             Bound from = new Bound(sample.next(), position, sample.oldest().micros());
             label = Optional.of(new PassedLabel(new PassedTransactions(from, Bound.ORIGIN, routing), position));
         }
-        label.get().add(sample.oldest());
+        label.get().add(sample.oldest(), sample.next());
         wanted = wanted <= 0 ? sample.next() : wanted;
         covered = sample.oldest().xid();
     }

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,8 +24,8 @@ class PassedLabelTest {
     @ParameterizedTest
     @CsvSource({"100, 0", "101, 10", "199, 10", "200, 20", "5000, 20"})
     void anOffsetCoversOnlyTheSamplesThatItHasPassed(long position, long until) {
-        label.add(new Bound(10, 100, 1));
-        label.add(new Bound(20, 200, 2));
+        label.add(new Bound(10, 100, 1), 10);
+        label.add(new Bound(20, 200, 2), 20);
 
         assertThat(until(position)).isEqualTo(until);
     }
@@ -32,7 +33,7 @@ class PassedLabelTest {
     @Test
     void aLongBacklogKeepsEarlierSamples() {
         for (long n = 1; n <= 1000; n++) {
-            label.add(new Bound(n, 100 * n, n));
+            label.add(new Bound(n, 100 * n, n), n);
         }
 
         assertThat(until(50_000)).isBetween(400L, 500L);
@@ -52,10 +53,37 @@ class PassedLabelTest {
                 .isEmpty();
     }
 
+    @Test
+    void onlyALastingTransactionLeavesLaterOnesInDoubt() {
+        label.add(new Bound(10, 100, 1), 10);
+        label.add(new Bound(20, 200, 2), 25);
+        label.add(new Bound(20, 300, 3), 320);
+        label.add(new Bound(400, 400, 4), 405);
+
+        assertThat(Stream.of(200L, 300L, 400L).map(position -> passed(Map.of("lsn_commit", position)).xmax())).containsExactly(20L, 320L, 400L);
+        assertThat(until(300)).isEqualTo(20);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // sampled id, then the last message with its id and its seconds after the sample, xmax
+        "20, COMMIT, 500, 60, 501",
+        "20, INSERT, 500, 60, 500",
+        "20, COMMIT, 500, 3, 20",
+        "20, COMMIT, 15, 60, 20",
+        "4294967290, COMMIT, 10, 60, 4294967307"
+    })
+    void aStreamFarBeyondItsLastSampleLeavesWhatItReadInDoubt(long sampled, String type, long last, long seconds, long xmax) {
+        label.add(new Bound(sampled, 200, 2), sampled);
+
+        assertThat(passed(Map.of("lsn_commit", 900, "lsn_proc", 900, "messageType", type, "txId", last, "ts_usec", seconds * 1_000_000)).xmax()).isEqualTo(xmax);
+    }
+
     private long until(long position) {
-        return PassedTransactions.of(RecordOffset.labelled(Map.of("lsn_commit", position), label::addTo, null), ROUTING)
-                .orElseThrow()
-                .until()
-                .xid();
+        return passed(Map.of("lsn_commit", position)).until().xid();
+    }
+
+    private PassedTransactions passed(Map<String, ?> offset) {
+        return PassedTransactions.of(RecordOffset.labelled(offset, label::addTo, null), ROUTING).orElseThrow();
     }
 }
