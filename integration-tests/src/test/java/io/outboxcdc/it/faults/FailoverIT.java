@@ -145,6 +145,35 @@ class FailoverIT {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aKeepaliveBeyondTheForkIsNotReportedAsALoss(Profile profile) throws Exception {
+        try (TestServer primary = TestServer.start(PostgresVersion.PG18, folder.resolve("primary"));
+                ServiceAddress network = ServiceAddress.leadingTo(primary.port());
+                ServiceAddress address = ServiceAddress.leadingTo(primary.port());
+                FaultStack stack = FaultStack.startOn(address.postgres(), profile);
+                TestServer standby = standbyOf(primary, network.postgres().port(), PostgresVersion.PG18);
+                Trial trial = stack.trialWithoutLoad("failover with a keepalive beyond the fork")) {
+            awaitReady(standby);
+            FaultStack.write(primary.address(), trial, 5);
+            OutboxTable outbox = new OutboxTable(primary.address());
+            String replayed = "SELECT pg_last_wal_replay_lsn() >= '" + outbox.walPosition() + "'";
+            await().atMost(SOON).until(() -> standby.one(replayed).equals("t"));
+
+            network.leadTo(NOBODY);
+            outbox.writeElsewhere();
+            stack.awaitQuietOffset();
+            primary.kill();
+            standby.run(statements(PROMOTE));
+            FaultStack.write(standby.address(), trial, 5);
+            address.leadTo(standby.port());
+
+            assertThat(trial.finish()).matches(Outcome::hasEachOnceInOrder);
+            stack.awaitQuietOffset();
+            assertThat(stack.stack().connect().offsets("outbox").orElseThrow()).contains("\"outbox_timeline\":2").doesNotContain("outbox_abandoned");
+        }
+    }
+
     @Test
     void aStandbyWithoutTheSlotTakesOverAfterARecovery() throws Exception {
         PostgresVersion version = PostgresVersion.PG18;

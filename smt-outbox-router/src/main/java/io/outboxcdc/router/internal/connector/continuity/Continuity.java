@@ -25,12 +25,13 @@ import java.util.Optional;
  * as the server confirms it. In doubt a duplicate is better than a gap. Changes nothing.
  *
  * @param stored empty if Connect has no offset
+ * @param deliveredUpTo see {@link DeliveredExtent#upTo}
  * @param slotMayLead whether the settings let the slot pass the offset
  * @param contents empty if the output plugin is not pgoutput
  */
 record Continuity(
         String connector,
-        Map<String, ?> stored,
+        Map<String, ?> stored, long deliveredUpTo,
         ServerSnapshot server,
         KafkaEvidence kafka,
         boolean slotMayLead,
@@ -61,7 +62,7 @@ record Continuity(
     }
 
     Continuity with(Map<String, ?> offset) {
-        return new Continuity(connector, offset, server, kafka, slotMayLead, contents);
+        return new Continuity(connector, offset, Long.MAX_VALUE, server, kafka, slotMayLead, contents);
     }
 
     static Fail lostByKafka(String loss) {
@@ -133,7 +134,8 @@ record Continuity(
         // times agree with it.
         if (fork.isPresent() && !skipped.hasLaterCommit() && (shared < offset.commit() || matches)) {
             Abandoned abandoned = new Abandoned(fork.get(), Math.max(fork.get(), offset.farthest()));
-            return new StartAt(shared, skipped.latestCommitMicros(), Optional.of(abandoned));
+boolean onlyKeepalives = matches && deliveredUpTo <= fork.get() && fork.get() < offset.commit();
+            return new StartAt(shared, skipped.latestCommitMicros(), onlyKeepalives ? Optional.empty() : Optional.of(abandoned));
         }
         if (skipped.beginsBeforeOffset()
                 || server.registration().filter(known -> known.wasReadTo(slot)).isPresent()) {

@@ -37,6 +37,7 @@ public final class ContinuityGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ContinuityGuard.class);
     private static final long SNAPSHOT_CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
+private final DeliveredExtent extent = new DeliveredExtent();
     private volatile Optional<CheckedStream> stream = Optional.empty();
     private Optional<ResumePoint> resumePoint = Optional.empty();
     private Optional<SnapshotOverlap> overlap = Optional.empty();
@@ -85,7 +86,7 @@ public final class ContinuityGuard {
         detector.ifPresent(kafka -> kafka.failWith(loss -> StartCheck.failure(settings, Continuity.lostByKafka(loss))));
         StartCheck check;
         try {
-            check = StartCheck.run(settings, storedOffset, snapshotter, detector);
+            check = StartCheck.run(settings, storedOffset, extent, snapshotter, detector);
         } catch (SQLException e) {
             throw unchecked(e);
         }
@@ -114,11 +115,13 @@ public final class ContinuityGuard {
 
         Map<String, Object> labels = previous.next(check.server(), settings.slotMayLead(), abandoned);
         labels.putAll(otherLabels);
+String id = new OffsetLabels(labels).stream();
+extent.streamStarted(id);
         ReceiptWriter receipts = new ReceiptWriter(
                 settings,
                 check,
                 new ReceiptJson.Author(
-                        settings.connector(), check.kafka().cluster(), exactlyOnce, new OffsetLabels(labels).stream()),
+                        settings.connector(), check.kafka().cluster(), exactlyOnce, id),
                 detector,
                 Optional.ofNullable(config.getString("topic.heartbeat.name"))
                         .filter(name -> !name.isBlank())
@@ -203,9 +206,11 @@ public final class ContinuityGuard {
         List<SourceRecord> records = tally.completed(polled);
         List<SourceRecord> following =
                 resumePoint.map(point -> point.undelivered(records)).orElse(records);
-        return stream.get()
+        List<SourceRecord> advanced = stream.get()
                 .advanced(
                         overlap.map(snapshot -> snapshot.unpublished(following)).orElse(following));
+extent.polled(advanced);
+return advanced;
     }
 
     /** The labels of the batch that was just polled. A task that only takes a snapshot has no stream. */

@@ -14,6 +14,8 @@ import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.Receipt;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +25,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -35,6 +38,7 @@ class ContinuityTest {
     private static final long LATER = 1000 * SECOND;
     private static final int LAST = 8;
 
+private final DeliveredExtent extent = new DeliveredExtent();
     private int sharedTransactions = LAST;
     private Map<Long, Long> forks = Map.of();
     private Optional<SlotRow> registration = Optional.empty();
@@ -116,6 +120,43 @@ class ContinuityTest {
                 restart));
 
         assertThat(position(decide(offset, slot))).isEqualTo(start);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // exactly-once, stored by this task, last message, polled after the offset, reported
+        "true, false, 400, , false",
+        "false, true, 400, , false",
+        "true, false, 500, , true",
+        "false, true, 500, , true",
+        // With at-least-once, events can have followed the stored offset.
+        "false, false, 400, , true",
+        "false, true, 400, INSERT, true",
+        "false, true, 400, COMMIT, true"
+    })
+    void aKeepaliveBeyondTheForkIsReportedUnlessNoEventCanBeAbandoned(boolean exactlyOnce, boolean own, long message, @Nullable String polled, boolean reported) throws SQLException {
+        sharedTransactions = 4;
+        forks = Map.of(1L, 420L);
+        Map<String, Object> offset = new HashMap<>(SourceOffset.startingAt(offset("COMMIT", message / 100), 580, message / 100 * SECOND));
+        OffsetKey.QUIET_SINCE.put(offset, message);
+        OffsetKey.QUIET_AFTER_MESSAGE.put(offset, true);
+        OffsetKey.EXACTLY_ONCE.put(offset, exactlyOnce);
+        OffsetKey.DELIVERY_GUARD.put(offset, true);
+        OffsetKey.STREAM.put(offset, "first");
+        if (own) {
+            extent.streamStarted("first");
+            extent.polled(List.of(new SourceRecord(Map.of(), polled == null ? offset : offset(polled, 6), "topic", null, null)));
+        }
+
+        // A stream that fails before it stores an offset must not change the result.
+        for (int start = 0; start < 2; start++) {
+            assertThat(decide(offset, 3)).isInstanceOfSatisfying(StartAt.class, decision -> {
+                assertThat(decision.position()).isEqualTo(420);
+                assertThat(decision.abandoned().isPresent()).isEqualTo(reported);
+            });
+            extent.streamStarted("next");
+            extent.polled(List.of(new SourceRecord(Map.of(), Map.of("lsn_commit", 420L), "topic", null, null)));
+        }
     }
 
     @Test
@@ -245,7 +286,7 @@ class ContinuityTest {
                 recordable);
         return new Continuity(
                         "outbox",
-                        offset,
+offset, extent.upTo(offset),
                         server,
                         new KafkaEvidence("A", GapRule.Kafka.INTACT, "", true),
                         slotMayLead,
