@@ -3,7 +3,7 @@ package io.outboxcdc.router;
 import io.debezium.config.Field;
 import io.debezium.transforms.outbox.EventRouter;
 import io.outboxcdc.router.internal.StopTaskError;
-import io.outboxcdc.router.internal.connector.hold.StockTaskLink;
+import io.outboxcdc.router.internal.connector.task.StockTaskLink;
 import io.outboxcdc.router.internal.link.RejectedException;
 import io.outboxcdc.router.internal.link.TaskLink;
 import io.outboxcdc.router.internal.link.TaskThread;

@@ -1,6 +1,6 @@
 package io.outboxcdc.router;
 
-import io.outboxcdc.router.internal.connector.hold.StockTaskLink;
+import io.outboxcdc.router.internal.connector.task.StockTaskLink;
 import io.outboxcdc.router.internal.smt.decode.DropRule;
 import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import org.apache.kafka.connect.data.Schema;

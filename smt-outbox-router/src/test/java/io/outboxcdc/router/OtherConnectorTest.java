@@ -4,7 +4,7 @@ import io.debezium.config.CommonConnectorConfig;
 import io.debezium.config.Configuration;
 import io.debezium.config.EnumeratedValue;
 import io.debezium.connector.SourceInfoStructMaker;
-import io.outboxcdc.router.internal.connector.hold.StockTaskLink;
+import io.outboxcdc.router.internal.connector.task.StockTaskLink;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

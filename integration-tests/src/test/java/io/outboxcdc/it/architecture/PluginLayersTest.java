@@ -3,7 +3,7 @@ package io.outboxcdc.it.architecture;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.outboxcdc.router.OutboxRouter;
-import io.outboxcdc.router.internal.connector.hold.StockTaskLink;
+import io.outboxcdc.router.internal.connector.task.StockTaskLink;
 import io.outboxcdc.router.internal.link.TaskThread;
 import io.outboxcdc.router.internal.smt.model.BoundedCache;
 import org.apache.kafka.clients.admin.Admin;

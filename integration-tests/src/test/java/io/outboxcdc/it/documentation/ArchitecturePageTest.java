@@ -20,7 +20,7 @@ class ArchitecturePageTest {
 
     static Stream<Arguments> names() throws IOException {
         String page = Files.readString(Path.of("../docs/concepts/architecture.md"));
-        String section = page.split("## One record in the code\n", 2)[1].split("\n## ", 2)[0];
+        String section = page.split("## One record in the code\n", 2)[1].split("\n## What the connector writes", 2)[0];
         return NAME.matcher(section)
                 .results()
                 .map(name -> Arguments.of(
@@ -33,7 +33,7 @@ class ArchitecturePageTest {
 
     @ParameterizedTest
     @MethodSource("names")
-    void eachHopOfARecordIsWhereThePageSays(String folder, String type, String member) {
+    void eachHopOfARecordOrOffsetIsWhereThePageSays(String folder, String type, String member) {
         assertThat(PLUGIN.resolve(folder + type + ".java")).content().contains(member);
     }
 }

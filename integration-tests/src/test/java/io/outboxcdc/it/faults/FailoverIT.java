@@ -170,7 +170,9 @@ class FailoverIT {
 
             assertThat(trial.finish()).matches(Outcome::hasEachOnceInOrder);
             stack.awaitQuietOffset();
-            assertThat(stack.stack().connect().offsets("outbox").orElseThrow()).contains("\"outbox_timeline\":2").doesNotContain("outbox_abandoned");
+            assertThat(stack.stack().connect().offsets("outbox").orElseThrow())
+                    .contains("\"outbox_timeline\":2")
+                    .doesNotContain("outbox_abandoned");
         }
     }
 

@@ -166,7 +166,8 @@ class RestartPositionsIT extends PipelineTrials {
                     "outbox_acks",
                     "outbox_keepalives",
                     "outbox_batches",
-                    "outbox_passed", "outbox_passed_xmax",
+                    "outbox_passed",
+                    "outbox_passed_xmax",
                     "delivery_guard",
                     "exactly_once",
                     "offset_flush_interval_ms"));

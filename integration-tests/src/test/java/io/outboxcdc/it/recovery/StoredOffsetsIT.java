@@ -150,7 +150,7 @@ class StoredOffsetsIT {
                                 : value.getNodeType().name();
                 }));
         // Any transaction that happens to be open, such as autovacuum's, adds this key.
-form.remove("outbox_passed_xmax");
+        form.remove("outbox_passed_xmax");
         return form;
     }
 }

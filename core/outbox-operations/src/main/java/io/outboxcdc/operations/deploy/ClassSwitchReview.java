@@ -2,9 +2,12 @@ package io.outboxcdc.operations.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.read.ConnectorOffsets;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.sql.internal.task.OffsetKey;
 
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** What the worker's Debezium version means for an update from Debezium's connector class to {@code OutboxConnector}. */
@@ -27,7 +30,7 @@ record ClassSwitchReview(Pipeline running, Pipeline next) {
                             + "#keep-debeziums-connector-class"));
         }
         // An idle connector keeps the offset of the version that it was upgraded from.
-        if (debezium.areBefore(3, 7) || lacksRowCount(offsets.get().at("/0/offset"))) {
+        if (debezium.areBefore(3, 7) || lacksRowCount(new ConnectorOffsets(offsets.get()))) {
             return List.of(Finding.warning(
                     "SWITCH_DUPLICATES",
                     "connector.class",
@@ -38,7 +41,9 @@ record ClassSwitchReview(Pipeline running, Pipeline next) {
         return List.of();
     }
 
-    private static boolean lacksRowCount(JsonNode offset) {
-        return offset.path("messageType").asText().equals("INSERT") && !offset.has("lsn_events_processed");
+    private boolean lacksRowCount(ConnectorOffsets offsets) {
+        Map<String, Object> offset =
+                offsets.current(running.topicPrefix().orElse("")).orElse(Map.of());
+        return OffsetKey.TYPE.text(offset).equals("INSERT") && !OffsetKey.ROWS.isIn(offset);
     }
 }

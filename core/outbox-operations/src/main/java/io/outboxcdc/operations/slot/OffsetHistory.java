@@ -92,7 +92,8 @@ record OffsetHistory(Map<String, Object> offset, boolean sameSystem, boolean sam
         Map<String, Object> labelled = new HashMap<>(next);
         new PassedTransactions(
                         PassedTransactions.Bound.ORIGIN,
-earlier.map(PassedTransactions::until).orElse(PassedTransactions.Bound.ORIGIN), earlier.map(PassedTransactions::xmax).orElse(0L),
+                        earlier.map(PassedTransactions::until).orElse(PassedTransactions.Bound.ORIGIN),
+                        earlier.map(PassedTransactions::xmax).orElse(0L),
                         PassedTransactions.routingOf(pipeline.settings().raw()))
                 .addTo(labelled);
         return labelled;

@@ -17,7 +17,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 abstract class SelectionCase extends AuditedDatabase {
     private Bound from = Bound.ORIGIN;
     private Bound until = Bound.ORIGIN;
-private long xmax;
+    private long xmax;
 
     void play(String history) throws Exception {
         for (String step : history.split(" +", -1)) {
@@ -31,7 +31,8 @@ private long xmax;
     }
 
     Optional<PassedEvidence> passed() {
-        return Optional.of(new PassedEvidence(new PassedTransactions(from, until, Math.max(xmax, until.xid()), 0), false));
+        return Optional.of(
+                new PassedEvidence(new PassedTransactions(from, until, Math.max(xmax, until.xid()), 0), false));
     }
 
     private void onEvent(String action, String name) throws Exception {
@@ -68,7 +69,7 @@ private long xmax;
             case "start" -> from = sample("pg_current_wal_lsn()");
             case "start-at-slot" -> from = sample("(SELECT registered_lsn FROM outbox_slot)");
             case "pass" -> until = sample("pg_current_wal_lsn()");
-case "pass-beside-open" -> xmax = sample("pg_current_wal_lsn()").xid();
+            case "pass-beside-open" -> xmax = sample("pg_current_wal_lsn()").xid();
             case "reuse-xids" ->
                 until = new Bound(sample("pg_current_wal_lsn()").xid(), until.lsn(), until.micros());
             case "expire" -> kafka.topic(ORDERS).expire();

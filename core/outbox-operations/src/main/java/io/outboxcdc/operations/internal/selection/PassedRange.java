@@ -26,7 +26,8 @@ import java.util.Optional;
  */
 record PassedRange(
         long from,
-        long until, long xmax,
+        long until,
+        long xmax,
         Instant earliest,
         Instant latest,
         Instant recent,
@@ -81,7 +82,8 @@ record PassedRange(
         Duration margin = MappedTable.clockMargin(scope.tables());
         return Optional.of(new PassedRange(
                 Math.max(firstPublished(scope), registered.isPresent() ? 0 : first.xid()),
-end.xid(), Math.min(evidence.transactions().xmax(), next),
+                end.xid(),
+                Math.min(evidence.transactions().xmax(), next),
                 registered.orElse(first.time()).minus(margin),
                 mayBeRestored ? end.time().minus(margin) : end.time().plus(margin),
                 end.time().minus(margin).minus(LONG_TRANSACTION),
@@ -115,7 +117,6 @@ end.xid(), Math.min(evidence.transactions().xmax(), next),
 
     /** The condition that a row is so new that the connector can have delivered it only in its last seconds. */
     String precedes(String xact, String created) {
-        return "%s AND (%s < %s) IS NOT TRUE"
-                .formatted(Transactions.since(xact, xmax), created, Sql.timestamp(recent));
+        return "%s AND (%s < %s) IS NOT TRUE".formatted(Transactions.since(xact, xmax), created, Sql.timestamp(recent));
     }
 }

@@ -116,7 +116,11 @@ public enum OffsetKey {
             Type.TEXT,
             "0.7.0",
             "The range of [passed transactions](delivery-rule.md#passed-transactions). It is void if `lsn_commit` or the routing changes."),
-    PASSED_XMAX("outbox_passed_xmax", Type.NUMBER, "0.8.0", "Present while an open transaction holds that range back. Transactions with a lower id may have been delivered too."),
+    PASSED_XMAX(
+            "outbox_passed_xmax",
+            Type.NUMBER,
+            "0.8.0",
+            "Present while an open transaction holds that range back. Transactions with a lower id may have been delivered too."),
     HOLD_STEP(
             "outbox_hold_step",
             Type.NUMBER,

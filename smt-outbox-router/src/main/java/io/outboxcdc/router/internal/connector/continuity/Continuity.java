@@ -31,7 +31,8 @@ import java.util.Optional;
  */
 record Continuity(
         String connector,
-        Map<String, ?> stored, long deliveredUpTo,
+        Map<String, ?> stored,
+        long deliveredUpTo,
         ServerSnapshot server,
         KafkaEvidence kafka,
         boolean slotMayLead,
@@ -134,8 +135,9 @@ record Continuity(
         // times agree with it.
         if (fork.isPresent() && !skipped.hasLaterCommit() && (shared < offset.commit() || matches)) {
             Abandoned abandoned = new Abandoned(fork.get(), Math.max(fork.get(), offset.farthest()));
-boolean onlyKeepalives = matches && deliveredUpTo <= fork.get() && fork.get() < offset.commit();
-            return new StartAt(shared, skipped.latestCommitMicros(), onlyKeepalives ? Optional.empty() : Optional.of(abandoned));
+            boolean onlyKeepalives = matches && deliveredUpTo <= fork.get() && fork.get() < offset.commit();
+            return new StartAt(
+                    shared, skipped.latestCommitMicros(), onlyKeepalives ? Optional.empty() : Optional.of(abandoned));
         }
         if (skipped.beginsBeforeOffset()
                 || server.registration().filter(known -> known.wasReadTo(slot)).isPresent()) {

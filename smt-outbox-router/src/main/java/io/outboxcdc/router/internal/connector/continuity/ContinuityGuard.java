@@ -37,7 +37,7 @@ public final class ContinuityGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ContinuityGuard.class);
     private static final long SNAPSHOT_CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
-private final DeliveredExtent extent = new DeliveredExtent();
+    private final DeliveredExtent extent = new DeliveredExtent();
     private volatile Optional<CheckedStream> stream = Optional.empty();
     private Optional<ResumePoint> resumePoint = Optional.empty();
     private Optional<SnapshotOverlap> overlap = Optional.empty();
@@ -115,13 +115,12 @@ private final DeliveredExtent extent = new DeliveredExtent();
 
         Map<String, Object> labels = previous.next(check.server(), settings.slotMayLead(), abandoned);
         labels.putAll(otherLabels);
-String id = new OffsetLabels(labels).stream();
-extent.streamStarted(id);
+        String id = new OffsetLabels(labels).stream();
+        extent.streamStarted(id);
         ReceiptWriter receipts = new ReceiptWriter(
                 settings,
                 check,
-                new ReceiptJson.Author(
-                        settings.connector(), check.kafka().cluster(), exactlyOnce, id),
+                new ReceiptJson.Author(settings.connector(), check.kafka().cluster(), exactlyOnce, id),
                 detector,
                 Optional.ofNullable(config.getString("topic.heartbeat.name"))
                         .filter(name -> !name.isBlank())
@@ -209,8 +208,8 @@ extent.streamStarted(id);
         List<SourceRecord> advanced = stream.get()
                 .advanced(
                         overlap.map(snapshot -> snapshot.unpublished(following)).orElse(following));
-extent.polled(advanced);
-return advanced;
+        extent.polled(advanced);
+        return advanced;
     }
 
     /** The labels of the batch that was just polled. A task that only takes a snapshot has no stream. */

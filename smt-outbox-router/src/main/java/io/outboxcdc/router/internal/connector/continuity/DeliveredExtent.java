@@ -45,7 +45,8 @@ final class DeliveredExtent {
 
     private static long reach(Map<String, ?> offset) {
         return StoredPosition.of(offset)
-                .map(read -> read.kind() == StoredPosition.Kind.IN_TRANSACTION ? read.commit() + 1 : read.lastMessageEnd())
+                .map(read ->
+                        read.kind() == StoredPosition.Kind.IN_TRANSACTION ? read.commit() + 1 : read.lastMessageEnd())
                 .orElse(0L);
     }
 }

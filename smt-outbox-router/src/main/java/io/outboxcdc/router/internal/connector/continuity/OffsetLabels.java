@@ -21,7 +21,8 @@ record OffsetLabels(Map<String, ?> offset) {
             OffsetKey.STREAM,
             OffsetKey.SLOT_MAY_LEAD,
             OffsetKey.ACKS,
-            OffsetKey.PASSED, OffsetKey.PASSED_XMAX);
+            OffsetKey.PASSED,
+            OffsetKey.PASSED_XMAX);
     private static final Duration REPORTED_FOR = Duration.ofDays(7);
 
     boolean isOfAnotherSystem(ServerSnapshot server) {

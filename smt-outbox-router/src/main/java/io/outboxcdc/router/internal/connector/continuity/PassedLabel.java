@@ -16,7 +16,7 @@ final class PassedLabel {
     private final PassedTransactions initial;
     private final long start;
     private final NavigableMap<Long, PassedTransactions> samples = new TreeMap<>();
-private long previousNext = Long.MAX_VALUE;
+    private long previousNext = Long.MAX_VALUE;
 
     PassedLabel(PassedTransactions initial, long start) {
         this.initial = initial;
@@ -25,7 +25,7 @@ private long previousNext = Long.MAX_VALUE;
 
     /** {@code sample} has the oldest running transaction. None from {@code next} on had ended. */
     synchronized void add(Bound sample, long next) {
-// Thin out the samples instead of dropping the oldest, which a long backlog still needs.
+        // Thin out the samples instead of dropping the oldest, which a long backlog still needs.
         if (samples.size() == MAX_SAMPLES) {
             List<Long> positions = List.copyOf(samples.keySet());
             for (int i = 0; i < positions.size(); i += 2) {
@@ -33,9 +33,9 @@ private long previousNext = Long.MAX_VALUE;
             }
         }
         // A busy server always has short transactions open. Only a lasting one holds the range back.
-long xmax = sample.xid() <= previousNext ? next : sample.xid();
-previousNext = next;
-samples.put(sample.lsn(), new PassedTransactions(initial.from(), sample, xmax, initial.routing()));
+        long xmax = sample.xid() <= previousNext ? next : sample.xid();
+        previousNext = next;
+        samples.put(sample.lsn(), new PassedTransactions(initial.from(), sample, xmax, initial.routing()));
     }
 
     void addTo(Map<String, Object> offset) {
@@ -45,8 +45,6 @@ samples.put(sample.lsn(), new PassedTransactions(initial.from(), sample, xmax, i
     /** An offset at the stream's start can be inside a recovery list or a snapshot, and has passed nothing new. */
     private synchronized PassedTransactions at(long position) {
         Map.Entry<Long, PassedTransactions> passed = samples.floorEntry(position);
-        return passed == null || position <= start
-                ? initial
-                : passed.getValue();
+        return passed == null || position <= start ? initial : passed.getValue();
     }
 }

@@ -23,7 +23,8 @@ record StartCheck(
     /** Compares the stored offset with the slot and with Kafka. Throws if the task must wait or fail. */
     static StartCheck run(
             StreamSettings settings,
-            Supplier<Map<String, ?>> offset, DeliveredExtent extent,
+            Supplier<Map<String, ?>> offset,
+            DeliveredExtent extent,
             Snapshotter snapshotter,
             Optional<LossDetector> detector)
             throws SQLException {
@@ -43,7 +44,8 @@ record StartCheck(
             SlotProbe probe = new SlotProbe(session, settings);
             Continuity continuity = new Continuity(
                     settings.connector(),
-stored, extent.upTo(stored),
+                    stored,
+                    extent.upTo(stored),
                     server,
                     kafka,
                     settings.slotMayLead(),

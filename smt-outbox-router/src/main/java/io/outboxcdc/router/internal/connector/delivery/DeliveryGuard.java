@@ -8,7 +8,6 @@ import io.outboxcdc.router.internal.connector.output.OutputLimits;
 import io.outboxcdc.router.internal.connector.output.RejectionHistory;
 import io.outboxcdc.router.internal.link.RejectedException;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
-import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.Safeguard;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.clients.admin.Admin;
@@ -140,11 +139,6 @@ public final class DeliveryGuard {
                     e.toString());
             return Optional.empty();
         }
-    }
-
-    /** The entry that tells tools, in every offset, whether the task that wrote it had the guard. */
-    public static Map<String, Object> offsetLabel(boolean installed) {
-        return Map.of(OffsetKey.DELIVERY_GUARD.key, installed);
     }
 
     /** Throws if a write has stalled or was lost, or a conversion has failed. */

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads a table's current columns with the connector's credentials. Used only for rows that do not fit the router's options. */
-record ColumnCatalog(StreamSettings settings, Map<String, String> config, DatabaseRetry retry) {
+public record ColumnCatalog(StreamSettings settings, Map<String, String> config, DatabaseRetry retry) {
 
     /**
      * Selects a table's columns, and which of them are published. PostgreSQL 14 has no column lists, and only 18 can publish a
@@ -34,7 +34,7 @@ record ColumnCatalog(StreamSettings settings, Map<String, String> config, Databa
                 AS published ON (schemaname, tablename) = (nspname, relname)
             WHERE nspname = ? AND relname = ? GROUP BY c.oid""";
 
-    Optional<CurrentColumns> read(TableName table) {
+    public Optional<CurrentColumns> read(TableName table) {
         return retry.call("read the columns of table " + table, () -> query(table));
     }
 

@@ -16,7 +16,7 @@ import java.util.Optional;
  *
  * @param worker empty where the task's stop cannot be observed, as under Debezium's own task; the retries then have a time limit
  */
-record DatabaseRetry(Optional<OutageWait> worker) {
+public record DatabaseRetry(Optional<OutageWait> worker) {
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseRetry.class);
     private static final Duration DELAY = Duration.ofSeconds(1);
     private static final Duration LIMIT = TaskCode.ROW_NOT_KEPT.failsAfter().orElseThrow();

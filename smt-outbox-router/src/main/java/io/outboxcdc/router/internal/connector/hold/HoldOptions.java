@@ -77,20 +77,20 @@ public record HoldOptions(Map<String, String> config) {
         }
     }
 
-    boolean hasOtherBroker() {
+    public boolean hasOtherBroker() {
         return routers().stream().anyMatch(prefix -> settings(prefix).broker() != Choice.Broker.KAFKA);
     }
 
-    boolean toleratesErrors() {
+    public boolean toleratesErrors() {
         return value("errors.tolerance").equals("all");
     }
 
-    boolean hasRouter() {
+    public boolean hasRouter() {
         return !routers().isEmpty();
     }
 
     /** The size above which some router's dead letter omits columns. */
-    int letterLimit(TopicCatalog topics) {
+    public int letterLimit(TopicCatalog topics) {
         return routers().stream()
                 .map(this::settings)
                 .filter(router -> router.onInvalidEvent() != Choice.OnInvalidEvent.FAIL)

@@ -1,7 +1,7 @@
 package io.outboxcdc.router.internal.connector.hold;
 
+import io.outboxcdc.router.internal.connector.offset.IdentityRecord;
 import io.outboxcdc.router.internal.connector.offset.RecordOffset;
-import io.outboxcdc.router.internal.connector.tuning.IdentityRecord;
 import io.outboxcdc.router.internal.smt.config.RouterOption;
 import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.decode.ChangeReader;
@@ -72,7 +72,7 @@ final class HoldingStream {
         purgedStep = start.committedStep();
     }
 
-    List<SourceRecord> poll(OutboxTaskLink.Source source) throws SQLException, InterruptedException {
+    List<SourceRecord> poll(TaskHolds.Source source) throws SQLException, InterruptedException {
         if (failure != null) {
             throw failure;
         }

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.function.IntSupplier;
 
 /** Tells retention which rows dead letters need, before the slot can pass them. Does nothing for an outbox without our scripts. */
-final class KeptRowWriter {
+public final class KeptRowWriter {
 
     /**
      * How many dead letters of a batch are recorded one by one. Further ones that omit no column share one commit before the next
@@ -54,7 +54,7 @@ final class KeptRowWriter {
 
     private long triedNanos;
 
-    KeptRowWriter(
+    public KeptRowWriter(
             StreamSettings settings, IntSupplier currentLetterLimit, DatabaseRetry retry, DisabledSafeguards disabled) {
         this.retry = retry;
         this.disabled = disabled;
@@ -63,7 +63,7 @@ final class KeptRowWriter {
         this.releases = new RowReleases(settings.slot());
     }
 
-    static boolean isOnlyCopy(Verdict.DeadLetter letter, boolean complete) {
+    public static boolean isOnlyCopy(Verdict.DeadLetter letter, boolean complete) {
         return !complete || letter.reason() == DeadLetterReason.COLUMN_UNDECODABLE;
     }
 
@@ -71,7 +71,7 @@ final class KeptRowWriter {
      * Protects a dead letter's row from retention. If the row is the event's only complete copy, it returns only after that has
      * committed.
      */
-    void keep(Verdict.DeadLetter letter, boolean complete) {
+    public void keep(Verdict.DeadLetter letter, boolean complete) {
         if (!add(letter.event(), pendingByTable)) {
             return;
         }
@@ -89,15 +89,15 @@ final class KeptRowWriter {
      * Defers the entry for a complete dead letter until its Kafka transaction commits, so that an abort leaves no entry without a
      * dead letter.
      */
-    void keepAtCommit(Verdict.DeadLetter letter) {
+    public void keepAtCommit(Verdict.DeadLetter letter) {
         add(letter.event(), uncommittedByTable);
     }
 
-    void published(OutboxEvent event) {
+    public void published(OutboxEvent event) {
         releases.published(event);
     }
 
-    void beforeCommit() {
+    public void beforeCommit() {
         releases.beforeCommit();
         uncommittedByTable.forEach((table, ids) -> pendingByTable
                 .computeIfAbsent(table, first -> new ArrayList<>())
@@ -122,7 +122,7 @@ final class KeptRowWriter {
      * Calls {@code <outbox>_keep_rows} with no ids, so that a missing privilege shows at the start and not at the first dead
      * letter.
      */
-    void checkAccess() throws SQLException {
+    public void checkAccess() throws SQLException {
         disabled.remove(Safeguard.KEPT_ROWS);
         try (Session probe = Session.plain(settings)) {
             // Maintenance may hold a lock, which the start need not wait for.
@@ -143,7 +143,7 @@ final class KeptRowWriter {
      * Reports to retention the size above which dead letters omit columns. Throws a retriable error if the database is
      * unavailable.
      */
-    void reportLimit() {
+    public void reportLimit() {
         readLimit();
         if (limitPending) {
             flush();
@@ -167,7 +167,7 @@ final class KeptRowWriter {
         return true;
     }
 
-    void beforePoll() {
+    public void beforePoll() {
         commits = 0;
         if (letterLimit == 0) {
             readLimit();
@@ -192,7 +192,7 @@ final class KeptRowWriter {
         }
     }
 
-    void close() {
+    public void close() {
         if (failure == null && !pendingByTable.isEmpty()) {
             flush();
         }

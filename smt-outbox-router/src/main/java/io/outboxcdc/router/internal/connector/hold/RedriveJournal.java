@@ -9,8 +9,12 @@ import java.util.List;
 import java.util.Set;
 
 /** Reads {@code <outbox>_dead_letter}, in which a redrive commits the ids of all dead letters before it reinserts any row. */
-record RedriveJournal(StreamSettings settings) {
-    int countListed(List<Object> eventIds) throws SQLException {
+public record RedriveJournal(StreamSettings settings, DatabaseRetry retry) {
+    public int countListed(List<Object> eventIds) {
+        return retry.call("look up redriven events", () -> query(eventIds));
+    }
+
+    private int query(List<Object> eventIds) throws SQLException {
         List<String> ids = eventIds.stream().map(Aggregate::text).toList();
         Set<String> listed = new HashSet<>();
         try (Session session = Session.plain(settings)) {

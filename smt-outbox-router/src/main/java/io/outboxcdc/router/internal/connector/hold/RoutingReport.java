@@ -14,7 +14,7 @@ import java.util.Map;
  * Tells the audit when a task starts with changed transforms. A monitor that was down while a temporary filter applied would
  * otherwise report the filtered events as lost.
  */
-final class RoutingReport {
+public final class RoutingReport {
 
     private static final Logger LOG = LoggerFactory.getLogger(RoutingReport.class);
 
@@ -33,7 +33,7 @@ final class RoutingReport {
     private RoutingReport() {}
 
     /** Stores the task's routing digest for the audit. A failure is only logged, so that it does not stop delivery. */
-    static void send(StreamSettings stream, Map<String, String> config) {
+    public static void send(StreamSettings stream, Map<String, String> config) {
         try (Session session = Session.plain(stream)) {
             session.execute(SETTINGS);
             for (OutboxObjects outbox : OutboxObjects.withAudit(session, stream)) {

@@ -38,7 +38,7 @@ class ContinuityTest {
     private static final long LATER = 1000 * SECOND;
     private static final int LAST = 8;
 
-private final DeliveredExtent extent = new DeliveredExtent();
+    private final DeliveredExtent extent = new DeliveredExtent();
     private int sharedTransactions = LAST;
     private Map<Long, Long> forks = Map.of();
     private Optional<SlotRow> registration = Optional.empty();
@@ -134,10 +134,13 @@ private final DeliveredExtent extent = new DeliveredExtent();
         "false, true, 400, INSERT, true",
         "false, true, 400, COMMIT, true"
     })
-    void aKeepaliveBeyondTheForkIsReportedUnlessNoEventCanBeAbandoned(boolean exactlyOnce, boolean own, long message, @Nullable String polled, boolean reported) throws SQLException {
+    void aKeepaliveBeyondTheForkIsReportedUnlessNoEventCanBeAbandoned(
+            boolean exactlyOnce, boolean own, long message, @Nullable String polled, boolean reported)
+            throws SQLException {
         sharedTransactions = 4;
         forks = Map.of(1L, 420L);
-        Map<String, Object> offset = new HashMap<>(SourceOffset.startingAt(offset("COMMIT", message / 100), 580, message / 100 * SECOND));
+        Map<String, Object> offset =
+                new HashMap<>(SourceOffset.startingAt(offset("COMMIT", message / 100), 580, message / 100 * SECOND));
         OffsetKey.QUIET_SINCE.put(offset, message);
         OffsetKey.QUIET_AFTER_MESSAGE.put(offset, true);
         OffsetKey.EXACTLY_ONCE.put(offset, exactlyOnce);
@@ -145,7 +148,8 @@ private final DeliveredExtent extent = new DeliveredExtent();
         OffsetKey.STREAM.put(offset, "first");
         if (own) {
             extent.streamStarted("first");
-            extent.polled(List.of(new SourceRecord(Map.of(), polled == null ? offset : offset(polled, 6), "topic", null, null)));
+            extent.polled(List.of(
+                    new SourceRecord(Map.of(), polled == null ? offset : offset(polled, 6), "topic", null, null)));
         }
 
         // A stream that fails before it stores an offset must not change the result.
@@ -286,7 +290,8 @@ private final DeliveredExtent extent = new DeliveredExtent();
                 recordable);
         return new Continuity(
                         "outbox",
-offset, extent.upTo(offset),
+                        offset,
+                        extent.upTo(offset),
                         server,
                         new KafkaEvidence("A", GapRule.Kafka.INTACT, "", true),
                         slotMayLead,

@@ -60,7 +60,9 @@ class PassedLabelTest {
         label.add(new Bound(20, 300, 3), 320);
         label.add(new Bound(400, 400, 4), 405);
 
-        assertThat(Stream.of(200L, 300L, 400L).map(position -> passed(Map.of("lsn_commit", position)).xmax())).containsExactly(20L, 320L, 400L);
+        assertThat(Stream.of(200L, 300L, 400L)
+                        .map(position -> passed(Map.of("lsn_commit", position)).xmax()))
+                .containsExactly(20L, 320L, 400L);
         assertThat(until(300)).isEqualTo(20);
     }
 
@@ -73,10 +75,23 @@ class PassedLabelTest {
         "20, COMMIT, 15, 60, 20",
         "4294967290, COMMIT, 10, 60, 4294967307"
     })
-    void aStreamFarBeyondItsLastSampleLeavesWhatItReadInDoubt(long sampled, String type, long last, long seconds, long xmax) {
+    void aStreamFarBeyondItsLastSampleLeavesWhatItReadInDoubt(
+            long sampled, String type, long last, long seconds, long xmax) {
         label.add(new Bound(sampled, 200, 2), sampled);
 
-        assertThat(passed(Map.of("lsn_commit", 900, "lsn_proc", 900, "messageType", type, "txId", last, "ts_usec", seconds * 1_000_000)).xmax()).isEqualTo(xmax);
+        assertThat(passed(Map.of(
+                                "lsn_commit",
+                                900,
+                                "lsn_proc",
+                                900,
+                                "messageType",
+                                type,
+                                "txId",
+                                last,
+                                "ts_usec",
+                                seconds * 1_000_000))
+                        .xmax())
+                .isEqualTo(xmax);
     }
 
     private long until(long position) {
@@ -84,6 +99,7 @@ class PassedLabelTest {
     }
 
     private PassedTransactions passed(Map<String, ?> offset) {
-        return PassedTransactions.of(RecordOffset.labelled(offset, label::addTo, null), ROUTING).orElseThrow();
+        return PassedTransactions.of(RecordOffset.labelled(offset, label::addTo, null), ROUTING)
+                .orElseThrow();
     }
 }

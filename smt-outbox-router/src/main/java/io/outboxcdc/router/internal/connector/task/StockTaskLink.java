@@ -1,4 +1,4 @@
-package io.outboxcdc.router.internal.connector.hold;
+package io.outboxcdc.router.internal.connector.task;
 
 import io.debezium.config.CommonConnectorConfig;
 import io.debezium.config.Configuration;
@@ -11,6 +11,10 @@ import io.debezium.pipeline.spi.Partition;
 import io.debezium.spi.schema.DataCollectionId;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
 import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
+import io.outboxcdc.router.internal.connector.hold.ColumnCatalog;
+import io.outboxcdc.router.internal.connector.hold.DatabaseRetry;
+import io.outboxcdc.router.internal.connector.hold.HoldOptions;
+import io.outboxcdc.router.internal.connector.hold.KeptRowWriter;
 import io.outboxcdc.router.internal.link.TaskLink;
 import io.outboxcdc.router.internal.smt.decode.CurrentColumns;
 import io.outboxcdc.router.internal.smt.decode.TableName;

@@ -1,20 +1,25 @@
-package io.outboxcdc.router.internal.connector.hold;
+package io.outboxcdc.router.internal.connector.task;
 
 import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
 import io.outboxcdc.router.internal.connector.delivery.DeliveryGuard;
 import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
+import io.outboxcdc.router.internal.connector.hold.ColumnCatalog;
+import io.outboxcdc.router.internal.connector.hold.DatabaseRetry;
+import io.outboxcdc.router.internal.connector.hold.HoldOptions;
+import io.outboxcdc.router.internal.connector.hold.KeptRowWriter;
+import io.outboxcdc.router.internal.connector.hold.RedriveJournal;
+import io.outboxcdc.router.internal.connector.hold.RoutingReport;
+import io.outboxcdc.router.internal.connector.hold.TaskHolds;
 import io.outboxcdc.router.internal.connector.output.RejectionHistory;
 import io.outboxcdc.router.internal.link.RejectedException;
 import io.outboxcdc.router.internal.link.TaskLink;
 import io.outboxcdc.router.internal.link.TaskThread;
-import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.decode.CurrentColumns;
 import io.outboxcdc.router.internal.smt.decode.TableName;
 import io.outboxcdc.router.internal.smt.route.Router;
 import io.outboxcdc.router.internal.smt.route.Verdict;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
-import io.outboxcdc.sql.internal.task.HoldPosition;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
@@ -30,13 +35,8 @@ import java.util.Optional;
  */
 public final class OutboxTaskLink implements TaskLink, RejectionHistory {
 
-    /** Reads the next batch from the replication stream. */
-    @FunctionalInterface
-    public interface Source {
-        List<SourceRecord> read() throws InterruptedException;
-    }
-
     private final DisabledSafeguards disabled;
+    private final TaskHolds holds = new TaskHolds();
     private DatabaseRetry retry = new DatabaseRetry(Optional.empty());
     private Optional<DeliveryGuard> guard = Optional.empty();
     private boolean deferred;
@@ -44,7 +44,6 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
     private Optional<ColumnCatalog> catalog = Optional.empty();
     private Optional<RedriveJournal> journal = Optional.empty();
     private Optional<KeptRowWriter> keptRows = Optional.empty();
-    private volatile Optional<HoldingStream> holds = Optional.empty();
 
     public OutboxTaskLink(DisabledSafeguards disabled) {
         this.disabled = disabled;
@@ -65,50 +64,43 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
         return () -> keptRows.ifPresent(KeptRowWriter::beforeCommit);
     }
 
-    /**
-     * Aligns the stored holds with the position at which a stream is about to start.
-     *
-     * @param exactlyOnce whether the stored offset is known to cover every record that was sent
-     */
+    /** Prepares the kept rows and {@linkplain TaskHolds#start the holds} for a stream that is about to start. */
     public void start(
             StreamSettings stream, Map<String, String> config, ContinuityGuard.Start start, boolean exactlyOnce) {
         if (keptRows.isEmpty()) {
             keptRows = Optional.of(
                     new KeptRowWriter(stream, () -> new HoldOptions(config).letterLimit(topics()), retry, disabled));
-            journal = Optional.of(new RedriveJournal(stream));
+            journal = Optional.of(new RedriveJournal(stream, retry));
             catalog = Optional.of(new ColumnCatalog(stream, config, retry));
             maySkip = new HoldOptions(config).toleratesErrors();
         }
-        Optional<Settings> router = new HoldOptions(config).router();
-        Optional<HoldPosition> sent = exactlyOnce ? Optional.empty() : holds.map(HoldingStream::position);
         try {
             keptRows.get().checkAccess();
             RoutingReport.send(stream, config);
-            Optional<HoldStartup.Result> found = HoldStartup.run(stream, router.isPresent(), start, sent);
-            holds = found.map(result -> new HoldingStream(router.orElseThrow(), this, result));
+            holds.start(stream, new HoldOptions(config), this, start, exactlyOnce);
         } catch (SQLException e) {
-            throw HoldSession.failure(e);
+            throw TaskHolds.failure(e);
         }
     }
 
-    public List<SourceRecord> poll(Source source) throws InterruptedException {
+    public List<SourceRecord> poll(TaskHolds.Source source) throws InterruptedException {
         TaskThread.bind(this);
         keptRows.ifPresent(KeptRowWriter::beforePoll);
         try {
-            return holds.isPresent() ? holds.get().poll(source) : source.read();
+            return holds.poll(source);
         } catch (SQLException e) {
-            throw HoldSession.failure(e);
+            throw TaskHolds.failure(e);
         }
     }
 
     /** Tells the holds that Kafka has committed this offset, so that the changes it covers can become final. */
     public void committed(Map<String, ?> offset) {
-        holds.ifPresent(stream -> HoldPosition.of(offset).ifPresent(stream::committed));
+        holds.committed(offset);
     }
 
     public void stop() {
         TaskThread.unbind();
-        holds.ifPresent(HoldingStream::close);
+        holds.stop();
         keptRows.ifPresent(KeptRowWriter::close);
     }
 
@@ -119,9 +111,7 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
 
     @Override
     public Verdict decideWithHolds(ConnectRecord<?> change, Router router) {
-        return holds.isPresent()
-                ? holds.get().batch().decide(change, router)
-                : TaskLink.super.decideWithHolds(change, router);
+        return holds.isActive() ? holds.decide(change, router) : TaskLink.super.decideWithHolds(change, router);
     }
 
     @Override
@@ -139,7 +129,7 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
 
     @Override
     public boolean admitDeadLetter(ConnectRecord<?> record, Verdict.DeadLetter letter, boolean complete) {
-        if (holds.isPresent() && !holds.get().hold(record, letter)) {
+        if (!holds.admit(record, letter)) {
             return false;
         }
         if (deferred && !KeptRowWriter.isOnlyCopy(letter, complete)) {
@@ -173,12 +163,11 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
 
     @Override
     public boolean isReleasing() {
-        return holds.isPresent() && holds.get().batch().released();
+        return holds.isReleasing();
     }
 
     @Override
     public int countRedriven(List<Object> eventIds) {
-        return journal.map(found -> retry.call("look up redriven events", () -> found.countListed(eventIds)))
-                .orElse(0);
+        return journal.map(found -> found.countListed(eventIds)).orElse(0);
     }
 }

@@ -1,4 +1,4 @@
-package io.outboxcdc.router.internal.connector.tuning;
+package io.outboxcdc.router.internal.connector.offset;
 
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.header.ConnectHeaders;

@@ -1,4 +1,4 @@
-package io.outboxcdc.router.internal.connector.tuning;
+package io.outboxcdc.router.internal.connector.offset;
 
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;

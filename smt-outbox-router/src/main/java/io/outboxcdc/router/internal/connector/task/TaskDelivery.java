@@ -1,0 +1,127 @@
+package io.outboxcdc.router.internal.connector.task;
+
+import io.outboxcdc.router.internal.connector.delivery.DeliveryGuard;
+import io.outboxcdc.router.internal.connector.delivery.DeliveryMode;
+import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
+import io.outboxcdc.router.internal.connector.delivery.GuardOption;
+import io.outboxcdc.router.internal.connector.hold.HoldOptions;
+import io.outboxcdc.router.internal.connector.offset.CommittedOffset;
+import io.outboxcdc.router.internal.connector.offset.EngineOffsets;
+import io.outboxcdc.router.internal.connector.offset.IdentityRecord;
+import io.outboxcdc.router.internal.connector.stream.ResumableConnection;
+import io.outboxcdc.sql.internal.task.OffsetKey;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.apache.kafka.connect.source.SourceTask;
+import org.apache.kafka.connect.source.SourceTaskContext;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * A task's side toward Kafka: its delivery guard and its stored offset. It is installed once, because the producer outlives Debezium's
+ * restarts. Only {@link #committedOffset}, {@link #commit} and the getters may run on other threads than the task's.
+ */
+public final class TaskDelivery {
+
+    private final SourceTaskContext context;
+    private final OutboxTaskLink link;
+    private final Optional<EngineOffsets> engine;
+    private final Optional<DeliveryGuard> guard;
+    private final boolean exactlyOnce;
+    private final Map<String, Object> labels = new HashMap<>();
+    private final CommittedOffset committed = new CommittedOffset();
+    private volatile Map<String, String> partition = Map.of();
+
+    public TaskDelivery(
+            SourceTask task,
+            SourceTaskContext context,
+            Map<String, String> config,
+            OutboxTaskLink link,
+            DisabledSafeguards disabled) {
+        this.context = context;
+        this.link = link;
+        engine = EngineOffsets.of(context);
+        if (engine.isPresent() && !GuardOption.isRequired(config)) {
+            // The embedded engine has no Kafka producer to guard.
+            new HoldOptions(config).rejectInEmbeddedEngine();
+            guard = Optional.empty();
+        } else {
+            labels.putAll(DeliveryMode.offsetLabels(task, context));
+            labels.putAll(ResumableConnection.offsetLabel());
+            guard = DeliveryGuard.install(task, context, config, link, disabled);
+        }
+        OffsetKey.DELIVERY_GUARD.put(labels, guard.isPresent());
+        // Rely on exactly-once only with the delivery guard. Without it, a Kafka transaction can commit before its
+        // offset record is sent.
+        exactlyOnce = guard.filter(DeliveryGuard::isTransactional).isPresent();
+        guard.ifPresent(link::deliverThrough);
+        if (exactlyOnce) {
+            guard.orElseThrow().beforeCommit(link.deferUntilCommit());
+        }
+    }
+
+    public Optional<DeliveryGuard> guard() {
+        return guard;
+    }
+
+    public boolean isExactlyOnce() {
+        return exactlyOnce;
+    }
+
+    boolean isEmbedded() {
+        return engine.isPresent();
+    }
+
+    /** The offset entries that tell the tools how this task runs. */
+    Map<String, Object> labels() {
+        return labels;
+    }
+
+    /** Sets the source partition of the offset, which Debezium reveals during a start. */
+    public void storeUnder(Map<String, String> sourcePartition) {
+        partition = sourcePartition;
+    }
+
+    Map<String, String> partition() {
+        return partition;
+    }
+
+    /** Reads the offset for a stream that is about to start. */
+    Map<String, ?> loadOffset() {
+        return committed.loaded(engine.isPresent() ? engine.get().reload(partition) : read(partition));
+    }
+
+    /** For a record that Kafka has acknowledged. With exactly-once, its transaction has also committed. */
+    public void acknowledged(SourceRecord record) {
+        if (exactlyOnce
+                && record instanceof IdentityRecord sent
+                && sent.sourceOffset() != null
+                && partition.equals(sent.sourcePartition())) {
+            committed.recordCommitted(sent.sequence(), sent.sourceOffset());
+        }
+    }
+
+    /** Call it when the runtime has stored an offset. */
+    public void commit() {
+        if (exactlyOnce) {
+            committed.transactionCommitted().ifPresent(link::committed);
+        }
+        engine.ifPresent(offsets -> offsets.flushed(partition));
+    }
+
+    /** The offset that is durably stored. With at-least-once, this waits for Kafka. */
+    Map<String, ?> committedOffset() {
+        if (exactlyOnce) {
+            return committed.latest();
+        }
+        Map<String, ?> stored = engine.isPresent() ? engine.get().durable() : read(partition);
+        link.committed(stored);
+        return stored;
+    }
+
+    private Map<String, ?> read(Map<String, String> sourcePartition) {
+        return Objects.requireNonNullElse(context.offsetStorageReader().offset(sourcePartition), Map.of());
+    }
+}

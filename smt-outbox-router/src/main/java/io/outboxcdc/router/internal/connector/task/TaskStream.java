@@ -1,0 +1,133 @@
+package io.outboxcdc.router.internal.connector.task;
+
+import io.debezium.config.Configuration;
+import io.debezium.connector.postgresql.PostgresConnectorConfig;
+import io.debezium.connector.postgresql.connection.ReplicationConnection;
+import io.debezium.pipeline.ChangeEventSourceCoordinator;
+import io.debezium.spi.snapshot.Snapshotter;
+import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
+import io.outboxcdc.router.internal.connector.continuity.SlotAttachment;
+import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
+import io.outboxcdc.router.internal.connector.delivery.DeliveryGuard;
+import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
+import io.outboxcdc.router.internal.connector.offset.IdentityRecord;
+import io.outboxcdc.router.internal.connector.offset.RecordOffset;
+import io.outboxcdc.router.internal.connector.offset.SlotConfirmer;
+import io.outboxcdc.router.internal.connector.recovery.ListPublisher;
+import io.outboxcdc.router.internal.connector.stream.ResumableConnection;
+import io.outboxcdc.router.internal.connector.tuning.StreamTuning;
+import io.outboxcdc.sql.internal.task.ListPosition;
+import io.outboxcdc.sql.internal.task.Safeguard;
+import org.apache.kafka.connect.source.SourceRecord;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What a task keeps from one of Debezium's starts until its stop. During a start, Debezium causes {@link #check}, {@link #connect} and
+ * {@link #started} in that order, and can fail after any of them.
+ */
+public final class TaskStream implements AutoCloseable {
+
+    private final Configuration config;
+    private final TaskDelivery delivery;
+    private final ContinuityGuard continuity;
+    private final DisabledSafeguards disabled;
+    private volatile Optional<ListPublisher> list = Optional.empty();
+    private volatile Optional<ResumableConnection> replication = Optional.empty();
+    private volatile Optional<StreamTuning> tuning = Optional.empty();
+    private volatile Optional<SlotConfirmer> confirmer = Optional.empty();
+    private volatile boolean checked;
+    private volatile boolean publishesList;
+
+    public TaskStream(
+            Configuration config, TaskDelivery delivery, ContinuityGuard continuity, DisabledSafeguards disabled) {
+        this.config = config;
+        this.delivery = delivery;
+        this.continuity = continuity;
+        this.disabled = disabled;
+    }
+
+    /** Decides where to read, and aligns the holds and the recovery list with that. Empty if the task only takes a snapshot. */
+    public Optional<ContinuityGuard.Start> check(
+            PostgresConnectorConfig postgres, Snapshotter snapshotter, OutboxTaskLink link) {
+        if (!snapshotter.shouldStream()) {
+            checked = true;
+            return Optional.empty();
+        }
+        ContinuityGuard.Start start =
+                continuity.start(config, postgres, snapshotter, delivery::loadOffset, delivery.labels());
+        StreamSettings settings = StreamSettings.of(config, postgres);
+        link.start(settings, config.asMap(), start, delivery.isExactlyOnce());
+        list = ListPublisher.start(settings, postgres, delivery.partition(), start);
+        if (continuity.lacksReceipt() && !delivery.isEmbedded()) {
+            disabled.add(Safeguard.KAFKA_RECEIPT, "the task cannot record Kafka's acknowledgements in the database");
+        } else {
+            disabled.remove(Safeguard.KAFKA_RECEIPT);
+        }
+        if (settings.slotMayLead()) {
+            disabled.add(Safeguard.GAP_DETECTION, "Debezium may move the slot past the offset");
+        }
+        checked = true;
+        return Optional.of(start);
+    }
+
+    public boolean isChecked() {
+        return checked;
+    }
+
+    public ReplicationConnection connect(ReplicationConnection debezium, SlotAttachment slot) {
+        replication = Optional.of(new ResumableConnection(
+                debezium,
+                slot,
+                // The records of a recovery list make no room in Debezium's queue.
+                () -> publishesList
+                        ? 0
+                        : delivery.guard().map(DeliveryGuard::answeredWrites).orElse(0L)));
+        return replication.get();
+    }
+
+    public void started(ChangeEventSourceCoordinator<?, ?> coordinator) {
+        tuning = Optional.of(new StreamTuning(
+                coordinator,
+                replication.map(ResumableConnection::jdbc),
+                config,
+                delivery.guard().isPresent() && !delivery.isExactlyOnce(),
+                disabled));
+        confirmer = Optional.of(new SlotConfirmer(
+                config.getString(PostgresConnectorConfig.SLOT_NAME),
+                this::confirmableOffset,
+                offset -> coordinator.commitOffset(delivery.partition(), offset)));
+    }
+
+    /** The next records that Kafka lacks, each with its {@link RecordOffset}. A recovery list precedes the slot's changes. */
+    public List<SourceRecord> poll(StreamTuning.Poll debezium) throws InterruptedException {
+        publishesList = list.filter(ListPublisher::hasMore).isPresent();
+        List<SourceRecord> records = publishesList
+                ? list.get().poll()
+                : continuity.undelivered(tuning.orElseThrow().poll(debezium));
+        RecordOffset.Labels labels = continuity.labels(disabled.label());
+        ListPosition listed = list.map(ListPublisher::position).orElse(null);
+        return IdentityRecord.copiesOf(records, offset -> RecordOffset.labelled(offset, labels, listed));
+    }
+
+    /** Empty until the stream has started. */
+    public Optional<SlotConfirmer> confirmer() {
+        return confirmer;
+    }
+
+    /** Can be called repeatedly. */
+    @Override
+    public void close() {
+        confirmer.ifPresent(SlotConfirmer::close);
+        tuning.ifPresent(StreamTuning::stop);
+        list.ifPresent(ListPublisher::close);
+    }
+
+    private Map<String, ?> confirmableOffset() {
+        Map<String, ?> offset = delivery.committedOffset();
+        list.ifPresent(publisher -> publisher.committed(offset));
+        return continuity.confirmable(offset);
+    }
+}
