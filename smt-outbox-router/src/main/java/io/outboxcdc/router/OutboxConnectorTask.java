@@ -67,7 +67,8 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         Configuration config = continuity.effective(TaskExtensions.addTo(stored));
         if (delivery.isEmpty()) {
             TaskDelivery installed = new TaskDelivery(this, context, config.asMap(), link, disabled);
-            continuity.deliverTo(installed.guard().flatMap(DeliveryGuard::losses), installed.isExactlyOnce());
+            continuity.deliverTo(
+                    installed.guard().flatMap(DeliveryGuard::losses), installed.acksEntry(), installed.isExactlyOnce());
             delivery = Optional.of(installed);
         }
         StockTaskLink.registerSignalTables(config.asMap());

@@ -204,7 +204,7 @@ class GapRuleIT extends EachPostgresVersion {
     private static boolean taskFails(Map<String, String> settings, Map<String, ?> offset, Cluster kafka) {
         Configuration config = Configuration.from(settings);
         ContinuityGuard task = new ContinuityGuard();
-        task.deliverTo(Optional.of(new LossDetector(kafka)), true);
+        task.deliverTo(Optional.of(new LossDetector(kafka)), Optional.empty(), true);
         try {
             task.start(config, new PostgresConnectorConfig(config), new NoDataSnapshotter(), () -> offset, Map.of());
             return false;

@@ -23,6 +23,9 @@ public enum ConnectField implements PrivateField {
     OFFSET_LOG("connect.storage.KafkaOffsetBackingStore", "offsetLog"),
     OFFSETS_PRODUCER("connect.util.KafkaBasedLog", "producer"),
 
+    // The acknowledgements of idle partitions are stored as an offset that no record carries.
+    OFFSET_WRITER("connect.runtime.AbstractWorkerSourceTask", "offsetWriter"),
+
     // A task that waits out an outage must commit its open transaction, and notice a stop.
     STOP_LATCH("connect.runtime.AbstractWorkerSourceTask", "stopRequestedLatch"),
     TRANSACTION_OPEN("connect.runtime.ExactlyOnceWorkerSourceTask", "transactionOpen"),

@@ -8,6 +8,7 @@ import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.RecoveryProgress;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.WorkerSettings;
+import io.outboxcdc.sql.internal.task.AcksEntry;
 import io.outboxcdc.sql.internal.task.OffsetFacts;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 
@@ -16,26 +17,35 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** The array {@code offsets} that Connect returns for a connector. It also has the entries of a former {@code topic.prefix}. */
 public record ConnectorOffsets(JsonNode entries) {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** The offset under a {@code topic.prefix}, with all its keys. */
+    /** The offset under a {@code topic.prefix}, with all its keys and what its {@link AcksEntry} adds. */
     public Optional<Map<String, Object>> of(String prefix) {
-        return entries.valueStream()
-                .filter(entry -> prefix.equals(entry.at("/partition/server").textValue()))
-                .findFirst()
-                .map(entry -> values(entry.path("offset")));
+        return first(partition -> prefix.equals(partition.path("server").textValue()))
+                .map(offset -> AcksEntry.resolve(offset, () -> acksOf(prefix)));
     }
 
     /** Like {@link #of}, but falls back on any other offset, since the prefix can be a config provider's reference. */
     public Optional<Map<String, Object>> current(String prefix) {
-        return of(prefix)
-                .or(() -> entries.valueStream()
-                        .map(entry -> values(entry.path("offset")))
-                        .findFirst());
+        return of(prefix).or(() -> first(partition -> !partition.has(AcksEntry.PARTITION_KEY)));
+    }
+
+    private Map<String, Object> acksOf(String prefix) {
+        return first(partition ->
+                        prefix.equals(partition.path(AcksEntry.PARTITION_KEY).textValue()))
+                .orElse(Map.of());
+    }
+
+    private Optional<Map<String, Object>> first(Predicate<JsonNode> partition) {
+        return entries.valueStream()
+                .filter(entry -> partition.test(entry.path("partition")))
+                .findFirst()
+                .map(entry -> values(entry.path("offset")));
     }
 
     static Map<String, Object> values(JsonNode offset) {

@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.connector.acks;
 
 import io.outboxcdc.router.internal.connector.acks.TopicMarks.Mark;
+import io.outboxcdc.sql.internal.task.AcksEntry;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -15,17 +16,25 @@ import java.util.regex.Pattern;
  *
  * @param covers the topics that the label lists
  * @param receipt the acknowledged offsets that the slot's receipt in the database already has
+ * @param ofEntry whether the {@link AcksEntry} has them instead
  */
-public record AcksLabel(Predicate<String> covers, Map<String, TopicMarks> receipt) {
+public record AcksLabel(Predicate<String> covers, Map<String, TopicMarks> receipt, boolean ofEntry) {
 
     public static final AcksLabel OFF = new AcksLabel(topic -> false, Map.of());
 
     private static final Pattern TOPIC = Pattern.compile("([^ ,]+) ([^ ,]*) ([^,]+)");
     private static final Pattern PARTITION = Pattern.compile("\\b(\\d{1,9}):(\\d{1,18})\\b");
 
+    public AcksLabel(Predicate<String> covers, Map<String, TopicMarks> receipt) {
+        this(covers, receipt, false);
+    }
+
     /** The label's value; empty if the receipt already has all these offsets. */
     public String text(PartitionEnds reached) {
         StringJoiner all = new StringJoiner(",");
+        if (ofEntry) {
+            all.add(AcksEntry.REFERENCE);
+        }
         reached.topics.forEach((name, topic) -> {
             String partitions = covers.test(name) ? unrecorded(name, topic) : "";
             if (!partitions.isEmpty()) {
@@ -37,14 +46,14 @@ public record AcksLabel(Predicate<String> covers, Map<String, TopicMarks> receip
 
     /**
      * Returns the acknowledged offsets of {@code receipt}, advanced to those in {@code label}. If their topic ids differ, the
-     * topic was recreated, and the label's entry is ignored.
+     * topic was recreated, and the label's entry is ignored. Within the label, a topic's first id counts.
      */
     public static Map<String, TopicMarks> merge(Map<String, TopicMarks> receipt, String label) {
         Map<String, TopicMarks> merged = new HashMap<>(receipt);
         Matcher topic = TOPIC.matcher(label);
         while (topic.find()) {
             String id = topic.group(2);
-            TopicMarks known = receipt.getOrDefault(topic.group(1), new TopicMarks(id, Map.of()));
+            TopicMarks known = merged.getOrDefault(topic.group(1), new TopicMarks(id, Map.of()));
             if (isSameTopic(known.id(), id)) {
                 merged.put(
                         topic.group(1),

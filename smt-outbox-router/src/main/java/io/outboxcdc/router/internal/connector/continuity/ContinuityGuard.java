@@ -3,6 +3,7 @@ package io.outboxcdc.router.internal.connector.continuity;
 import io.debezium.config.Configuration;
 import io.debezium.connector.postgresql.PostgresConnectorConfig;
 import io.debezium.spi.snapshot.Snapshotter;
+import io.outboxcdc.router.internal.connector.acks.IdleAcks;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.router.internal.connector.continuity.Decision.Abandoned;
 import io.outboxcdc.router.internal.connector.continuity.Decision.Resume;
@@ -43,6 +44,7 @@ public final class ContinuityGuard {
     private Optional<SnapshotOverlap> overlap = Optional.empty();
     private LsnTally tally = new LsnTally();
     private Optional<LossDetector> detector = Optional.empty();
+    private Optional<IdleAcks.Store> acksEntry = Optional.empty();
     private boolean exactlyOnce;
     private boolean lacksReceipt;
     private boolean snapshotting;
@@ -65,7 +67,8 @@ public final class ContinuityGuard {
      * Sets the detector for data loss in Kafka. To be called before the first start. Without a detector, the task's receipts
      * prove nothing about Kafka.
      */
-    public void deliverTo(Optional<LossDetector> kafka, boolean transactional) {
+    public void deliverTo(Optional<LossDetector> kafka, Optional<IdleAcks.Store> entry, boolean transactional) {
+        acksEntry = entry;
         detector = kafka;
         exactlyOnce = transactional;
     }
@@ -122,6 +125,7 @@ public final class ContinuityGuard {
                 check,
                 new ReceiptJson.Author(settings.connector(), check.kafka().cluster(), exactlyOnce, id),
                 detector,
+                acksEntry,
                 Optional.ofNullable(config.getString("topic.heartbeat.name"))
                         .filter(name -> !name.isBlank())
                         .orElse(config.getString("topic.heartbeat.prefix", "__debezium-heartbeat") + "."));

@@ -4,6 +4,7 @@ import io.outboxcdc.router.internal.connector.acks.AcksLabel;
 import io.outboxcdc.router.internal.connector.acks.Logs;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.router.internal.connector.acks.TopicMarks;
+import io.outboxcdc.sql.internal.task.AcksEntry;
 import io.outboxcdc.sql.internal.task.GapRule.Kafka;
 import io.outboxcdc.sql.internal.task.Receipt;
 import org.apache.kafka.connect.errors.RetriableException;
@@ -28,7 +29,7 @@ public record KafkaEvidence(String cluster, Kafka kafka, String loss, boolean an
     /** Whether every partition still has what a receipt and an offset say that it acknowledged. For a recovery, when no task runs. */
     public static boolean keepsAcknowledged(Logs logs, Optional<Receipt> receipt, Map<String, ?> offset) {
         LossDetector detector = new LossDetector(logs);
-        if (detector.clusterId().isEmpty()) {
+        if (AcksEntry.isNeededBy(offset) || detector.clusterId().isEmpty()) {
             return false;
         }
         KafkaEvidence found = read(Optional.of(detector), receipt, new OffsetLabels(offset));

@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
 import io.outboxcdc.router.internal.connector.acks.AcksLabel;
+import io.outboxcdc.router.internal.connector.acks.IdleAcks;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.router.internal.connector.acks.TopicMarks;
 import org.slf4j.Logger;
@@ -23,6 +24,7 @@ final class ReceiptWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ReceiptWriter.class);
     private static final long FIRST_CHECK_SECONDS = 1;
     private static final long INTERVAL_SECONDS = 5;
+    private static final long IDLE_SECONDS = 2;
 
     /** What a receipt records. It omits the heartbeat topic's offsets, so that an idle pipeline writes nothing. */
     private record Content(
@@ -33,6 +35,7 @@ final class ReceiptWriter {
     private final String heartbeatPrefix;
     private final ReceiptJson.Author author;
     private final Optional<LossDetector> detector;
+    private final Optional<IdleAcks> idle;
     private final ScheduledExecutorService executor;
     private Optional<Content> written = Optional.empty();
     private Optional<Content> atStop = Optional.empty();
@@ -43,13 +46,17 @@ final class ReceiptWriter {
             StartCheck check,
             ReceiptJson.Author author,
             Optional<LossDetector> detector,
+            Optional<IdleAcks.Store> entry,
             String heartbeatPrefix) {
         this.heartbeatPrefix = heartbeatPrefix;
         this.settings = settings;
         this.check = check;
         this.author = author;
         this.detector = detector;
-        executor = Executors.newSingleThreadScheduledExecutor(work -> {
+        idle = entry.filter(store -> !(isWritable() && check.registry().takesReceipts()))
+                .flatMap(store -> detector.map(kafka -> new IdleAcks(kafka, this::hasEvents, store)));
+        // Reading the entry can block, which must not delay the checks.
+        executor = Executors.newScheduledThreadPool(idle.isPresent() ? 2 : 1, work -> {
             Thread thread = new Thread(work, "outbox-receipt-" + settings.slot());
             thread.setDaemon(true);
             return thread;
@@ -69,6 +76,9 @@ final class ReceiptWriter {
         if (detector.isPresent() && !executor.isShutdown()) {
             executor.scheduleWithFixedDelay(
                     () -> refresh(position), FIRST_CHECK_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
+            if (idle.isPresent()) {
+                executor.scheduleWithFixedDelay(this::refreshIdle, IDLE_SECONDS, IDLE_SECONDS, TimeUnit.SECONDS);
+            }
         }
     }
 
@@ -79,6 +89,7 @@ final class ReceiptWriter {
     void stop(long position, Map<String, ?> offset) {
         if (!executor.isShutdown()) {
             executor.shutdown();
+            idle.ifPresent(IdleAcks::stop);
             detector.filter(kafka -> position != 0 && isWritable()).ifPresent(LossDetector::checkBriefly);
         }
         Content content = content(position, offset);
@@ -101,10 +112,24 @@ final class ReceiptWriter {
     }
 
     private void labelOffsetsSince(Map<String, TopicMarks> receipt) {
-        // Without a receipt in the database, the label lists every partition.
-        AcksLabel label = new AcksLabel(
-                topic -> !topic.startsWith(heartbeatPrefix), check.registry().takesReceipts() ? receipt : Map.of());
+        // Without a receipt in the database, the label lists every partition until IdleAcks has stored them.
+        AcksLabel label = new AcksLabel(this::hasEvents, check.registry().takesReceipts() ? receipt : Map.of());
         detector.ifPresent(kafka -> kafka.labelWith(label));
+    }
+
+    private boolean hasEvents(String topic) {
+        return !topic.startsWith(heartbeatPrefix);
+    }
+
+    private void refreshIdle() {
+        try {
+            idle.orElseThrow().refresh();
+        } catch (RuntimeException e) {
+            LOG.debug(
+                    "Cannot store the idle partitions of slot {} separately. The offsets list them.",
+                    settings.slot(),
+                    e);
+        }
     }
 
     private void refresh(long position) {
@@ -180,7 +205,7 @@ final class ReceiptWriter {
 
     private Content content(long position, Map<String, ?> offset) {
         Map<String, TopicMarks> events = new HashMap<>(marks());
-        events.keySet().removeIf(topic -> topic.startsWith(heartbeatPrefix));
+        events.keySet().removeIf(topic -> !hasEvents(topic));
         Optional<String> lossJson = detector.flatMap(
                 kafka -> kafka.loss().map(loss -> ReceiptJson.loss(author.cluster(), loss, kafka.shortfalls())));
         return new Content(position, offset, events, lossJson);

@@ -35,7 +35,7 @@ final class TransactionAcks {
     }
 
     ProducerRecord<byte[], byte[]> labelled(ProducerRecord<byte[], byte[]> offset) {
-        if (offset.value() == null) {
+        if (offset.value() == null || WorkerAcksEntry.isEntry(offset)) {
             return offset;
         }
         AcksLabel label = detector.label();

@@ -1,18 +1,23 @@
 package io.outboxcdc.router.internal.connector.task;
 
+import io.outboxcdc.router.internal.connector.acks.IdleAcks;
 import io.outboxcdc.router.internal.connector.delivery.DeliveryGuard;
 import io.outboxcdc.router.internal.connector.delivery.DeliveryMode;
 import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
 import io.outboxcdc.router.internal.connector.delivery.GuardOption;
+import io.outboxcdc.router.internal.connector.delivery.WorkerAcksEntry;
 import io.outboxcdc.router.internal.connector.hold.HoldOptions;
 import io.outboxcdc.router.internal.connector.offset.CommittedOffset;
 import io.outboxcdc.router.internal.connector.offset.EngineOffsets;
 import io.outboxcdc.router.internal.connector.offset.IdentityRecord;
 import io.outboxcdc.router.internal.connector.stream.ResumableConnection;
+import io.outboxcdc.sql.internal.task.AcksEntry;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 import org.apache.kafka.connect.source.SourceTaskContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -25,10 +30,14 @@ import java.util.Optional;
  */
 public final class TaskDelivery {
 
+    private static final Logger LOG = LoggerFactory.getLogger(TaskDelivery.class);
+
     private final SourceTaskContext context;
     private final OutboxTaskLink link;
     private final Optional<EngineOffsets> engine;
     private final Optional<DeliveryGuard> guard;
+    private final Map<String, String> acksPartition;
+    private final Optional<IdleAcks.Store> acksEntry;
     private final boolean exactlyOnce;
     private final Map<String, Object> labels = new HashMap<>();
     private final CommittedOffset committed = new CommittedOffset();
@@ -56,6 +65,8 @@ public final class TaskDelivery {
         // Rely on exactly-once only with the delivery guard. Without it, a Kafka transaction can commit before its
         // offset record is sent.
         exactlyOnce = guard.filter(DeliveryGuard::isTransactional).isPresent();
+        acksPartition = AcksEntry.partition(config.getOrDefault("topic.prefix", ""));
+        acksEntry = guard.flatMap(installed -> WorkerAcksEntry.open(task, context, acksPartition));
         guard.ifPresent(link::deliverThrough);
         if (exactlyOnce) {
             guard.orElseThrow().beforeCommit(link.deferUntilCommit());
@@ -64,6 +75,10 @@ public final class TaskDelivery {
 
     public Optional<DeliveryGuard> guard() {
         return guard;
+    }
+
+    public Optional<IdleAcks.Store> acksEntry() {
+        return acksEntry;
     }
 
     public boolean isExactlyOnce() {
@@ -90,7 +105,15 @@ public final class TaskDelivery {
 
     /** Reads the offset for a stream that is about to start. */
     Map<String, ?> loadOffset() {
-        return committed.loaded(engine.isPresent() ? engine.get().reload(partition) : read(partition));
+        Map<String, ?> stored =
+                committed.loaded(engine.isPresent() ? engine.get().reload(partition) : read(partition));
+        Map<String, ?> resolved = AcksEntry.resolve(stored, () -> read(acksPartition));
+        if (AcksEntry.isNeededBy(resolved)) {
+            LOG.warn(
+                    "Connect's offsets lack the entry {}, so the task cannot check that idle partitions still have their records. Run outboxctl verify.",
+                    acksPartition);
+        }
+        return resolved;
     }
 
     /** For a record that Kafka has acknowledged. With exactly-once, its transaction has also committed. */

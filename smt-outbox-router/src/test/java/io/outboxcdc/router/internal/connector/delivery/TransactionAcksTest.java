@@ -3,10 +3,13 @@ package io.outboxcdc.router.internal.connector.delivery;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.router.internal.connector.acks.AcksLabel;
+import io.outboxcdc.router.internal.connector.acks.IdleAcks;
 import io.outboxcdc.router.internal.connector.acks.Logs;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.router.internal.connector.acks.TopicMarks;
+import io.outboxcdc.router.internal.connector.continuity.KafkaEvidence;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
+import io.outboxcdc.sql.internal.task.AcksEntry;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.MockProducer;
@@ -30,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -100,6 +104,82 @@ class TransactionAcksTest extends MockProducer<byte[], byte[]> implements Logs {
 
         assertThat(AcksLabel.merge(receipt, "a other 0:99")).isEqualTo(receipt);
         assertThat(AcksLabel.merge(receipt, "a id 0:x,?")).isEqualTo(receipt);
+    }
+
+    /** Connect stores the entry some transactions after it was submitted, and the task can crash after any of them. */
+    @Test
+    void withoutAReceiptTheEntryAndTheOffsetTogetherEndAtEveryCommitMarker() throws IOException {
+        DelayedEntry entry = new DelayedEntry();
+        IdleAcks idle = new IdleAcks(detector, topic -> true, entry);
+        Random random = new Random(1);
+        String label = "";
+        for (int round = 0; round < 1000; round++) {
+            label = commit("t" + random.nextInt(round < 900 ? 200 : 2));
+            switch (random.nextInt(6)) {
+                case 0 -> entry.stored = entry.submitted;
+                case 1 -> detector.check();
+                default -> idle.refresh();
+            }
+
+            Map<String, Long> known = new HashMap<>();
+            AcksLabel.merge(Map.of(), OffsetKey.ACKS.text(entry.resolve(label)))
+                    .forEach((topic, marks) ->
+                            known.put(topic, marks.partitions().get(0).reached()));
+            assertThat(known).isEqualTo(ownEnds);
+        }
+
+        assertThat(label).hasSizeLessThan(300);
+        assertThat(KafkaEvidence.keepsAcknowledged(this, Optional.empty(), entry.resolve(label)))
+                .isTrue();
+        assertThat(KafkaEvidence.keepsAcknowledged(this, Optional.empty(), new DelayedEntry().resolve(label)))
+                .as("without the entry")
+                .isFalse();
+    }
+
+    @Test
+    void fewIdlePartitionsNeedNoEntryAndAStoppedStreamWritesNone() throws IOException {
+        DelayedEntry entry = new DelayedEntry();
+        IdleAcks idle = new IdleAcks(detector, topic -> true, entry);
+        for (int topics : List.of(10, 100)) {
+            commit(IntStream.range(0, topics).mapToObj(n -> "t" + n).toArray(String[]::new));
+            idle.refresh();
+            idle.refresh();
+
+            assertThat(entry.submitted).isEmpty();
+            idle.stop();
+        }
+    }
+
+    @Test
+    void theEntryCountsNeitherForARecreatedTopicNorWithoutAReference() {
+        DelayedEntry entry = new DelayedEntry();
+        entry.stored = "a old 0:90 1:90";
+
+        for (String label : List.of("+,a new 0:5", "a old 0:5")) {
+            assertThat(AcksLabel.merge(Map.of(), OffsetKey.ACKS.text(entry.resolve(label)))
+                            .get("a")
+                            .partitions())
+                    .isEqualTo(Map.of(0, new TopicMarks.Mark(5, 0, -1)));
+        }
+    }
+
+    private static final class DelayedEntry implements IdleAcks.Store {
+        private String submitted = "";
+        private String stored = "";
+
+        @Override
+        public void write(String acks) {
+            submitted = acks;
+        }
+
+        @Override
+        public String read() {
+            return stored;
+        }
+
+        Map<String, Object> resolve(String label) {
+            return AcksEntry.resolve(Map.of(OffsetKey.ACKS.key, label), () -> Map.of(OffsetKey.ACKS.key, stored));
+        }
     }
 
     private void writeReceipt() {
