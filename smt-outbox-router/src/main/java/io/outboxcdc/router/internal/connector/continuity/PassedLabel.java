@@ -16,7 +16,6 @@ final class PassedLabel {
     private final PassedTransactions initial;
     private final long start;
     private final NavigableMap<Long, PassedTransactions> samples = new TreeMap<>();
-    private long previousNext = Long.MAX_VALUE;
 
     PassedLabel(PassedTransactions initial, long start) {
         this.initial = initial;
@@ -32,10 +31,7 @@ final class PassedLabel {
                 samples.remove(positions.get(i));
             }
         }
-        // A busy server always has short transactions open. Only a lasting one holds the range back.
-        long xmax = sample.xid() <= previousNext ? next : sample.xid();
-        previousNext = next;
-        samples.put(sample.lsn(), new PassedTransactions(initial.from(), sample, xmax, initial.routing()));
+        samples.put(sample.lsn(), new PassedTransactions(initial.from(), sample, next, initial.routing()));
     }
 
     void addTo(Map<String, Object> offset) {

@@ -54,15 +54,15 @@ class PassedLabelTest {
     }
 
     @Test
-    void onlyALastingTransactionLeavesLaterOnesInDoubt() {
+    void anOpenTransactionLeavesLaterOnesInDoubt() {
         label.add(new Bound(10, 100, 1), 10);
         label.add(new Bound(20, 200, 2), 25);
         label.add(new Bound(20, 300, 3), 320);
-        label.add(new Bound(400, 400, 4), 405);
+        label.add(new Bound(400, 400, 4), 400);
 
         assertThat(Stream.of(200L, 300L, 400L)
                         .map(position -> passed(Map.of("lsn_commit", position)).xmax()))
-                .containsExactly(20L, 320L, 400L);
+                .containsExactly(25L, 320L, 400L);
         assertThat(until(300)).isEqualTo(20);
     }
 
