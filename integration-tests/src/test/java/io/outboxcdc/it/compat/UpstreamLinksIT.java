@@ -1,0 +1,91 @@
+package io.outboxcdc.it.compat;
+
+import io.outboxcdc.it.fixture.ReleasedBuild;
+import io.outboxcdc.it.fixture.Releases;
+import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.it.fixture.TestHome;
+import net.bytebuddy.jar.asm.ClassReader;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The jar is compiled against one Debezium, so only this finds a member that another supported version or its driver lacks. */
+@Tag("ci")
+@RequiresProgram("mvn")
+class UpstreamLinksIT {
+
+    /** What a version may lack because it never runs that code, with the first version that does. */
+    private static final Map<String, String> NEEDED_FROM = Map.of(
+            // The binlog guard refuses to start before that.
+            "internal/binlog/.*", "3.3",
+            // Only a version that declares one of these methods calls it.
+            "OutboxConnectorTask (overrides no preStart|needs .*Task.(preStart|createReplicationConnection)\\(.*)",
+                    "3.4",
+            "OutboxRouter overrides no getConfigFields", "3.5",
+            "internal/binlog/FailStopQueue (overrides no |needs .*QueueProvider.)(name|close).*", "3.6",
+            // Only a version that has these types produces a column of them.
+            "internal/smt/decode/TimeFormat needs io/debezium/time/Structured.*", "3.7");
+
+    @ParameterizedTest
+    @MethodSource("io.outboxcdc.it.fixture.Releases#debeziumMinors")
+    void everyLinkedOrOverriddenMemberExists(String version) throws Exception {
+        assertThat(problems(TestHome.path(), version)).isEmpty();
+    }
+
+    @Test
+    void theMissingMethodOfAnEarlierReleaseIsFound() throws Exception {
+        assertThat(problems(ReleasedBuild.V0_7_0.home(), "3.3.2.Final"))
+                .anyMatch(problem -> problem.contains("getStreamingSource"));
+    }
+
+    private static List<String> problems(Path build, String version) throws Exception {
+        Path jar = ReleasedBuild.routerJar(build);
+        List<String> problems = new ArrayList<>();
+        try (URLClassLoader newest = loader(jar, System.getProperty("debezium.version"));
+                URLClassLoader tested = loader(jar, version);
+                JarFile classes = new JarFile(jar.toFile())) {
+            Linkage compiled = new Linkage(newest);
+            Linkage running = new Linkage(tested);
+            for (JarEntry entry : classes.stream()
+                    .filter(file -> file.getName().endsWith(".class"))
+                    .toList()) {
+                ClassReader file = new ClassReader(classes.getInputStream(entry));
+                String name = file.getClassName().replace("io/outboxcdc/router/", "");
+                if (!isNeeded(name, version)) {
+                    continue;
+                }
+                running.unresolved(file).forEach(member -> problems.add(name + " needs " + member));
+                Set<String> overrides = running.overrides(file);
+                compiled.overrides(file).stream()
+                        .filter(method -> !overrides.contains(method))
+                        .forEach(method -> problems.add(name + " overrides no " + method));
+            }
+        }
+        return problems.stream().filter(problem -> isNeeded(problem, version)).toList();
+    }
+
+    private static boolean isNeeded(String code, String version) {
+        return NEEDED_FROM.entrySet().stream()
+                .noneMatch(rule -> code.matches(rule.getKey()) && version.compareTo(rule.getValue()) < 0);
+    }
+
+    private static URLClassLoader loader(Path jar, String version) throws Exception {
+        String connect = TestHome.path()
+                .resolve("dev/local-stack/target/runtime/connect")
+                .toString();
+        // As in a worker, Connect's API takes precedence over a copy in Debezium's archive.
+        return UpstreamFieldsIT.loader(connect, jar.toString(), Releases.debezium(version));
+    }
+}
