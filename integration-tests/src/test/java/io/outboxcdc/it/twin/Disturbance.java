@@ -1,0 +1,153 @@
+package io.outboxcdc.it.twin;
+
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.it.fixture.OutboxTable;
+import io.outboxcdc.it.fixture.TestKafka;
+import io.outboxcdc.stack.StackProcess;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.jspecify.annotations.Nullable;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+import static io.outboxcdc.it.fixture.TestStacks.SOON;
+import static io.outboxcdc.it.twin.ReadmePipeline.NAME;
+import static org.awaitility.Awaitility.await;
+
+/** What stock Debezium survives. Each disturbance writes its own events, meets both twins, and has ended when it returns. */
+enum Disturbance {
+    NETWORK_PAUSES {
+        @Override
+        void apply(Twins twins) throws Exception {
+            List<Interruptions> all = new ArrayList<>();
+            for (String slot : Twins.BOTH) {
+                Interruptions pauses = Interruptions.seeded(2, 100_000, Interruptions.pause(Duration.ofSeconds(5)));
+                twins.pipeline.interrupt(slot, pauses);
+                all.add(pauses);
+            }
+            twins.events.writeInOneTransaction(3_000);
+            await().atMost(SOON).until(() -> all.stream().allMatch(Interruptions::haveAllBegun));
+        }
+    },
+    SLOW_NETWORK {
+        @Override
+        void apply(Twins twins) throws Exception {
+            twins.stack.proxy().setRoundTrip(Duration.ofSeconds(1));
+            writeFor(twins, 10);
+            twins.stack.proxy().setRoundTrip(Duration.ZERO);
+        }
+    },
+    REFUSED_LOGINS {
+        @Override
+        void apply(Twins twins) throws Exception {
+            twins.database.execute("ALTER ROLE outbox_cdc NOLOGIN");
+            twins.database.execute(
+                    "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'outbox_cdc'");
+            writeFor(twins, 30);
+            twins.database.execute("ALTER ROLE outbox_cdc LOGIN");
+        }
+    },
+    DATABASE_RESTART {
+        @Override
+        void apply(Twins twins) throws Exception {
+            twins.events.write(1_000);
+            StackProcess postgres = twins.stack.postgresProcess().orElseThrow();
+            postgres.stop();
+            postgres.start();
+            twins.events.write(1_000);
+        }
+    },
+    BROKER_RESTART {
+        @Override
+        void apply(Twins twins) throws Exception {
+            twins.stack.kafkaProcess().stop();
+            twins.events.write(1_000);
+            twins.stack.kafkaProcess().start();
+        }
+    },
+    BRIEF_PAUSE {
+        @Override
+        void apply(Twins twins) throws Exception {
+            Twins.BOTH.forEach(twins.stack.connect()::pause);
+            writeFor(twins, 2);
+            // More than Debezium's queue holds.
+            twins.events.writeInOneTransaction(12_000);
+            writeFor(twins, 10);
+            Twins.BOTH.forEach(twins.stack.connect()::resume);
+        }
+    },
+    THROTTLED_LARGE_TRANSACTION {
+        @Override
+        void apply(Twins twins) throws Exception {
+            setQuota(twins, 150_000.0);
+            // More than the queue and the producer's buffer hold.
+            twins.events.writeInOneTransaction(60_000);
+            writeFor(twins, 60);
+            setQuota(twins, null);
+        }
+    },
+    OPEN_TRANSACTION {
+        @Override
+        void apply(Twins twins) throws Exception {
+            try (Connection open = twins.database.connect()) {
+                open.setAutoCommit(false);
+                Sql.execute(open, "INSERT INTO business SELECT repeat('x', 1000) FROM generate_series(1, 5000)");
+                writeFor(twins, 3);
+                twins.awaitDelivery();
+                open.commit();
+            }
+        }
+    },
+    IDLE_AFTER_A_LOAD {
+        @Override
+        void apply(Twins twins) throws Exception {
+            Twins.BOTH.forEach(twins.stack.connect()::pause);
+            loadAndGoIdle(twins.database);
+            Twins.BOTH.forEach(twins.stack.connect()::resume);
+            // An absolute limit, because whatever frees one slot's WAL also helps the other.
+            await().atMost(SOON).until(() -> twins.retainedBytes(NAME) <= Twins.SEGMENT_BYTES);
+        }
+    },
+    MANY_PARTITIONS {
+        @Override
+        void apply(Twins twins) throws Exception {
+            TestKafka.of(twins.stack).createTopics(List.of(new NewTopic("outbox.event.wide", 300, (short) 1)));
+            twins.database.execute(
+                    "INSERT INTO outbox (aggregate_type, aggregate_id, payload) SELECT 'wide', n, '1' FROM generate_series(1, 2000) n");
+            writeFor(twins, 15);
+            await().atMost(SOON)
+                    .until(() -> Set.copyOf(twins.pipeline.topics.idsOf("outbox.event.wide"))
+                                    .size()
+                            == 2_000);
+        }
+    };
+
+    abstract void apply(Twins twins) throws Exception;
+
+    /** Writes several segments, and waits until the server has logged its running transactions for the last time. */
+    static void loadAndGoIdle(OutboxTable server) throws SQLException, InterruptedException {
+        for (int segment = 0; segment < 6; segment++) {
+            server.execute("SELECT pg_current_xact_id(), pg_switch_wal()");
+            server.execute("CHECKPOINT");
+        }
+        // PostgreSQL logs them every 15 s, and its background writer can sleep for 10 s.
+        Thread.sleep(26_000);
+    }
+
+    private static void writeFor(Twins twins, int seconds) throws SQLException, InterruptedException {
+        for (int second = 0; second < seconds; second++) {
+            twins.events.write(20);
+            Thread.sleep(1_000);
+        }
+    }
+
+    private static void setQuota(Twins twins, @Nullable Double bytesPerSecond) throws Exception {
+        for (String connector : Twins.BOTH) {
+            TestKafka.of(twins.stack).throttle(connector, bytesPerSecond);
+        }
+    }
+}

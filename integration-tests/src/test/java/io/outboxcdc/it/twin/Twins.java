@@ -1,0 +1,166 @@
+package io.outboxcdc.it.twin;
+
+import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.OutboxTable;
+import io.outboxcdc.it.fixture.SequencedEvents;
+import io.outboxcdc.it.fixture.TestKafka;
+import io.outboxcdc.it.fixture.TestMonitors;
+import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.monitor.SlotMonitor;
+import io.outboxcdc.stack.ConnectorStatus;
+import io.outboxcdc.stack.LocalStack;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.awaitility.core.ConditionTimeoutException;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+import static io.outboxcdc.it.fixture.TestStacks.SOON;
+import static io.outboxcdc.it.twin.ReadmePipeline.NAME;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+
+/** The README's pipeline with its monitor, and stock Debezium alone. Each reads the same outbox through its own slot. */
+final class Twins implements AutoCloseable {
+
+    static final String STOCK = "stock";
+
+    /** The names of the connectors and of their slots. */
+    static final List<String> BOTH = List.of(NAME, STOCK);
+
+    static final long SEGMENT_BYTES = 16 << 20;
+    private static final int PARTITIONS = 64;
+
+    final ReadmePipeline pipeline;
+    final LocalStack stack;
+    final OutboxTable database;
+    final SequencedEvents events;
+    private final SlotMonitor monitor;
+
+    Twins(ReadmePipeline pipeline, Path folder) throws Exception {
+        this.pipeline = pipeline;
+        stack = pipeline.stack;
+        database = pipeline.database;
+        // A transaction of a few megabytes then spills, as one of hundreds does by default.
+        database.execute("ALTER ROLE outbox_cdc SET logical_decoding_work_mem = '1MB'");
+        database.execute("ALTER ROLE outbox_monitor PASSWORD 'twin'");
+        database.execute("CREATE TABLE business (filler text)");
+        database.execute("CREATE PUBLICATION stock FOR TABLE outbox");
+        database.execute("SELECT pg_create_logical_replication_slot('stock', 'pgoutput')");
+        // Requests then reach their full size, so a quota delays each for several seconds.
+        try (Admin admin = TestKafka.of(stack).admin()) {
+            admin.createPartitions(Map.of(ReadmePipeline.TOPIC, NewPartitions.increaseTo(PARTITIONS)))
+                    .all()
+                    .get();
+            admin.createTopics(List.of(new NewTopic("stock.event.order", PARTITIONS, (short) 1)))
+                    .all()
+                    .get();
+        }
+        stack.connect().put(STOCK, ConnectorVariant.json(stockSettings()));
+        pipeline.deploy(Map.of());
+        events = new SequencedEvents(stack, stack.postgres(), ReadmePipeline.TOPIC, 4 * PARTITIONS, 1_000);
+        monitor = TestMonitors.start(
+                folder,
+                Map.of("PASSWORD", "twin"),
+                List.of(
+                        "databases=shop",
+                        "database.shop.jdbc.url=" + TestStacks.jdbcUrl(stack.postgres()),
+                        "database.shop.password=${env:PASSWORD}",
+                        "database.shop.slots=outbox",
+                        "database.shop.slot.outbox.connector=main/outbox",
+                        "connect.clusters=main",
+                        "connect.main.url=" + stack.connectUrl()));
+    }
+
+    private Map<String, String> stockSettings() {
+        Map<String, String> settings = pipeline.settings();
+        settings.keySet()
+                .removeIf(name -> !name.matches("database.*|plugin.name|table.include.list|snapshot.mode|transforms"));
+        List.of("topic.prefix", "slot.name", "publication.name").forEach(name -> settings.put(name, STOCK));
+        settings.put("connector.class", "io.debezium.connector.postgresql.PostgresConnector");
+        settings.put("transforms.outbox.type", "io.debezium.transforms.outbox.EventRouter");
+        settings.put("transforms.outbox.route.by.field", "aggregate_type");
+        settings.put("transforms.outbox.table.field.event.key", "aggregate_id");
+        settings.put("transforms.outbox.route.topic.replacement", "stock.event.${routedByValue}");
+        return settings;
+    }
+
+    /** Fails if our task fails, or loses or reorders an event. The stock task is restarted, as its operator would. */
+    void awaitDelivery() throws Exception {
+        pipeline.awaitDelivery();
+        events.awaitAll();
+        for (int attempt = 0; attempt < 3; attempt++) {
+            if (stockDelivers()) {
+                return;
+            }
+        }
+        resetStockOffset();
+        await("stock Debezium").atMost(SOON).pollInSameThread().until(this::stockDelivers);
+    }
+
+    /** After a restart, Debezium 3.2 can report RUNNING and deliver nothing more. */
+    private void resetStockOffset() {
+        System.out.println("  The stock task needed a reset of its offset.");
+        stack.connect().stop(STOCK);
+        await().atMost(SOON)
+                .ignoreExceptions()
+                .untilAsserted(() -> stack.connect().deleteOffsets(STOCK));
+        stack.connect().resume(STOCK);
+    }
+
+    /** Each attempt has a new event, because older versions can skip one after a restart. */
+    private boolean stockDelivers() throws SQLException {
+        UUID marker = pipeline.awaitDelivery();
+        ConnectorStatus status = stack.connect().status(STOCK).orElseThrow();
+        if (status.hasFailed()) {
+            System.out.println("  The stock task needed a restart.");
+            stack.connect().restart(STOCK);
+        }
+        try {
+            pipeline.topics.await("stock.event.marker", marker, Duration.ofSeconds(15));
+            return true;
+        } catch (ConditionTimeoutException late) {
+            System.out.println("  The stock task has not delivered yet: " + status);
+            return false;
+        }
+    }
+
+    /** A counter of {@code pg_stat_replication_slots}. */
+    long statistic(String column, String slot) throws SQLException {
+        return database.number("SELECT " + column + " FROM pg_stat_replication_slots WHERE slot_name = '" + slot + "'");
+    }
+
+    long retainedBytes(String slot) throws SQLException {
+        return database.number(
+                "SELECT pg_current_wal_lsn() - restart_lsn FROM pg_replication_slots WHERE slot_name = '" + slot + "'");
+    }
+
+    double averageOffsetBytesSince(long epochMillis) {
+        return pipeline.topics.records("outbox-connect-offsets").stream()
+                .filter(record -> record.timestamp() >= epochMillis && new String(record.key(), UTF_8).contains(NAME))
+                .mapToInt(record -> record.value().length)
+                .average()
+                .orElse(Double.POSITIVE_INFINITY);
+    }
+
+    /** The metrics of the actions that the monitor has taken. */
+    List<String> monitorActions() throws IOException {
+        return TestMonitors.page(monitor.url(), "/metrics")
+                .lines()
+                .filter(line -> line.startsWith("outbox_slot_actions_total") && !line.matches(".* 0(\\.0)?"))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        monitor.close();
+        events.close();
+    }
+}
