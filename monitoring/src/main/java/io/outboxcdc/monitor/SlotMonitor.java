@@ -91,7 +91,8 @@ public final class SlotMonitor implements AutoCloseable {
                 configuration.thresholds().writerAge(),
                 configuration.databases().stream()
                         .collect(Collectors.toMap(DatabaseTarget::name, DatabaseTarget::server)));
-        this.actions = new Actions(configuration.actions(), sources);
+        this.actions = new Actions(
+                configuration.actions(), sources, configuration.alerts().holds());
         this.upkeep = new UpkeepSchedule(configuration);
         this.audits = new AuditSchedule(configuration, () -> view.snapshot());
         this.unresolved = new UnresolvedWatch(configuration.databases(), configuration.clusters());

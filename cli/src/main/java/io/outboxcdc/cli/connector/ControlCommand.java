@@ -84,7 +84,7 @@ public abstract class ControlCommand extends DatabaseCommand {
     /** The {@code pause} command. */
     @Command(
             name = "pause",
-            description = "Pauses the connector, which stays connected. Its slot retains WAL until it resumes.")
+            description = "Pauses the connector. Its slot retains WAL until it resumes.")
     public static final class Pause extends ControlCommand {
         @Override
         ConnectorControl.Summary change(ConnectorControl control, String name) {

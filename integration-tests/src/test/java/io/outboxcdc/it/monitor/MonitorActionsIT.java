@@ -10,7 +10,11 @@ import io.outboxcdc.health.internal.read.KafkaReader;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.MonitorProcess;
 import io.outboxcdc.it.fixture.OutboxRow;
+import io.outboxcdc.it.fixture.Outboxctl;
+import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.it.fixture.WatchedPipeline;
+import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -88,6 +92,51 @@ class MonitorActionsIT {
                     .contains("Done: restart the failed instances of connector main/outbox, attempt 1");
         } finally {
             watched.reconfigure(good);
+        }
+    }
+
+    @Test
+    void aTaskThatWaitsForItsLoginResumesByItself() throws Exception {
+        LocalStack stack = watched.pipeline().stack();
+        try (MonitorProcess monitor = monitor("action.restart=on");
+                Topics topics = new Topics(stack)) {
+            await().atMost(SOON).until(() -> metric(monitor, "active{") == 1);
+            watched.execute("ALTER ROLE outbox_cdc NOLOGIN");
+            watched.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'outbox_cdc'");
+            UUID event = watched.outbox().insert(OutboxRow.of("locked"));
+
+            await().atMost(SOON).until(() -> monitor.log().contains("is not restarted until"));
+            assertThat(metric(monitor, "connector_restarts_total{")).isZero();
+            assertThat(Outboxctl.run(TestStacks.environment(stack), "doctor")
+                            .expect(3)
+                            .text())
+                    .contains("outbox_cdc", "pg_hba.conf")
+                    .doesNotContain("Correct database.hostname");
+
+            watched.execute("ALTER ROLE outbox_cdc LOGIN");
+
+            topics.await("outbox.event.locked", event, SOON);
+        } finally {
+            watched.execute("ALTER ROLE outbox_cdc LOGIN");
+        }
+    }
+
+    @Test
+    void aTaskThatFailedOnItsLoginIsRestartedAfterTheRepair() throws Exception {
+        try (MonitorProcess monitor = monitor("action.restart=on");
+                Topics topics = new Topics(watched.pipeline().stack().bootstrapServers())) {
+            watched.connect().stop(OutboxPipeline.CONNECTOR);
+            watched.execute("ALTER ROLE outbox_cdc NOLOGIN");
+            watched.connect().resume(OutboxPipeline.CONNECTOR);
+            UUID event = watched.outbox().insert(OutboxRow.of("repaired"));
+            await().atMost(SOON).until(() -> monitor.log().contains("is not restarted until"));
+            assertThat(watched.cause()).contains("has FAILED");
+
+            watched.execute("ALTER ROLE outbox_cdc LOGIN");
+
+            topics.await("outbox.event.repaired", event, SOON);
+        } finally {
+            watched.execute("ALTER ROLE outbox_cdc LOGIN");
         }
     }
 

@@ -45,7 +45,8 @@ public final class Actions {
     private final Map<String, Long> restarts = new HashMap<>();
     private final Map<ConnectorRef, Optional<String>> refusals = new HashMap<>();
     private final PendingReplayQueue pendingReplays = new PendingReplayQueue();
-    private final BlockedSenders blockedSenders = new BlockedSenders();
+    private final BlockedSenders blockedSenders;
+    private final LoginProbe login = new LoginProbe();
     private final SilentTasks silentTasks = new SilentTasks();
 
     @FunctionalInterface
@@ -54,6 +55,12 @@ public final class Actions {
     }
 
     public Actions(Configuration.Actions settings, Sources sources) {
+        this(settings, sources, Map.of());
+    }
+
+    /** {@code holds} has the configured delays of the alerts, by name. */
+    public Actions(Configuration.Actions settings, Sources sources, Map<String, Duration> holds) {
+        this.blockedSenders = new BlockedSenders(holds);
         this.settings = settings;
         this.sources = sources;
         for (String action : List.of("restart", "heartbeat", "stop", "keep", "terminate")) {
@@ -89,7 +96,9 @@ public final class Actions {
             }
             heartbeat(snapshot.time(), slot);
             if (settings.terminate()) {
-                blockedSenders.due(slot.observation()).ifPresent(pid -> terminate(slot.expected(), pid));
+                blockedSenders
+                        .due(snapshot.time(), slot.observation())
+                        .ifPresent(pid -> terminate(slot.expected(), pid));
             }
             if (settings.keep()) {
                 pendingReplays.due(snapshot.time(), slot.observation()).ifPresent(replay -> keep(slot, replay));
@@ -107,7 +116,9 @@ public final class Actions {
         boolean dead = silentTasks.seemsDead(now, slot, facts)
                 && RestartRules.databaseAnswers(slot)
                 && !plan.readsElsewhere(facts.database());
-        boolean urgent = EscalationPolicy.EMERGENCY.isReached(slot.measures().forecast());
+        // A disconnected task may be starting or taking a snapshot, so urgency alone does not restart it.
+        boolean urgent = slot.finding().state() != SlotState.INACTIVE
+                && EscalationPolicy.EMERGENCY.isReached(slot.measures().forecast());
         boolean stuck =
                 !failed && (dead || urgent) && RestartRules.isStuck(slot, facts) && !plan.wasRestartedFor(standstill);
         if (failed || stuck) {
@@ -122,12 +133,17 @@ public final class Actions {
         // no evidence, because its address or login may be wrong.
         boolean canComeUp = slot.observation().connectReadsKafka() && RestartRules.databaseAnswers(slot);
         Optional<String> refusal = failed || stuck ? RestartRules.refusal(slot, facts, plan) : Optional.empty();
+        boolean due = settings.restart() && refusal.isEmpty() && ((failed && canComeUp) || stuck) && plan.isDue(now);
+        if (due && login.isRefused(now, sources.connect(connector.cluster()), connector, facts)) {
+            logOnce(connector, Optional.of(" until its worker can log in to the database"));
+            return;
+        }
         if (settings.restart()) {
             logOnce(connector, refusal);
         }
         if (refusal.isPresent()) {
             plan.refused();
-        } else if (settings.restart() && ((failed && canComeUp) || stuck) && plan.isDue(now)) {
+        } else if (due) {
             String attempt = "connector " + connector + ", attempt " + (plan.tries() + 1);
             String what = stuck
                     ? attempt + ", since it reports RUNNING but is not reading"

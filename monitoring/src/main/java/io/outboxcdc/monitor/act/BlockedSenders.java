@@ -1,8 +1,11 @@
 package io.outboxcdc.monitor.act;
 
+import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.SlotFacts;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -10,23 +13,34 @@ import java.util.Optional;
 /** Finds the walsenders of outboxes that PostgreSQL has told to exit, and that block on a full socket. Not thread-safe. */
 final class BlockedSenders {
 
-    /** An attempt that lacks the privilege is retried once a minute, at the default interval. */
-    private static final int RETRY_SAMPLES = 12;
+    /** An attempt that lacks the privilege is retried at least this often. */
+    private static final Duration RETRY = Duration.ofMinutes(1);
 
-    private final Map<String, Integer> blockedSamples = new HashMap<>();
+    /** A stalled task closes its connection by itself, for which a checkpoint can wait 45 s. */
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    /** The process to end now. It has the time between two samples to exit by itself. */
-    Optional<Integer> due(Observation sample) {
+    private final Map<String, Instant> dueAt = new HashMap<>();
+    private final Duration patience;
+
+    /** A configured delay of the alert also applies to the action. */
+    BlockedSenders(Map<String, Duration> holds) {
+        this.patience = holds.getOrDefault(AlertRule.CHECKPOINT_BLOCKED.alertName(), PATIENCE);
+    }
+
+    /** The process to end now. */
+    Optional<Integer> due(Instant now, Observation sample) {
         String key = sample.expected().key();
         boolean blocked = sample.expected().servesOutbox()
                 && sample.slot().filter(SlotFacts::isExitBlocked).isPresent()
                 && sample.server().value().orElseThrow().wal().cleanup().checkpointBlocked();
         if (!blocked) {
-            blockedSamples.remove(key);
+            dueAt.remove(key);
             return Optional.empty();
         }
-        return blockedSamples.merge(key, 1, Integer::sum) % RETRY_SAMPLES == 2
-                ? sample.walsender().map(SlotFacts.Walsender::pid)
-                : Optional.empty();
+        if (!now.isAfter(dueAt.computeIfAbsent(key, first -> now.plus(patience)))) {
+            return Optional.empty();
+        }
+        dueAt.put(key, now.plus(patience.compareTo(RETRY) < 0 ? patience : RETRY));
+        return sample.walsender().map(SlotFacts.Walsender::pid);
     }
 }

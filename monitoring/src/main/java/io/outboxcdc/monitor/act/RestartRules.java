@@ -39,6 +39,8 @@ final class RestartRules {
                 && (slot.observation().recovery().isEmpty() || slot.finding().state() == SlotState.INACTIVE)
                 && !slot.observation().beingDecoded()
                 && !slot.observation().isSlotReleased()
+                && slot.observation().waitReason().isEmpty()
+                && !handlesStall(slot, facts)
                 && slot.observation().otherSlot().isEmpty()
                 && facts.saysRunning()
                 && slot.observation().connectReadsKafka();
@@ -60,10 +62,15 @@ final class RestartRules {
                         .isPresent();
     }
 
+    /** A connected task of a current {@code OutboxConnector} reconnects or fails by itself, so it is waiting for Kafka. */
+    private static boolean handlesStall(SlotStatus slot, ConnectorFacts facts) {
+        return slot.finding().state() != SlotState.INACTIVE && facts.followsKeepalives();
+    }
+
     private static boolean isRetriable(ConnectorFacts facts) {
         return facts.failedTasks().stream()
                 .flatMap(task -> task.failure().stream())
-                .allMatch(TaskFailure::retriable);
+                .allMatch(failure -> failure.retriable() || failure.isAccessDenied());
     }
 
     static String cause(ConnectorFacts facts) {

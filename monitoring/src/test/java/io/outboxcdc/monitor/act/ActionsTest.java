@@ -16,11 +16,14 @@ import io.outboxcdc.monitor.config.Configuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -28,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import static io.outboxcdc.health.internal.state.SampleBuilder.NOW;
@@ -47,6 +51,7 @@ class ActionsTest {
     private final AtomicInteger restarts = new AtomicInteger();
     private final AtomicInteger stops = new AtomicInteger();
     private final AtomicInteger answer = new AtomicInteger(202);
+    private final AtomicBoolean loginRefused = new AtomicBoolean();
     private Forecast forecast = SHORT_OF_TIME;
     private HttpServer connect;
     private Sources sources;
@@ -66,6 +71,14 @@ class ActionsTest {
         connect.createContext("/connectors/outbox/stop", exchange -> {
             stops.incrementAndGet();
             exchange.sendResponseHeaders(202, -1);
+            exchange.close();
+        });
+        connect.createContext("/connector-plugins/", exchange -> {
+            byte[] body = "{\"configs\": [{\"value\": {\"name\": \"database.hostname\", \"errors\": [%s]}}]}"
+                    .formatted(loginRefused.get() ? "\"FATAL\"" : "")
+                    .getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
             exchange.close();
         });
         connect.start();
@@ -318,6 +331,55 @@ class ActionsTest {
     void aTaskThatHasReleasedItsSlotIsNotRestartedEvenInAnEmergency() {
         for (int second = 0; second < 600; second += 5) {
             see(NOW.plusSeconds(second), healthy().released().unconfirmed(1).build());
+        }
+
+        assertThat(restarts).hasValue(0);
+    }
+
+    @Test
+    void aRunningTaskIsNotRestartedWhileItsLoginIsRefused() {
+        loginRefused.set(true);
+
+        withoutReader(0, 120, healthy());
+        standStill(NOW.plusSeconds(120), Duration.ofMinutes(2), false);
+
+        assertThat(restarts).hasValue(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"role cdc is not permitted to log in", "password authentication failed for user cdc"})
+    void aTaskThatFailedOnItsLoginIsRestartedSoonAfterTheRepair(String error) {
+        SampleBuilder failed = healthy().taskTrace("org.postgresql.util.PSQLException: FATAL: " + error);
+        loginRefused.set(true);
+        withoutReader(0, 300, failed);
+        assertThat(restarts).hasValue(0);
+
+        loginRefused.set(false);
+        withoutReader(300, 320, failed);
+
+        assertThat(restarts).hasValue(1);
+    }
+
+    @Test
+    void aMissingAclIsRetriedWithABackoff() {
+        withoutReader(
+                0,
+                120,
+                healthy().taskTrace("org.apache.kafka.common.errors.TopicAuthorizationException: Not authorized"));
+
+        assertThat(restarts).hasValue(2);
+    }
+
+    @Test
+    void anEmergencyRestartsNeitherAStartingTaskNorOneThatHandlesItsOwnStalls() {
+        withoutReader(0, 55, healthy());
+        for (int second = 55; second < 600; second += 5) {
+            see(
+                    NOW.plusSeconds(second),
+                    healthy()
+                            .config(Map.of("connector.class", "OutboxConnector"))
+                            .unconfirmed(1)
+                            .build());
         }
 
         assertThat(restarts).hasValue(0);

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * Why a connector or task failed.
  *
  * @param cause the root cause, without secrets or row data
- * @param retriable whether a restart can help
+ * @param retriable whether a restart alone can help
  */
 public record TaskFailure(String cause, boolean retriable) {
     /** Kafka rejects topics whose names differ only in '.' and '_'. */
@@ -22,6 +22,10 @@ public record TaskFailure(String cause, boolean retriable) {
 
     private static final String COLLISION_FIX = ". All later events are blocked: list the allowed aggregate types in"
             + " transforms.outbox.route.topic.allow.list and redeploy the connector";
+
+    private static final Pattern ACCESS_DENIED = Pattern.compile(
+            "SaslAuthenticationException|AuthorizationException"
+                    + "|password authentication failed|SQLSTATE\\(?:? ?28|no pg_hba.conf entry|role .* does not exist|is not permitted to log in");
 
     private static final List<Pattern> PERMANENT = Stream.of(
                     "RecordTooLargeException",
@@ -33,11 +37,9 @@ public record TaskFailure(String cause, boolean retriable) {
                     "org\\.apache\\.kafka\\.connect\\.errors\\.DataException",
                     // An unresolved name may be a DNS outage.
                     "ConfigException(?!: No resolvable bootstrap urls)",
-                    "SaslAuthenticationException|AuthorizationException",
+                    ACCESS_DENIED.pattern(),
                     "no longer available on the server",
                     "WAL segment .* has already been removed",
-                    "password authentication failed|SQLSTATE\\(?:? ?28|no pg_hba.conf entry|role .* does not exist"
-                            + "|is not permitted to log in",
                     "publication .* does not exist",
                     "replication slot .* does not exist",
                     "can no longer (?:get changes|access replication slot)",
@@ -48,7 +50,10 @@ public record TaskFailure(String cause, boolean retriable) {
     /** The fixes, by a pattern of the cause. The first match wins. */
     private static final List<Map.Entry<String, String>> FIXES = List.of(
             Map.entry(
-                    "password authentication failed|no pg_hba.conf entry|role .* (does not exist|is not)",
+                    "is not permitted to log in|pg_hba.conf",
+                    "Let the connector's role log in: check its LOGIN attribute and pg_hba.conf."),
+            Map.entry(
+                    "password authentication failed|role .* (does not exist|is not)",
                     "Correct database.user and database.password, or the role: sql/10_roles.sql."),
             Map.entry(
                     "(?i)publication .*(does not exist|disabled)",
@@ -92,6 +97,11 @@ public record TaskFailure(String cause, boolean retriable) {
                         + KafkaAcls.grant(
                                 pipeline.settings().under("producer.override.").raw(),
                                 KafkaAcls.ofConnector(connector, pipeline, "WORKER_GROUP_ID", "WORKER_OFFSETS_TOPIC")));
+    }
+
+    /** Whether PostgreSQL or Kafka refused a login or a privilege, which an administrator can repair without changing the connector. */
+    public boolean isAccessDenied() {
+        return ACCESS_DENIED.matcher(cause).find();
     }
 
     /** What to do, if the cause is a known one. */

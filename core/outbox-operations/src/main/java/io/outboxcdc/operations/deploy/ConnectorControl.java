@@ -10,6 +10,7 @@ import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.ConnectReader;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.ReportedState;
@@ -87,6 +88,10 @@ public record ConnectorControl(
         JsonNode connector = read(name);
         if (reportedState(connector).mayHideStop()) {
             throw new OperationException("Connector " + name + " is unchanged: " + ReportedState.NO_WORKER);
+        }
+        if (reportedState(connector).equals(new ReportedState("UNASSIGNED", List.of("UNASSIGNED")))) {
+            throw new OperationException(
+                    "Connector " + name + " is unchanged: it has no worker. " + ConnectorFacts.AWAIT_WORKER);
         }
         String state = summary(name, connector).state();
         if (state.equals("PAUSED") || state.equals("STOPPED")) {

@@ -143,7 +143,11 @@ final class WorkerReview {
                     login + ", and only its log has the cause",
                     "Check database.password and database.user, then database.hostname and database.port." + rotation);
         }
-        return Finding.error(setting, object, problem, "Correct " + setting + ".");
+        if (setting.equals("database.hostname") && error.contains("FATAL:")) {
+return Finding.error(setting, object, login + ": " + error,
+"The server was reached, and refused the connection. Check the role, pg_hba.conf, and the database that the message names.");
+}
+return Finding.error(setting, object, problem, "Correct " + setting + ".");
     }
 
     private static Set<String> passedOn(Map<String, String> settings, ConfigCheck check) {

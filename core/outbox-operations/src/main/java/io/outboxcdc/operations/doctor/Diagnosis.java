@@ -232,6 +232,6 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
                         "TASK_NOT_RUNNING",
                         object,
                         object + " is " + connector.state() + " and has no running task",
-                        restart));
+                        connector.awaitsWorker() ? ConnectorFacts.AWAIT_WORKER : restart));
     }
 }

@@ -26,6 +26,12 @@ public record ConnectorFacts(
         Map<String, String> config,
         Reading<Optional<StoredOffset>> offset) {
 
+    /** The advice for a connector that {@linkplain #awaitsWorker awaits a worker}. */
+    public static final String AWAIT_WORKER =
+            "After a worker has left its group, as it does in a Kafka outage, Connect delays the assignment by up to"
+                    + " scheduled.rebalance.max.delay.ms (5 minutes by default). Check that the workers run, and wait: a restart of the connector does not help."
+                    + " To shorten the next wait, lower that setting on the workers.";
+
     public record Task(int id, String state, Optional<TaskFailure> failure) {}
 
     /** The connectors that a name stands for: that connector, then its shards. */
@@ -80,6 +86,13 @@ public record ConnectorFacts(
     public boolean saysRunning() {
         return state.equals("RUNNING")
                 && tasks.stream().anyMatch(task -> task.state().equals("RUNNING"));
+    }
+
+    /** Whether Connect has yet to assign it or its task to a worker. */
+    public boolean awaitsWorker() {
+        return tasks.isEmpty()
+                ? state.equals("UNASSIGNED")
+                : tasks.stream().allMatch(task -> task.state().equals("UNASSIGNED"));
     }
 
     /** Whether it confirms WAL only when an event is written. */

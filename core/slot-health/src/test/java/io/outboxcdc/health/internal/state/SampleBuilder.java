@@ -57,6 +57,7 @@ public final class SampleBuilder {
 
     private long head = 1000 * MB;
     private boolean released;
+private WalCleanup cleanup = WalCleanup.WORKING;
     private double connected;
     private double flushLag;
     private boolean slotThere = true;
@@ -547,7 +548,18 @@ public final class SampleBuilder {
         return this;
     }
 
-    public SampleBuilder released() {
+    public SampleBuilder blocksCheckpoints() {
+cleanup = new WalCleanup(true, false, false);
+return waitEvent("ClientWrite");
+}
+
+public SampleBuilder taskTrace(String trace) {
+taskState = "FAILED";
+failure = TaskFailure.of(trace);
+return this;
+}
+
+public SampleBuilder released() {
         released = true;
         return inactive();
     }
@@ -606,7 +618,7 @@ public final class SampleBuilder {
                 new Lsn(head),
                 new Lsn(head - checkpointBehind),
                 settings(),
-                new Wal(walBytes, 0, false, diskFree, OptionalLong.empty(), WalCleanup.WORKING),
+                new Wal(walBytes, 0, false, diskFree, OptionalLong.empty(), cleanup),
                 slotThere ? Map.of("outbox", slot()) : Map.of(),
                 slotThere ? Map.of("outbox", slot()) : Map.of(),
                 holders(),
