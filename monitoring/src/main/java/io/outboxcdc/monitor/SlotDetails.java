@@ -82,12 +82,8 @@ record SlotDetails(Snapshot snapshot, List<Measurement> measurements) {
             sentences.add(
                     "The slot may have skipped events, and retention is suspended. " + DebeziumServerAdvice.RECOVER);
         } else if (rule.metrics().contains(Metric.OWES_EVENTS)) {
-            sentences.add(
-                    "The slot may have skipped events, and retention is suspended. Run outboxctl verify, and replay lost"
-                            + " events with outboxctl slot recreate "
-                            + slot.expected().slot() + " --replay-since TIME."
-                            + " If none is missing:\nUPDATE outbox_slot SET owes_events = false WHERE slot_name = '"
-                            + slot.expected().slot() + "';");
+            sentences.add("The slot may have skipped events, and retention is suspended. Run outboxctl slot recover "
+                    + slot.expected().slot() + ", which replays those that Kafka lacks.");
         }
         Optional<ServerFacts> server = snapshot.lastKnown(slot.expected());
         Optional<AuditFacts> audit =

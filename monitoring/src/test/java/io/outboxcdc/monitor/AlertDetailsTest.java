@@ -62,7 +62,7 @@ class AlertDetailsTest {
         assertThat(text)
                 .startsWith("At the current rate, the WAL disk will be full in 5 h.")
                 .contains("WAL is held by the transaction of pid 4711 (billing)")
-                .contains("End that transaction")
+                .contains("pg_terminate_backend(4711)")
                 .doesNotContain("Get the connector running");
     }
 

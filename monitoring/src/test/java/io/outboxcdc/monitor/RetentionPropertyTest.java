@@ -15,6 +15,7 @@ import io.outboxcdc.health.internal.sample.Sampler;
 import io.outboxcdc.health.internal.sample.SlotStatus;
 import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.state.Observation;
+import io.outboxcdc.health.internal.state.OpenWriter;
 import io.outboxcdc.health.internal.state.SampleBuilder;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.ServerFacts.Holder;
@@ -38,6 +39,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
@@ -144,7 +146,17 @@ class RetentionPropertyTest {
                 slots,
                 slots,
                 List.of(process.isSlot() ? Holder.of(slot, head, 0) : process),
-                maybe(random, new ServerFacts.OpenWriter(random.nextBoolean(), "7", 600, Optional.empty())).stream()
+                maybe(
+                                random,
+                                new OpenWriter(
+                                        random.nextBoolean(),
+                                        "7",
+                                        "9",
+                                        600,
+                                        "",
+                                        OptionalDouble.empty(),
+                                        Optional.empty()))
+                        .stream()
                         .toList(),
                 List.of(),
                 List.of(),

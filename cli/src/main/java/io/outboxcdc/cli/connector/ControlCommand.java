@@ -1,6 +1,8 @@
 package io.outboxcdc.cli.connector;
 
 import io.outboxcdc.admin.internal.health.CommandHints;
+import io.outboxcdc.admin.internal.health.DestructiveStep;
+import io.outboxcdc.admin.internal.health.Evidence;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.arguments.ConnectorArgument;
@@ -52,9 +54,10 @@ public abstract class ControlCommand extends DatabaseCommand {
             output.say("Connector " + name + " is " + result.state() + "."
                     + (result.state().equals("RUNNING") ? "" : " " + consequence(result)));
             if (result.state().equals("DELETED") && !result.slot().isEmpty()) {
-                output.say(
-                        "If no connector will read the slot again, drop it with any undelivered events: SELECT pg_drop_replication_slot('"
-                                + result.slot().replace("'", "''") + "');");
+                new DestructiveStep(Evidence.connectorDeleted())
+                        .dropSlot(result.slot(), false)
+                        .lines()
+                        .forEach(output::say);
                 output.say("To remove the whole pipeline, follow docs/how-to/remove-a-pipeline.md instead.");
             }
         }
@@ -82,9 +85,7 @@ public abstract class ControlCommand extends DatabaseCommand {
     }
 
     /** The {@code pause} command. */
-    @Command(
-            name = "pause",
-            description = "Pauses the connector. Its slot retains WAL until it resumes.")
+    @Command(name = "pause", description = "Pauses the connector. Its slot retains WAL until it resumes.")
     public static final class Pause extends ControlCommand {
         @Override
         ConnectorControl.Summary change(ConnectorControl control, String name) {

@@ -72,6 +72,7 @@ function showCharts(card, slot) {
 }
 
 function forecast(slot) {
+  if (slot.state === "LOST" || slot.state === "MISSING") return "the slot is " + slot.state.toLowerCase();
   if (slot.eta_seconds !== null) return slot.eta_event + " in " + duration(slot.eta_seconds);
   return slot.disk_known || slot.wal_limit_bytes ? "no limit approaching" : "unknown: set wal.path or wal.volume";
 }

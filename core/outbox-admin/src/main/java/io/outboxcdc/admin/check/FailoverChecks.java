@@ -88,8 +88,8 @@ public final class FailoverChecks {
             on.warn(
                     "SLOT_LEFTOVER",
                     problem + ", as on a demoted primary: unless a tool advances it, it retains WAL",
-                    "If none does, run on that standby only: SELECT pg_drop_replication_slot('" + name + "'); see "
-                            + PAGE + "#fail-back.");
+                    "Run slot-monitor --once on that standby, which shows whether the slot advances; see " + PAGE
+                            + "#fail-back.");
         } else {
             on.info(NOT_CHECKED, problem, "Check that it advances, or pass --patroni-url.");
         }

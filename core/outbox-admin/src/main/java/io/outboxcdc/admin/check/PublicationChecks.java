@@ -8,6 +8,8 @@ import io.outboxcdc.admin.model.Shard;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Whether the publication sends every insert, under a name that the connector captures, with the needed columns. */
 record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
@@ -35,7 +37,13 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
         Publication publication = catalog.publication().get();
         String insertsOnly = alter("SET (publish = 'insert')");
         if (!publication.operations().contains("insert")) {
-            out.critical("PUBLICATION_WITHOUT_INSERTS", label() + " does not publish inserts", insertsOnly);
+            out.critical(
+                    "PUBLICATION_WITHOUT_INSERTS",
+                    label() + " does not publish inserts",
+                    alter("SET (publish = '"
+                            + Stream.concat(Stream.of("insert"), publication.operations().stream())
+                                    .collect(Collectors.joining(", "))
+                            + "')"));
         }
         if (!Set.of("insert").containsAll(publication.operations())) {
             String problem = label() + " publishes " + publication.operations() + ", but only inserts become events";
@@ -113,7 +121,8 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
             out.warn(
                     "TABLE_WITHOUT_REPLICA_IDENTITY",
                     out.object() + " has no replica identity: PostgreSQL rejects published updates and deletes",
-                    "Add a primary key, or " + alter("SET (publish = 'insert')"));
+                    "Add a primary key. Or, if no client needs the publication's updates and deletes, "
+                            + alter("SET (publish = 'insert')"));
         }
         String option = "table.op.invalid.behavior";
         if (updates

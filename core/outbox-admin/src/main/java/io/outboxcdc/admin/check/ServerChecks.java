@@ -58,7 +58,8 @@ final class ServerChecks {
     }
 
     static String restartWith(String setting, Object value) {
-        return "ALTER SYSTEM SET " + setting + " = " + value + "; then restart the server.";
+        return "ALTER SYSTEM SET " + setting + " = " + value
+                + "; then restart the server. Without a superuser, use your provider's parameter settings.";
     }
 
     private static void crowded(String key, int used, int limit, Findings out) {

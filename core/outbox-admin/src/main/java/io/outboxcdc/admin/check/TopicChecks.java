@@ -68,7 +68,10 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
                     deadLetters,
                     "TOPIC_COMPACTED",
                     out.object() + " is compacted: " + effect,
-                    set("cleanup.policy=delete"));
+                    set("cleanup.policy=delete")
+                            + (exists
+                                    ? " Check its retention.ms first, because Kafka then deletes the older records."
+                                    : ""));
         }
         if (deadLetters && expires()) {
             out.warn(
@@ -84,7 +87,8 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
                         "TOPIC_PARTITIONS",
                         out.object() + " has " + topic.partitions() + " of " + needed
                                 + " partitions: a row that names a missing one blocks the task",
-                        "Add partitions, or lower " + router.setting("topic.partitions") + ".");
+                        "Add partitions, which moves the keys of rows that name none, or lower "
+                                + router.setting("topic.partitions") + ".");
             }
         }
         boolean offsets = !events && !deadLetters && !heartbeats;

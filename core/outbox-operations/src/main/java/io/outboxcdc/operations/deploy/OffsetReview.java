@@ -119,7 +119,7 @@ final class OffsetReview {
     }
 
     private static String forget(String connector) {
-        return "delete the offset with " + CommandHints.deleteOffset(connector);
+        return "delete the offset, which can duplicate events, with " + CommandHints.deleteOffset(connector);
     }
 
     /**

@@ -70,7 +70,7 @@ final class OpenTransactions {
         return open.isEmpty()
                 ? Optional.empty()
                 : Optional.of("a new slot must wait for transactions that have been open for over " + LIMIT.toMinutes()
-                        + " minutes: " + names(open) + ". End them and retry.");
+                        + " minutes: " + names(open) + ". Retry when they have ended.");
     }
 
     private static String names(Map<String, String> open) {

@@ -60,16 +60,15 @@ public final class SlotPreconditions {
         context.slot()
                 .flatMap(ReplicationSlot::activePid)
                 .ifPresent(pid -> problems.add("slot " + name + " is in use by process " + pid
-                        + ". Stop that client. A dead client is disconnected after wal_sender_timeout, or by SELECT"
-                        + " pg_terminate_backend(" + pid + ")."));
+                        + ". Stop that client. A dead client is disconnected after wal_sender_timeout."));
         return problems;
     }
 
     private static List<String> ofTarget(String name, SlotContext context, SlotOperation operation, Loss loss) {
         if (context.slot().filter(slot -> !slot.logical()).isPresent()) {
-            return List.of("slot " + name
-                    + " is a physical slot, which belongs to a standby. Start the standby, or if it is gone for good: SELECT pg_drop_replication_slot('"
-                    + name + "')");
+            return List.of(
+                    "slot " + name
+                            + " is a physical slot, which belongs to a standby. Start the standby. If it is gone for good, see docs/how-to/react-to-a-slot-alert.md#why-wal-piles-up.");
         }
         SlotPreconditions guards = new SlotPreconditions(name, context);
         guards.server();
@@ -171,7 +170,7 @@ public final class SlotPreconditions {
         if (!context.server().prepared().isEmpty()) {
             problems.add("these prepared transactions would block the creation of a slot: "
                     + String.join(", ", context.server().prepared())
-                    + ". End each in its database: COMMIT PREPARED or ROLLBACK PREPARED.");
+                    + ". Ask their transaction manager whether each needs COMMIT PREPARED or ROLLBACK PREPARED.");
         }
         if (operation.replaySince().isPresent() && context.publication().isEmpty()) {
             problems.add("the publication of slot " + name + " is unknown. Pass --connect-url.");

@@ -14,6 +14,7 @@ import io.outboxcdc.health.internal.sample.Evaluator;
 import io.outboxcdc.health.internal.sample.Sampler;
 import io.outboxcdc.health.internal.sample.SlotStatus;
 import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.state.OpenWriter;
 import io.outboxcdc.health.internal.state.OutboxWrites;
 import io.outboxcdc.health.internal.state.PublicationFacts;
 import io.outboxcdc.health.internal.state.ServerFacts;
@@ -146,7 +147,8 @@ final class Engine {
                 List.of(),
                 sample.writerSeconds() == 0
                         ? List.of()
-                        : List.of(new ServerFacts.OpenWriter(false, "7", sample.writerSeconds(), Optional.empty())),
+                        : List.of(new OpenWriter(
+                                false, "7", "9", sample.writerSeconds(), "", OptionalDouble.empty(), Optional.empty())),
                 List.of(),
                 List.of(),
                 client == Client.QUIET ? Map.of("outbox", publication(sample)) : Map.of(),

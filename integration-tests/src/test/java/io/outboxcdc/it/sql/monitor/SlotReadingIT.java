@@ -373,7 +373,7 @@ class SlotReadingIT extends EachPostgresVersion {
             statement.execute("CREATE TABLE business ()");
             assertThat(read().writers()).singleElement().satisfies(open -> {
                 assertThat(open.prepared()).isFalse();
-                assertThat(open.application()).contains("billing");
+                assertThat(open.owner()).contains("billing");
             });
             statement.execute("PREPARE TRANSACTION 'forgotten'");
         }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -103,16 +104,37 @@ final class WalIncident implements AutoCloseable {
                 TimeUnit.MILLISECONDS);
     }
 
-    void connect(String slot, Client client) throws SQLException {
+    /** Runs a statement that does not return before the test ends. */
+    void inBackground(String sql) throws SQLException {
+        Connection connection = primary.connect();
+        own(() -> connection.abort(Runnable::run));
+        new Thread(new FutureTask<>(() -> connection.createStatement().execute(sql))).start();
+    }
+
+    void awaitRow(String from) {
+        await().atMost(SOON)
+                .until(() ->
+                        primary.one("SELECT EXISTS (SELECT FROM " + from + ")").equals("t"));
+    }
+
+    Connection replicate() throws SQLException {
         Connection connection = DriverManager.getConnection(url("client")
                 + "&replication=database&assumeMinServerVersion=14&preferQueryMode=simple&receiveBufferSize=65536");
         // A regular close fails once a remedy has ended the walsender.
         own(() -> connection.abort(Runnable::run));
-        PGReplicationStream stream = TestDatabase.outboxStream(connection)
+        return connection;
+    }
+
+    void connect(String slot, Client client) throws SQLException {
+        PGReplicationStream stream = TestDatabase.outboxStream(replicate())
                 .withSlotName(slot)
                 .withSlotOption("publication_names", "events")
                 .withAutomaticFlush(false)
                 .start();
+        follow(stream, client);
+    }
+
+    void follow(PGReplicationStream stream, Client client) {
         repeat(() -> {
             boolean more = client != Client.NEVER_READS;
             while (more) {
@@ -155,9 +177,13 @@ final class WalIncident implements AutoCloseable {
     }
 
     void signalCheckpointer(String signal) throws Exception {
+        signal("checkpointer", signal);
+    }
+
+    void signal(String process, String signal) throws Exception {
         Shell.run(
                 "kill -" + signal + " "
-                        + primary.one("SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'"),
+                        + primary.one("SELECT pid FROM pg_stat_activity WHERE backend_type = '" + process + "'"),
                 Map.of());
     }
 
@@ -229,11 +255,11 @@ final class WalIncident implements AutoCloseable {
         return "jdbc:postgresql://localhost:" + watched.port() + "/postgres?user=" + user;
     }
 
-    private Connection subscriber() throws SQLException {
+    Connection subscriber() throws SQLException {
         return DriverManager.getConnection(url("postgres").replace("/postgres?", "/reports?"));
     }
 
-    private String primaryConnection() {
+    String primaryConnection() {
         return "host=localhost user=postgres dbname=postgres port=" + primary.port();
     }
 

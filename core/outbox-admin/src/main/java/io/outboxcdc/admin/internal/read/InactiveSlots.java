@@ -23,10 +23,11 @@ public final class InactiveSlots {
             + Sql.literal(StalledReader.PREFIX) + " || s.slot_name, 63))"
             + " IN (SELECT datname, application_name FROM pg_stat_activity WHERE datname IS NOT NULL))";
 
+    /** While a subscription copies a table, that slot is inactive, and the copying session has its name. */
     private static final String QUERY = """
         SELECT slot_name, pg_current_wal_lsn() - restart_lsn FROM pg_replication_slots s
         WHERE NOT active AND NOT temporary AND restart_lsn IS NOT NULL AND wal_status <> 'lost' AND NOT pg_is_in_recovery()
-            AND NOT %s
+            AND NOT %s AND NOT (slot_name ~ '^pg_[0-9]+_sync_' AND EXISTS (SELECT FROM pg_stat_activity WHERE application_name = slot_name))
         ORDER BY 2 DESC, 1""".formatted(RELEASED);
 
     private InactiveSlots() {}

@@ -11,12 +11,12 @@ import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.health.internal.read.Capabilities.Source;
+import io.outboxcdc.health.internal.state.OpenWriter;
 import io.outboxcdc.health.internal.state.OutboxFacts;
 import io.outboxcdc.health.internal.state.Promotion;
 import io.outboxcdc.health.internal.state.PublicationFacts;
 import io.outboxcdc.health.internal.state.RelayFacts;
 import io.outboxcdc.health.internal.state.ServerFacts;
-import io.outboxcdc.health.internal.state.ServerFacts.OpenWriter;
 import io.outboxcdc.health.internal.state.ServerFacts.StandbySlot;
 import io.outboxcdc.health.internal.state.SlotFacts;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -144,7 +145,12 @@ record ServerReading(Connection connection, DatabaseTarget target, Replies repli
                 row -> new OpenWriter(
                         row.getBoolean("prepared"),
                         row.getString("id"),
+                        row.getString("xid"),
                         row.getDouble("seconds"),
-                        Optional.ofNullable(row.getString("application"))));
+                        row.getString("owner"),
+                        row.getString("idle") == null
+                                ? OptionalDouble.empty()
+                                : OptionalDouble.of(row.getDouble("idle")),
+                        Optional.ofNullable(row.getString("statement"))));
     }
 }

@@ -55,14 +55,19 @@ final class ServerSql {
             WHERE s.slot_name = ? AND a.pid = ? AND a.backend_type = 'walsender' AND a.wait_event = 'ClientWrite' AND
             """ + CHECKPOINT_BLOCKED;
 
+    /** Reads only known keywords of a statement, because its text can contain personal data and secrets. */
     static final String WRITERS = """
-            SELECT false AS prepared, pid::text AS id, age(backend_xid) AS xid_age,
-                extract(epoch FROM clock_timestamp() - xact_start) AS seconds,
-                nullif(application_name, '') AS application
+            SELECT false AS prepared, pid::text AS id, backend_xid::text AS xid, age(backend_xid) AS xid_age,
+                   extract(epoch FROM clock_timestamp() - xact_start) AS seconds,
+                   concat_ws(', ', 'user ' || usename, 'database ' || datname, 'application ' || nullif(application_name, '')) AS owner,
+                   CASE WHEN state LIKE 'idle%' THEN extract(epoch FROM clock_timestamp() - state_change) END AS idle,
+                   upper(substring(query FROM $re$(?ix)^(?:\\s|/\\*[^*]*\\*/|--[^\\n]*\\n)*
+                     ((?:create|alter|drop|refresh)(?:[ ](?:unique|index|table|materialized|view))*|select|insert|update|delete|merge|with
+                      |copy|call|do|begin|lock|truncate|vacuum|autovacuum|analyze|cluster|reindex)\\M$re$)) AS statement
             FROM pg_stat_activity WHERE backend_xid IS NOT NULL AND pid <> pg_backend_pid()
             UNION ALL
-            SELECT true, gid, age(transaction), extract(epoch FROM clock_timestamp() - prepared), 'database ' || database
-            FROM pg_prepared_xacts
+            SELECT true, gid, transaction::text, age(transaction), seconds, concat('user ', owner, ', database ', database), seconds, NULL
+            FROM pg_prepared_xacts, LATERAL (SELECT extract(epoch FROM clock_timestamp() - prepared) AS seconds) since
             ORDER BY xid_age DESC LIMIT 5
             """;
 

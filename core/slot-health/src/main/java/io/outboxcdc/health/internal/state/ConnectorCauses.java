@@ -3,6 +3,7 @@ package io.outboxcdc.health.internal.state;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
+import io.outboxcdc.admin.internal.state.Reading;
 
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -44,6 +45,27 @@ final class ConnectorCauses {
                         .filter(reason -> found.get().saysRunning())
                         .map(reason -> "connector " + name + " is RUNNING, but " + reason)
                         .orElseGet(() -> why(name, found.get()));
+    }
+
+    static String howToStart(Observation sample) {
+        String start = "Get the connector running; until then the server keeps all WAL for it.";
+        if (sample.isConnector("STOPPED", "PAUSED")) {
+            return start + " Find out why it was stopped or paused, then run outboxctl resume.";
+        }
+        if (sample.pointsToKafka()) {
+            return "Check the Kafka brokers first, then get the connector running; until then the server keeps all WAL for it.";
+        }
+        if (sample.connectorFacts().filter(ConnectorFacts::awaitsWorker).isPresent()) {
+            return ConnectorFacts.AWAIT_WORKER;
+        }
+        boolean deleted = sample.connector()
+                .flatMap(Reading::value)
+                .filter(Optional::isEmpty)
+                .isPresent();
+        return deleted
+                ? start + " Run outboxctl deploy. If the pipeline is retired, outboxctl slot drop "
+                        + sample.expected().slot() + " shows what dropping its slot would lose."
+                : start;
     }
 
     private static String why(String name, ConnectorFacts connector) {

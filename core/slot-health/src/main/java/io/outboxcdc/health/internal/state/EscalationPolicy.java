@@ -1,5 +1,7 @@
 package io.outboxcdc.health.internal.state;
 
+import io.outboxcdc.admin.internal.health.DestructiveStep;
+import io.outboxcdc.admin.internal.health.Evidence;
 import io.outboxcdc.health.internal.state.ServerFacts.Holder;
 
 import java.util.ArrayList;
@@ -50,7 +52,7 @@ public enum EscalationPolicy {
                 .map(Holder::name)
                 .toList();
         List<String> lines = new ArrayList<>();
-        lines.add("Otherwise, protect the database with a limit.");
+        lines.add("Otherwise, protect the database with a limit. " + WalAllowance.WITHOUT_SUPERUSER);
         lost.forEach(slot -> lines.add("Slot " + slot + " is lost at the next checkpoint, and "
                 + (server.publications().containsKey(slot)
                         ? "its events must then be replayed from the outbox."
@@ -62,7 +64,10 @@ public enum EscalationPolicy {
             lines.add(WalAllowance.set("max_wal_size", half));
         }
         // Only a checkpoint applies the limit, and the checkpointer reloads its settings asynchronously.
-        lines.addAll(List.of(WalAllowance.statements(limit), "SELECT pg_sleep(1);", "CHECKPOINT;"));
+        lines.addAll(List.of(
+                WalAllowance.statements(limit),
+                "SELECT pg_sleep(1);",
+                new DestructiveStep(Evidence.diskFills()).checkpoint(server.majorVersion())));
         return Optional.of(String.join("\n", lines));
     }
 }

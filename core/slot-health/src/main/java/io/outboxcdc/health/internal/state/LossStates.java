@@ -1,9 +1,10 @@
 package io.outboxcdc.health.internal.state;
 
+import io.outboxcdc.admin.internal.health.DestructiveStep;
+import io.outboxcdc.admin.internal.health.Evidence;
 import io.outboxcdc.admin.internal.state.Gap;
 import io.outboxcdc.admin.internal.state.Words;
 
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /** Detects the states in which events are skipped: the slot is missing or lost, or disagrees with the offset. */
@@ -80,8 +81,9 @@ final class LossStates {
                 .flatMap(found -> StateFinding.of(
                         SlotState.OFFSET_AHEAD,
                         found.describe(),
-                        "Delete the offset of connector " + ConnectorCauses.name(sample)
-                                + " before you start it: it then resumes at the slot's position."));
+                        new DestructiveStep(Evidence.offsetSkipsEvents())
+                                .deleteOffset(
+                                        sample.connectorFacts().orElseThrow().name())));
     }
 
     static Optional<StateFinding> hasOffsetGap(Observation sample) {
@@ -100,9 +102,7 @@ final class LossStates {
                         + Words.bytes(gap.bytes())
                         + " of WAL are not delivered, unless they were replayed",
                 "If outboxctl slot recreate is replaying them, or just did, this resolves by itself. Otherwise"
-                        + " replay the events: " + replayAdvice(sample)
-                        + " After a manual replay, register the slot: DELETE FROM outbox_slot WHERE slot_name = '"
-                        + sample.expected().slot() + "', then apply 50_grants.sql.");
+                        + " replay the events: " + replayAdvice(sample));
     }
 
     private static StateFinding gapWithoutOffset(Observation sample, Gap gap) {
@@ -125,17 +125,10 @@ final class LossStates {
                 "Do not restart the connector or delete its offset. Replay" + " the events: " + replayAdvice(sample));
     }
 
-    /** How to replay. It advises a time, because the position of an advanced or recreated slot does not show what was delivered. */
+    /** Names no time to replay from, because no sample shows when the oldest undelivered event was written. */
     private static String replayAdvice(Observation sample) {
-        return "outboxctl slot recover does that in one step."
-                + " Without Connect's REST API, use outboxctl slot recreate --replay-since TIME, where TIME is that of the last event known to be in"
-                + " Kafka minus your longest transaction"
-                + sample.memory()
-                        .lastActive()
-                        .filter(last -> !sample.isSlotActive())
-                        .map(last -> "; the slot was last read at " + last.truncatedTo(ChronoUnit.SECONDS))
-                        .orElse("")
-                + ".";
+        return "run outboxctl slot recover " + sample.expected().slot() + ", which finds those that Kafka lacks."
+                + " Without access to Kafka or Connect, see docs/how-to/recover-a-slot.md.";
     }
 
     private static String asLastSeen(Observation sample) {

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Gap;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.OffsetCheck;
+import io.outboxcdc.admin.internal.state.SlotRegistration;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -109,6 +110,12 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
         Optional<Lsn> slot = sample.slot().flatMap(SlotFacts::confirmed);
         return sample.offsetPosition()
                 .filter(offset -> written.isPresent() && offset.isAfter(written.get()) && slot.isPresent())
+                // An offset that the slot has confirmed, or that a task has recorded, skips nothing.
+                .filter(offset -> offset.isAfter(slot.get()))
+                .filter(offset -> sample.registration()
+                        .flatMap(SlotRegistration::delivered)
+                        .map(offset::isAfter)
+                        .orElse(true))
                 .filter(offset -> sample.isConnector("STOPPED"))
                 .map(offset -> new Skipped(slot.get(), offset, sample.now(), Optional.of(true)));
     }

@@ -1,14 +1,12 @@
 package io.outboxcdc.health.internal.state;
 
-import io.outboxcdc.admin.internal.state.InactiveSlot;
+import io.outboxcdc.admin.internal.health.DestructiveStep;
+import io.outboxcdc.admin.internal.health.Evidence;
 
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** The states of a slot whose client may be anything: a standby, a subscription, or a CDC program. */
 final class PlainStates {
-
-    private static final Pattern TABLE_SYNC = Pattern.compile("pg_\\d+_sync_\\d+_\\d+");
 
     private PlainStates() {}
 
@@ -24,7 +22,7 @@ final class PlainStates {
         if (slot.temporary()) {
             return Optional.of("it is temporary, and ends with its session");
         }
-        if (slot.name().startsWith("pg_") && TABLE_SYNC.matcher(slot.name()).matches()) {
+        if (slot.copiesTable()) {
             return Optional.of("a subscription uses it to copy a table");
         }
         if (slot.active() || !sample.expected().isDiscovered()) {
@@ -38,30 +36,38 @@ final class PlainStates {
 
     /** Replaces the advice that assumes an outbox. */
     static StateFinding adapt(StateFinding finding, Observation sample) {
-        String drop = sample.slot()
-                .map(slot -> Remedy.drop(slot, sample.isReconnecting()))
-                .orElse("");
+
         String client = client(sample);
         String next = switch (finding.state()) {
             case MISSING -> "Recreate the slot and resynchronize its client, or remove it from the monitor's slots.";
             case LOST ->
-                "For an outbox, run outboxctl slot recover. Otherwise drop the slot, and if it is still needed, recreate it and resynchronize "
-                        + client + ":\n"
-                        + InactiveSlot.dropStatement(sample.expected().slot());
+                "For an outbox, run outboxctl slot recover. "
+                        + new DestructiveStep(Evidence.invalidated())
+                                .dropLostSlot(sample.expected().slot());
             case INACTIVE ->
                 (isOnStandby(sample)
                                 ? "A copy for failover would advance, so a switchover may have left this slot on the standby. "
                                 : "")
-                        + "Start " + client + ", or read its log if it is running. " + drop;
+                        + "Start " + client + ", or read its log if it is running." + SlotRemoval.offer(sample);
             case HUNG_CLIENT, STALLED_DOWNSTREAM, BACKPRESSURE ->
                 sample.waitsForDecoding()
                         ? finding.next()
-                        : "Check " + client + " and its log."
-                                + (sample.retention().isCostly() && !sample.isSlotReleased() ? " " + drop : "");
-            case RETAINING_WAL -> finding.next() + " " + drop;
+                        : "Check " + client + " and its log." + SlotRemoval.offer(sample);
+            case RETAINING_WAL ->
+                whereToLook(sample.slot().orElseThrow()).orElse(finding.next()) + SlotRemoval.offer(sample);
             default -> finding.next();
         };
         return new StateFinding(finding.state(), finding.cause(), next, finding.reason());
+    }
+
+    private static Optional<String> whereToLook(SlotFacts slot) {
+        if (slot.copiesTable()) {
+            return Optional.of(
+                    "The subscription removes the slot when the copy ends. Check pg_stat_progress_copy here, and pg_subscription_rel and the log on the subscriber.");
+        }
+        return slot.slot().synced()
+                ? Optional.of("Check the slot on the primary, and sync_replication_slots on this standby.")
+                : Optional.empty();
     }
 
     /** What messages call the slot's client. */

@@ -2,7 +2,6 @@ package io.outboxcdc.health.internal.state;
 
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.health.internal.state.ServerFacts.OpenWriter;
 import io.outboxcdc.health.internal.state.ServerFacts.StandbySlot;
 import io.outboxcdc.health.internal.state.SlotFacts.Walsender;
 
@@ -16,6 +15,7 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
     private static final double DEFAULT_SENDER_TIMEOUT_SECONDS = 60;
 
     private static final double MILLIS = 1000;
+    private static final String RESUME = "Find out why it was paused, then run outboxctl resume.";
     private static final String AWAIT_DECODING = "Wait, and do not restart the connector: decoding would start over.";
 
     /** A recovery's progress is read from the stored offset, which is not requested at every sample. */
@@ -80,7 +80,7 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
                 && sample.otherSlot().isEmpty()) {
             String why = "connector " + ConnectorCauses.name(sample)
                     + " is PAUSED: it delivers nothing, and its slot retains WAL";
-            return Optional.of(new StateFinding(SlotState.STALLED_DOWNSTREAM, why, "Resume the connector.", why));
+            return Optional.of(new StateFinding(SlotState.STALLED_DOWNSTREAM, why, RESUME, why));
         }
         if (unconfirmed == 0 || !sample.isStalledFor(thresholds.stalledAfter())) {
             return Optional.empty();
@@ -106,7 +106,7 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
             return StateFinding.of(
                     SlotState.BACKPRESSURE,
                     ConnectorCauses.whyInactive(sample),
-                    "It reconnects by itself. If this persists, read its log.");
+                    sample.isConnector("PAUSED") ? RESUME : "It reconnects by itself. If this persists, read its log.");
         }
         long unsent = slot.walsender().map(Walsender::unsentBytes).orElse(0L);
         if (sample.memory().writeWaits() < 2 || unsent < thresholds.unsentBytes()) {
@@ -120,10 +120,9 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
     }
 
     Optional<StateFinding> isHeldByTransaction() {
-        Optional<OpenWriter> oldest = server.writers().stream().findFirst();
+        Optional<OpenWriter> oldest = OpenWriter.oldest(server, thresholds.writerAge());
         if (slot.heldBeforeConfirmBytes() < thresholds.heldByTransactionBytes()
                 || oldest.isEmpty()
-                || oldest.get().seconds() < thresholds.writerAge().toSeconds()
                 || sample.lag().seconds() > thresholds.catchingUpLag().toSeconds()) {
             return Optional.empty();
         }
@@ -131,22 +130,44 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
                 SlotState.HELD_BY_TRANSACTION,
                 PlainStates.client(sample) + " is up to date; " + Words.bytes(slot.heldBeforeConfirmBytes())
                         + " of WAL are held by " + oldest.get().describe(),
-                "The slot's client is not the cause. " + oldest.get().remedy());
+                remedy(oldest.get()));
+    }
+
+    /** A new logical slot has no position until the write transactions that were open at its creation have ended. */
+    Optional<StateFinding> isBeingCreated() {
+        if (!slot.slot().logical() || !slot.active() || slot.confirmed().isPresent()) {
+            return Optional.empty();
+        }
+        String cause = "the slot is being created"
+                + OpenWriter.oldest(server, Duration.ZERO)
+                        .map(writer -> ", and waits for " + writer.describe())
+                        .orElse("");
+        return OpenWriter.oldest(server, thresholds.writerAge())
+                .map(writer -> new StateFinding(SlotState.HELD_BY_TRANSACTION, cause, remedy(writer)))
+                .or(() -> StateFinding.of(SlotState.OK, cause, ""));
+    }
+
+    private String remedy(OpenWriter writer) {
+        return "The slot's client is not the cause. "
+                + writer.remedy(server, slot.retainedBytes(server.head()), thresholds.writerAge());
     }
 
     Optional<StateFinding> isCatchingUp() {
         if (sample.lag().seconds() <= thresholds.catchingUpLag().toSeconds()) {
             return Optional.empty();
         }
+        boolean fallsBehind = sample.retention().progress().fallsBehind();
+        String next =
+                fallsBehind ? "It reads more slowly than the server writes. Check its network, disk and CPU." : "";
         return StateFinding.of(
                 SlotState.CATCHING_UP,
                 PlainStates.client(sample) + " is " + (sample.lag().atLeast() ? "at least " : "")
                         + Words.duration(sample.lag().seconds()) + " behind and "
                         + (sample.isStalledFor(thresholds.catchingUpLag())
                                 ? "has confirmed nothing for " + Words.duration(sample.standstill())
-                                : "is making progress")
+                                : fallsBehind ? "is falling further behind" : "is making progress")
                         + (sample.waitsForDecoding() ? ": " + ConnectorCauses.DECODING : ""),
-                sample.waitsForDecoding() ? AWAIT_DECODING : "");
+                sample.waitsForDecoding() ? AWAIT_DECODING : next);
     }
 
     /** The slot does not advance while the task publishes a recovery's events. */

@@ -70,8 +70,8 @@ public record PublicationFacts(
                 + "Stop the connector, so that new events do not overtake the skipped ones. "
                 + critical().limit(SHOWN).map(Finding::fix).distinct().collect(Collectors.joining(" "))
                 + " If the shipped scripts created the publication, reapply 30_publication.sql."
-                + " If outboxctl verify reports missing events, delete the connector's offsets and replay them with"
-                + " outboxctl slot recreate --replay-since. Then start the connector."
+                + " If outboxctl verify reports missing events, follow docs/how-to/recover-a-slot.md#after-a-dropped-publication."
+                + " Then start the connector."
                 + " Never drop a publication that a slot reads.";
     }
 

@@ -12,7 +12,7 @@ import java.util.stream.LongStream;
  * @param ageSeconds a lower bound of the time since its oldest WAL segment was completed
  * @param growth the bytes per second that a forecast must at least assume
  */
-public record Retention(Level level, long bytes, double ageSeconds, double growth) {
+public record Retention(Level level, long bytes, double ageSeconds, double growth, Progress progress) {
 
     public static final Retention NONE = new Retention(Level.FINE, 0, 0, 0);
 
@@ -26,7 +26,7 @@ public record Retention(Level level, long bytes, double ageSeconds, double growt
 
     public enum Level {
         FINE(0),
-        /** The WAL is old, but the server would keep as much anyway. */
+        /** The WAL is old, but the server would keep as much anyway, or it only awaits the next write. */
         OVERDUE(1),
         COSTLY(2),
         /** With a known limit, the forecast pages instead. */
@@ -42,6 +42,9 @@ public record Retention(Level level, long bytes, double ageSeconds, double growt
             return metric;
         }
     }
+
+    /** How the confirmed position moves. This chooses the advice, and never the level. */
+    public record Progress(double stalledSeconds, boolean fallsBehind) {}
 
     /** How the retained bytes change. */
     record Trend(boolean shrinks, double bytesPerSecond) {}
@@ -61,6 +64,15 @@ public record Retention(Level level, long bytes, double ageSeconds, double growt
         boolean isMaterial(long bytes) {
             return space.isPresent() && bytes >= space.getAsLong() * MATERIAL;
         }
+    }
+
+    /** For a holder that has not been seen to advance. */
+    public Retention(Level level, long bytes, double ageSeconds, double growth) {
+        this(level, bytes, ageSeconds, growth, new Progress(ageSeconds, false));
+    }
+
+    Retention with(Progress seen) {
+        return new Retention(level, bytes, ageSeconds, growth, seen);
     }
 
     static Retention of(long bytes, double ageSeconds, Trend trend, Cadence cadence, Limits limits) {

@@ -12,10 +12,18 @@ import java.util.Iterator;
 /** Measures the age and the trend of one holder's WAL for {@link Retention}. Not thread-safe. */
 public final class RetentionTrack {
 
+    /** A server that takes longer to fill a WAL segment counts as idle. */
+    private static final double IDLE_SEGMENT_SECONDS = 3600;
+
     private record Held(long millis, long position, long bytes) {}
 
     /** The samples of up to twice the usual age, kept only while the WAL is older than usual. */
     private final Deque<Held> overdue = new ArrayDeque<>();
+
+    private final ProgressTrack progress = new ProgressTrack();
+
+    /** When the client had last confirmed everything. A checkpoint's few bytes then await its next confirmation. */
+    private Instant confirmedAll = Instant.MIN;
 
     /** Adds a sample. {@code heads} is the end of the WAL over time, including this sample. */
     public Retention after(Instant now, Holder holder, Cadence cadence, ServerFacts server, TimeSeries heads) {
@@ -33,7 +41,24 @@ public final class RetentionTrack {
         overdue.add(held);
         Retention.Trend trend = new Retention.Trend(
                 shrinks(held, window), Math.max(0, WalRate.expected(heads, age) - releaseRate(held)));
-        return Retention.of(held.bytes, age, trend, cadence, Retention.Limits.of(server, holder.isSlot()));
+        Retention.Limits limits = Retention.Limits.of(server, holder.isSlot());
+        Retention retention = Retention.of(held.bytes, age, trend, cadence, limits);
+        long unconfirmed = held.bytes - holder.confirmedBytes();
+        if (unconfirmed <= 0) {
+            confirmedAll = now;
+        }
+        boolean settled = unconfirmed < segment && confirmedAll.isAfter(now.minusMillis(window));
+        // After a load, an idle server retains even confirmed WAL, until its next write logs a restart point.
+        if (settled && retention.isCostly() && !limits.isMaterial(held.bytes) && isIdle(server, heads)) {
+            retention = new Retention(Retention.Level.OVERDUE, held.bytes, age, 0);
+        }
+        return retention.with(progress.after(held.millis, position + holder.confirmedBytes(), unconfirmed, age));
+    }
+
+    private static boolean isIdle(ServerFacts server, TimeSeries heads) {
+        return server.writers().isEmpty()
+                && WalRate.expected(heads, 0) * IDLE_SEGMENT_SECONDS
+                        < server.settings().walSegmentBytes();
     }
 
     /** Compares with the low point of a whole earlier window, because a slow holder also releases WAL in steps. */

@@ -111,23 +111,6 @@ public record ServerFacts(
         }
     }
 
-    /** An open write transaction. {@code id} is its name if it is prepared, and otherwise its process id. */
-    public record OpenWriter(boolean prepared, String id, double seconds, Optional<String> application) {
-
-        String remedy() {
-            return prepared
-                    ? "End that transaction with COMMIT PREPARED in its database, or discard its changes there:\nROLLBACK PREPARED "
-                            + Remedy.literal(id) + ";"
-                    : "End that transaction, if necessary with:\n" + Remedy.terminate(id);
-        }
-
-        String describe() {
-            return (prepared ? "prepared transaction " + Remedy.literal(id) : "the transaction of pid " + id)
-                    + application.map(name -> " (" + Remedy.inline(name) + ")").orElse("")
-                    + ", open for " + Words.duration(seconds);
-        }
-    }
-
     /** A slot named in {@code synchronized_standby_slots} (PostgreSQL 17). */
     public record StandbySlot(String name, boolean present, boolean active) {}
 

@@ -21,7 +21,8 @@ public final class ServerNotices {
             long example = Math.max(
                     EXAMPLE_MULTIPLE * server.settings().maxWalBytes(), 4 * Long.highestOneBit(server.heldBytes()));
             notices.add("A full disk cannot be forecast: slots have no WAL limit, and the disk's size is unknown."
-                    + " Start slot-monitor with --wal-volume SIZE, or set a limit. This example loses no slot now; lower it if the disk is smaller:\n"
+                    + " Start slot-monitor with --wal-volume SIZE, or set a limit. " + WalAllowance.WITHOUT_SUPERUSER
+                    + " This example loses no slot now; lower it if the disk is smaller:\n"
                     + WalAllowance.statements(example));
         }
         return notices;

@@ -36,6 +36,8 @@ public record SlotFacts(
     /** A backlog larger than a walsender has while it keeps up. */
     private static final long FAR_BEHIND_BYTES = 64L * 1024 * 1024;
 
+    private static final Pattern TABLE_SYNC = Pattern.compile("pg_\\d+_sync_\\d+_\\d+");
+
     /** The wait events of decoding's own disk I/O. PostgreSQL 17 renamed WALRead to WalRead. */
     private static final Pattern DECODING_IO =
             Pattern.compile("Reorder.*|Snapbuild.*|WalRead", Pattern.CASE_INSENSITIVE);
@@ -87,6 +89,11 @@ public record SlotFacts(
     /** Whether the walsender cannot send its last message. While it streams, a full socket shows as WalSenderWriteData instead. */
     public boolean isExitBlocked() {
         return walsender.flatMap(Walsender::waitEvent).equals(Optional.of("ClientWrite"));
+    }
+
+    /** Whether a subscription created it to copy a table. */
+    boolean copiesTable() {
+        return name.startsWith("pg_") && TABLE_SYNC.matcher(name).matches();
     }
 
     public boolean isLost() {

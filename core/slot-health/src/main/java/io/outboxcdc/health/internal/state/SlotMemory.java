@@ -137,7 +137,8 @@ public record SlotMemory(
                 slot.hasClient() || server.inRecovery() ? Optional.empty() : slot.confirmed(),
                 slot.hasClient() || server.inRecovery()
                         ? Optional.empty()
-                        : written.filter(position -> isOf(server, position)).or(() -> Optional.of(server.flushed())),
+                        : written.filter(position -> isOf(server, position) && !wasRead(slot))
+                                .or(() -> Optional.of(server.flushed())),
                 // Check for a recreated slot first, because that can be detected even after a connector has read it.
                 recreatedUnregistered(server, slot)
                         .or(() -> advancedWhileInactive(server, slot, newOffset))
@@ -149,6 +150,12 @@ public record SlotMemory(
                                 .orElse(new Reader(sender.pid(), now))),
                 false,
                 slot.decoding().map(SlotFacts.Decoding::identity).or(() -> identity));
+    }
+
+    /** Whether a task has started and stopped since the previous sample. */
+    private boolean wasRead(SlotFacts slot) {
+        return !slot.confirmed().equals(confirmed)
+                || !slot.decoding().map(SlotFacts.Decoding::identity).equals(identity);
     }
 
     /** When the stall began, which is never before the client connected. */

@@ -9,6 +9,10 @@ import java.util.Optional;
 /** Determines a slot's state, by checks in the order of {@link SlotState}. */
 public record StateDecision(Thresholds thresholds) {
 
+    private static final String AWAITS_RESTART_POINT =
+            "PostgreSQL releases confirmed WAL only once the transactions in it have ended, and the client has confirmed a later write."
+                    + " If the primary is idle, make one:\nSELECT pg_current_xact_id();";
+
     public StateFinding of(Observation sample) {
         StateFinding finding = withRetention(decide(sample), sample);
         if (!sample.expected().servesOutbox() && finding.state() != SlotState.OK) {
@@ -26,6 +30,11 @@ public record StateDecision(Thresholds thresholds) {
         String cause = "it retains " + retention.describe() + "; " + finding.cause();
         if (!retention.isCostly()) {
             return new StateFinding(SlotState.OK, cause, finding.next());
+        }
+        if (sample.slot()
+                .filter(slot -> slot.heldBeforeConfirmBytes() >= retention.bytes())
+                .isPresent()) {
+            return new StateFinding(SlotState.RETAINING_WAL, cause, AWAITS_RESTART_POINT);
         }
         String process = sample.slot()
                 .map(slot -> slot.slot().client())
@@ -59,6 +68,7 @@ public record StateDecision(Thresholds thresholds) {
     private StateFinding ofUsableSlot(Observation sample, ServerFacts server, SlotFacts slot) {
         ProgressStates progress = new ProgressStates(sample, server, slot, thresholds);
         return isUnreserved(sample, server, slot)
+                .or(progress::isBeingCreated)
                 .or(() -> PlainStates.whyPassive(sample).map(why -> new StateFinding(SlotState.OK, why, "")))
                 .or(progress::isBlockedByStandby)
                 .or(progress::isRecovering)
@@ -122,7 +132,7 @@ public record StateDecision(Thresholds thresholds) {
                         + Words.bytes(slot.retainedBytes(server.head()))
                         + " of WAL, more than max_slot_wal_keep_size: the next checkpoint may drop it"
                         + (slot.active() ? "" : "; " + ConnectorCauses.whyInactive(sample)),
-                WalAllowance.whenExceeded(server, slot) + "\nThen check " + PlainStates.client(sample) + ".");
+                "Check " + PlainStates.client(sample) + ". " + WalAllowance.whenExceeded(server, slot));
     }
 
     private static Optional<StateFinding> isInactive(Observation sample) {
@@ -130,10 +140,7 @@ public record StateDecision(Thresholds thresholds) {
             return Optional.empty();
         }
         String why = ConnectorCauses.whyInactive(sample);
-        boolean deleted = sample.connector()
-                .flatMap(Reading::value)
-                .filter(Optional::isEmpty)
-                .isPresent();
+
         if (sample.otherSlot().isPresent()) {
             return Optional.of(new StateFinding(SlotState.INACTIVE, why, ConnectorCauses.slotNameAdvice(sample), why));
         }
@@ -145,17 +152,6 @@ public record StateDecision(Thresholds thresholds) {
                     : "A replay is pending. Run outboxctl slot recover before you resume the connector.";
             return Optional.of(new StateFinding(SlotState.INACTIVE, why, next, why));
         }
-        return Optional.of(new StateFinding(
-                SlotState.INACTIVE,
-                why,
-                (sample.pointsToKafka() && !sample.isConnector("STOPPED", "PAUSED")
-                                ? "Check the Kafka brokers first, then get the connector running"
-                                : "Get the connector running")
-                        + "; until then the server keeps all WAL for it."
-                        + (deleted
-                                ? " Run outboxctl deploy, or remove the slot with outboxctl slot drop "
-                                        + sample.expected().slot() + "."
-                                : ""),
-                why));
+        return Optional.of(new StateFinding(SlotState.INACTIVE, why, ConnectorCauses.howToStart(sample), why));
     }
 }

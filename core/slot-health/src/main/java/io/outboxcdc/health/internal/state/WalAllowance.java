@@ -1,9 +1,15 @@
 package io.outboxcdc.health.internal.state;
 
+import io.outboxcdc.admin.internal.health.DestructiveStep;
+import io.outboxcdc.admin.internal.health.Evidence;
+
 import java.util.OptionalLong;
 
 /** Safe values of {@code max_slot_wal_keep_size} for the WAL volume. */
 final class WalAllowance {
+
+    static final String WITHOUT_SUPERUSER =
+            "Without a superuser, set it in your provider's parameter settings instead.";
 
     private static final double USABLE_FRACTION = 0.6;
     private static final long MB = 1024 * 1024;
@@ -63,6 +69,6 @@ final class WalAllowance {
                 .orElse(
                         mayFit
                                 ? "Raise max_slot_wal_keep_size now if the disk has space."
-                                : "The disk has no room for a higher limit. To give up the slot and free its WAL now:\nCHECKPOINT;");
+                                : new DestructiveStep(Evidence.diskFills()).checkpoint(server.majorVersion()));
     }
 }

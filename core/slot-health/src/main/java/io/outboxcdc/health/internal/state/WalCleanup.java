@@ -1,5 +1,7 @@
 package io.outboxcdc.health.internal.state;
 
+import io.outboxcdc.admin.internal.health.DestructiveStep;
+import io.outboxcdc.admin.internal.health.Evidence;
 import io.outboxcdc.health.internal.state.ServerFacts.Holder;
 
 import java.util.Optional;
@@ -38,9 +40,8 @@ public record WalCleanup(boolean checkpointBlocked, boolean replayPaused, boolea
                                 || slot.isLost()
                                 || slot.walStatus().equals("unreserved"))
                         .flatMap(slot -> slot.slot().activePid().stream()
-                                .map(pid -> "No checkpoint can finish until the process of slot " + slot.name()
-                                        + " exits. End it, and PostgreSQL invalidates the slot:\n"
-                                        + Remedy.terminate(pid.toString())))
+                                .map(pid -> new DestructiveStep(Evidence.blocksCheckpoints(slot.name()))
+                                        .endBlockedSender(pid)))
                         .reduce((one, other) -> one + "\n" + other)
                         .orElse(
                                 "End the process that the server's log names in \"terminating process ... to release replication slot\"."));

@@ -2,7 +2,6 @@ package io.outboxcdc.health.internal.state;
 
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.state.ServerFacts.Holder;
-import io.outboxcdc.health.internal.state.ServerFacts.OpenWriter;
 
 import java.time.Duration;
 import java.util.List;
@@ -18,15 +17,15 @@ public record WalHolder(Optional<String> slot, String who, String next) {
 
     /** Describes each holder that retains WAL. WAL that is confirmed but retained is attributed to the oldest open transaction. */
     public static List<WalHolder> of(List<Holder> holders, ServerFacts server, Duration writerAge) {
-        Optional<OpenWriter> writer =
-                server.writers().stream().findFirst().filter(oldest -> oldest.seconds() >= writerAge.toSeconds());
+        Optional<OpenWriter> writer = OpenWriter.oldest(server, writerAge);
         return holders.stream()
                 .filter(holder -> holder.retainedBytes() > 0)
                 .map(holder -> writer.filter(open -> holder.confirmedBytes() > holder.retainedBytes() / 2)
                         .map(open -> new WalHolder(
                                 Optional.empty(),
                                 open.describe() + ", through " + holder.describe(),
-                                "The slot's client is not the cause. " + open.remedy()))
+                                "The slot's client is not the cause. "
+                                        + open.remedy(server, holder.retainedBytes(), writerAge)))
                         .orElseGet(() -> new WalHolder(
                                 holder.isSlot() ? Optional.of(holder.name()) : Optional.empty(),
                                 holder.describe(),
@@ -40,11 +39,11 @@ public record WalHolder(Optional<String> slot, String who, String next) {
             case LOGICAL_SLOT ->
                 holder.active()
                         ? "Check why its client confirms nothing."
-                        : "Start its client, or drop the slot if it is no longer used.";
+                        : "Start its client, or find out whether the slot is still used.";
             case PHYSICAL_SLOT ->
                 holder.active()
                         ? "Check why its standby lags."
-                        : "Start the standby that reads it, or drop the slot if the standby is gone.";
+                        : "Start the standby that reads it, or find out whether it is gone.";
             case ARCHIVER ->
                 Words.count(server.wal().readyToArchive(), "WAL file waits", "WAL files wait") + " to be archived. "
                         + archiver(holder, cleanup);

@@ -197,7 +197,7 @@ class SlotTrackTest {
 
         assertThat(passed.observation().mismatch().ahead()).isEmpty();
         assertThat(passed.finding().state()).isEqualTo(SlotState.OFFSET_AHEAD);
-        assertThat(passed.finding().next()).startsWith("Delete the offset");
+        assertThat(passed.finding().next()).contains("outboxctl stop --connector outbox --delete-offset");
         assertThat(skipped(healthy().wroteMore(4 * MB).registered(2 * MB)))
                 .as("the slot was made anew, and the events were sent again")
                 .isEmpty();

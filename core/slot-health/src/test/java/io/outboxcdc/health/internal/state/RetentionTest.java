@@ -59,12 +59,36 @@ class RetentionTest {
         assertThat(take(980, 900, 500).isCostly()).isTrue();
     }
 
+    @Test
+    void confirmedWalOfAnIdleServerCountsOnlyOnceItGrowsOrNearsALimit() {
+        take(0, healthy().retained(900 * MB));
+
+        assertThat(take(600, healthy().retained(900 * MB)).isCostly()).isFalse();
+        assertThat(take(605, healthy().retained(900 * MB).slotLimit(2000 * MB)).isCostly())
+                .isTrue();
+        assertThat(take(610, healthy().retained(900 * MB).writer(600)).isCostly())
+                .isTrue();
+        assertThat(take(615, healthy().wroteMore(20 * MB).retained(920 * MB)).isCostly())
+                .isTrue();
+    }
+
+    @Test
+    void aFewUnconfirmedBytesCountOnceTheirConfirmationIsOverdue() {
+        take(0, healthy().retained(900 * MB));
+        take(600, healthy().retained(900 * MB));
+        SampleBuilder checkpointed =
+                healthy().wroteMore(200).retained(900 * MB + 200).unconfirmed(200);
+
+        assertThat(take(660, checkpointed).isCostly()).isFalse();
+        assertThat(take(800, checkpointed).isCostly()).isTrue();
+    }
+
     private Retention take(int second, long written, long retained) {
-        ServerFacts server = healthy()
-                .maxWal(64 * MB)
-                .wroteMore(written * MB)
-                .retained(retained * MB)
-                .server();
+        return take(second, healthy().wroteMore(written * MB).unconfirmed(retained * MB));
+    }
+
+    private Retention take(int second, SampleBuilder sample) {
+        ServerFacts server = sample.maxWal(64 * MB).server();
         heads.add(second * 1000L, server.head().position());
         return track.after(Instant.ofEpochSecond(second), server.holders().get(0), Cadence.CONTINUOUS, server, heads);
     }

@@ -18,7 +18,6 @@ import io.outboxcdc.admin.internal.state.WorkerSettings;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.health.internal.state.ServerFacts.Holder;
-import io.outboxcdc.health.internal.state.ServerFacts.OpenWriter;
 import io.outboxcdc.health.internal.state.ServerFacts.StandbySlot;
 import io.outboxcdc.health.internal.state.ServerFacts.Wal;
 import io.outboxcdc.health.internal.state.SlotFacts.Decoding;
@@ -57,7 +56,7 @@ public final class SampleBuilder {
 
     private long head = 1000 * MB;
     private boolean released;
-private WalCleanup cleanup = WalCleanup.WORKING;
+    private WalCleanup cleanup = WalCleanup.WORKING;
     private double connected;
     private double flushLag;
     private boolean slotThere = true;
@@ -198,7 +197,7 @@ private WalCleanup cleanup = WalCleanup.WORKING;
         return this;
     }
 
-    SampleBuilder unsent(long bytes) {
+    public SampleBuilder unsent(long bytes) {
         unsent = bytes;
         return this;
     }
@@ -209,7 +208,7 @@ private WalCleanup cleanup = WalCleanup.WORKING;
         return unsent(Math.max(1, unsent));
     }
 
-    SampleBuilder waitEvent(String name) {
+    public SampleBuilder waitEvent(String name) {
         waitEvent = Optional.of(name);
         return this;
     }
@@ -220,7 +219,7 @@ private WalCleanup cleanup = WalCleanup.WORKING;
     }
 
     /** The server has decoded so many transactions for the slot since then. */
-    SampleBuilder decoded(String since, long transactions) {
+    public SampleBuilder decoded(String since, long transactions) {
         decoding = Optional.of(new Decoding(new SlotIdentity(since, transactions), 0, OptionalLong.of(0)));
         return this;
     }
@@ -232,12 +231,19 @@ private WalCleanup cleanup = WalCleanup.WORKING;
 
     /** A transaction that has written and is open for so long. */
     public SampleBuilder writer(double seconds) {
-        writers.add(new OpenWriter(false, "4711", seconds, Optional.of("billing")));
+        writers.add(new OpenWriter(
+                false, "4711", "900", seconds, "billing", OptionalDouble.of(seconds), Optional.of("INSERT")));
+        return this;
+    }
+
+    public SampleBuilder indexBuild(double seconds) {
+        writers.add(new OpenWriter(
+                false, "4711", "900", seconds, "billing", OptionalDouble.empty(), Optional.of("CREATE INDEX")));
         return this;
     }
 
     SampleBuilder prepared(double seconds) {
-        writers.add(new OpenWriter(true, "o'hara-7", seconds, Optional.empty()));
+        writers.add(new OpenWriter(true, "o'hara-7", "900", seconds, "", OptionalDouble.of(seconds), Optional.empty()));
         return this;
     }
 
@@ -502,7 +508,7 @@ private WalCleanup cleanup = WalCleanup.WORKING;
         return this;
     }
 
-    SampleBuilder slotLimit(long bytes) {
+    public SampleBuilder slotLimit(long bytes) {
         slotLimit = OptionalLong.of(bytes);
         return this;
     }
@@ -549,17 +555,17 @@ private WalCleanup cleanup = WalCleanup.WORKING;
     }
 
     public SampleBuilder blocksCheckpoints() {
-cleanup = new WalCleanup(true, false, false);
-return waitEvent("ClientWrite");
-}
+        cleanup = new WalCleanup(true, false, false);
+        return waitEvent("ClientWrite");
+    }
 
-public SampleBuilder taskTrace(String trace) {
-taskState = "FAILED";
-failure = TaskFailure.of(trace);
-return this;
-}
+    public SampleBuilder taskTrace(String trace) {
+        taskState = "FAILED";
+        failure = TaskFailure.of(trace);
+        return this;
+    }
 
-public SampleBuilder released() {
+    public SampleBuilder released() {
         released = true;
         return inactive();
     }

@@ -80,7 +80,8 @@ class SlotMemoryTest {
     void theWalPositionAtADisconnectIsRememberedUntilTheNextConnection() {
         SlotMemory read = remember(SlotMemory.begin(NOW), NOW, healthy(), Optional.empty());
         SlotMemory left = remember(read, LATER, healthy().inactive(), Optional.empty());
-        SlotMemory later = remember(left, LATER, healthy().wroteMore(MB).inactive(), Optional.empty());
+        SlotMemory later =
+                remember(left, LATER, healthy().wroteMore(MB).unconfirmed(MB).inactive(), Optional.empty());
 
         assertThat(read.written()).isEmpty();
         assertThat(left.written()).contains(healthy().server().flushed());

@@ -205,7 +205,9 @@ class StateDecisionTest {
     @ParameterizedTest
     @MethodSource("losses")
     void whereEventsAreMissingTheCommandThatSendsThemAgainIsNamed(SampleBuilder sample) {
-        assertThat(DECISION.of(sample.build()).next()).contains("outboxctl slot recreate --replay-since");
+        assertThat(DECISION.of(sample.build()).next())
+                .contains("outboxctl slot recover outbox")
+                .doesNotContain("--replay-since");
     }
 
     static Stream<SampleBuilder> losses() {

@@ -20,7 +20,7 @@ class WalHolderTest {
     static Stream<Arguments> holders() {
         return Stream.of(
                 Arguments.of(
-                        "the transaction of pid 4711 (billing), open for 2 h, through logical slot outbox (900 MB)",
+                        "the transaction of pid 4711 (billing), open for 2 h and idle after INSERT, through logical slot outbox (900 MB)",
                         "pg_terminate_backend(4711)",
                         healthy().retained(900 * MB).writer(7200)),
                 Arguments.of(
