@@ -42,15 +42,31 @@ final class ConverterChecks {
                 String fix = header ? "Use org.apache.kafka.connect.storage.StringConverter." : OURS;
                 // This is only a warning for a deployed connector, whose consumers already expect the quotes.
                 boolean established = facts.isDeployedWith(deployed -> quotes(deployed, part));
-                out.errorIf(!established, key, "JsonConverter writes quotes around each " + part, fix);
+                out.errorIf(
+                        !established,
+                        key,
+                        "JsonConverter writes quotes around each " + part,
+                        established ? withCost(part, fix) : fix);
             } else if (converter == ConverterKind.WORKER_DEFAULT && !header) {
-                out.warn(key, "no " + key + ": the worker's default applies, which usually quotes text", OURS);
+                boolean established = facts.isDeployedWith(deployed -> deployed.converter(part) == converter);
+                out.warn(
+                        key,
+                        "no " + key + ": the worker's default applies, which usually quotes text",
+                        established ? withCost(part, OURS) : OURS);
             } else if (rejectsText(pipeline, part)) {
                 singleType(pipeline, part, facts, out);
             } else if (converter == ConverterKind.STRING && part.equals("value") && pipeline.sendsHeartbeats()) {
                 out.warn(key, "StringConverter writes heartbeats as Struct{...}", OURS);
             }
         }
+    }
+
+    /** The advice for a deployed pipeline, whose consumers rely on its present records. */
+    private static String withCost(String part, String fix) {
+        String cost = part.equals("key")
+                ? "another converter changes the keys' bytes, so aggregates move to other partitions and their events can be consumed out of order."
+                : "another converter changes each " + part + " that they receive.";
+        return "Keep it while the topics have consumers: " + cost + " For new topics: " + fix;
     }
 
     /** Checks the converter of a record's {@code part} against the type of the column that fills it. */

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.model.Pipeline;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +69,21 @@ class ConverterChecksTest {
         ConverterChecks.column(pipeline("key.converter=" + converter), "key", type, out);
 
         assertThat(out.all()).hasSize(errors).allMatch(Finding::blocksDeployment);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"key.converter=JsonConverter", "key.converter="})
+    void theAdviceForDeployedKeysSaysThatAggregatesWouldMove(String setting) {
+        Pipeline running = pipeline(setting);
+        Facts facts = new Facts(
+                "outbox",
+                List.of(new Facts.Connector("outbox", "RUNNING", "", running)),
+                Optional.empty(),
+                Optional.empty());
+
+        assertThat(Checks.run(running, facts))
+                .anyMatch(finding ->
+                        finding.code().equals("key.converter") && finding.fix().contains("other partitions"));
     }
 
     private static Pipeline pipeline(String settings) {

@@ -121,6 +121,10 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
         List<String> changes =
                 SettingsDiff.lines(existing.map(ConnectorFacts::config).orElse(Map.of()), request.settings());
         if (!changes.isEmpty()) {
+            existing.ifPresent(found -> problems.addAll(KeyReview.findings(
+                    found.pipeline(),
+                    pipeline,
+                    facts.database().map(Catalog::tables).orElse(List.of()))));
             existing.ifPresent(found -> problems.addAll(ofStop(found, pipeline)));
             existing.map(found -> new SwitchReview(found.pipeline(), pipeline, request.database()))
                     .ifPresent(review -> problems.addAll(review.findings(

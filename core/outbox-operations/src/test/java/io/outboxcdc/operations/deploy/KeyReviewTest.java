@@ -1,0 +1,48 @@
+package io.outboxcdc.operations.deploy;
+
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.model.Pipeline;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class KeyReviewTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            key.converter=JsonConverter   | key.converter=OutboxConverter                          | key.converter
+            name=a                        | key.converter=OutboxConverter                          | key.converter
+            key.converter=Json            | key.converter=Json key.converter.schemas.enable=false  | key.converter
+            name=a                        | transforms.o.table.field.event.key=tenant              | transforms.o.table.field.event.key
+            name=a                        | transforms.o.table.fields.additional.placement=p:partition | transforms.o.table.fields.additional.placement
+            name=a                        | transforms=o,k transforms.k.type=a.HoistField$Key      | transforms
+            name=a                        | producer.override.partitioner.ignore.keys=true         | producer.override.partitioner.ignore.keys
+            key.converter=StringConverter | key.converter=OutboxConverter                          | ''
+            key.converter=Json            | key.converter=a.JsonConverter                          | ''
+            transforms.o.type=EventRouter | value.converter=OutboxConverter                        | ''
+            name=a                        | transforms.o.table.field.event.key=aggregate_id        | ''
+            name=a                        | transforms.o.table.fields.additional.placement=p:header | ''
+            """)
+    void onlyAnUpdateThatCanMoveAggregatesGetsAWarning(String before, String after, String code) {
+        List<Finding> findings = KeyReview.findings(pipeline(before), pipeline(after), List.of());
+
+        assertThat(findings)
+                .noneMatch(Finding::blocksDeployment)
+                .extracting(Finding::code)
+                .isEqualTo(code.isEmpty() ? List.of() : List.of(code));
+    }
+
+    private static Pipeline pipeline(String changes) {
+        Map<String, String> settings = new HashMap<>(Map.of("transforms", "o", "transforms.o.type", "OutboxRouter"));
+        Stream.of(changes.split(" "))
+                .map(change -> change.split("=", 2))
+                .forEach(pair -> settings.put(pair[0], pair[1]));
+        return Pipeline.of(settings);
+    }
+}
