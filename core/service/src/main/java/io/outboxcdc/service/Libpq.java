@@ -51,8 +51,7 @@ final class Libpq {
             Map.entry("PGSSLNEGOTIATION", "sslnegotiation"),
             Map.entry("PGSSLCRL", "sslcrl"),
             Map.entry("PGSSLCRLDIR", "sslcrldir"),
-            Map.entry("PGSSLMINPROTOCOLVERSION", "ssl_min_protocol_version"),
-            Map.entry("PGSERVICE", "service"));
+            Map.entry("PGSSLMINPROTOCOLVERSION", "ssl_min_protocol_version"));
 
     private static final Map<String, String> DRIVER_NAMES = Map.ofEntries(
             Map.entry("application_name", "ApplicationName"),
@@ -99,7 +98,7 @@ final class Libpq {
         if (String.valueOf(uri.group("dbname")).contains("@")) {
             throw PostgresUrl.invalid("there is an @ after the host; inside a password, write / as %2F");
         }
-        Map<String, String> settings = variables(OTHER_VARIABLES, environment);
+        Map<String, String> settings = new HashMap<>();
         for (String part : List.of("user", "password", "host", "dbname")) {
             Optional.ofNullable(uri.group(part))
                     .filter(value -> !value.isEmpty())
@@ -109,23 +108,25 @@ final class Libpq {
                 .filter(parameter -> !parameter.isEmpty())
                 .map(parameter -> parameter.split("=", 2))
                 .forEach(pair -> settings.put(pair[0], pair.length > 1 ? decode(pair[1]) : ""));
+        // As in libpq, the URI overrides the service, which overrides the environment.
+        String service = settings.getOrDefault("service", environment.getOrDefault("PGSERVICE", ""));
+        if (!service.isEmpty()) {
+            ServiceFile.read(service, environment).forEach(settings::putIfAbsent);
+        }
+        variables(OTHER_VARIABLES, environment).forEach(settings::putIfAbsent);
         if (settings.containsKey("hostaddr") && !settings.containsKey("host")) {
             settings.put("host", settings.remove("hostaddr"));
         }
-        List<String> servers = settings.containsKey("service") && !settings.containsKey("host")
-                ? List.of()
-                : servers(settings.getOrDefault("host", "localhost"), settings.getOrDefault("port", "5432"));
+        List<String> servers =
+                servers(settings.getOrDefault("host", "localhost"), settings.getOrDefault("port", "5432"));
         String database = settings.getOrDefault("dbname", "");
-        settings.keySet().removeAll(Set.of("host", "port", "dbname"));
+        settings.keySet().removeAll(Set.of("host", "port", "dbname", "service"));
         settings.computeIfPresent("target_session_attrs", (name, value) -> SERVER_TYPES.getOrDefault(value, value));
         settings.computeIfPresent("keepalives", (name, value) -> String.valueOf(!value.equals("0")));
         settings.computeIfPresent("load_balance_hosts", (name, value) -> String.valueOf(value.equals("random")));
         Map<String, String> parameters = new HashMap<>();
         settings.forEach((name, value) -> parameters.put(DRIVER_NAMES.getOrDefault(name, name), value));
-        // With "///" the driver would connect to localhost instead of the service's host.
-        return Optional.of(new PostgresUrl(servers, database, parameters)
-                .jdbcUrl()
-                .replace(":///", database.isEmpty() ? "://" : ":"));
+        return Optional.of(new PostgresUrl(servers, database, parameters).jdbcUrl());
     }
 
     /**

@@ -59,13 +59,20 @@ public record PostgresUrl(List<String> servers, String database, Map<String, Str
         defaults.setProperty("password", "");
 
         defaults.putAll(Libpq.credentialsAndTls(environment));
+        if (url.matches(".*[?&]service=.*")) {
+            // The empty default would hide the service's password.
+            defaults.remove("password", "");
+        } else if (given.startsWith("jdbc:")
+                && !environment.getOrDefault("PGSERVICE", "").isEmpty()) {
+            DriverLog.warnOnce("PGSERVICE is ignored with a JDBC URL. To use it, pass a postgresql:// URI, or no URL.");
+        }
         Properties parsed = byDriver(url, defaults);
         String[] hosts = parsed.getProperty("PGHOST", "").split(",", -1);
         String[] ports = parsed.getProperty("PGPORT", "").split(",", -1);
         Map<String, String> parameters = new TreeMap<>();
         parsed.stringPropertyNames().forEach(name -> parameters.put(name, parsed.getProperty(name)));
         parameters.keySet().removeAll(Set.of("PGHOST", "PGPORT", "PGDBNAME"));
-        parameters.replace("password", "", defaults.getProperty("password"));
+        parameters.replace("password", "", defaults.getProperty("password", ""));
         parameters.remove("password", "");
         parameters.keySet().forEach(name -> Libpq.warning(name).ifPresent(DriverLog::warnOnce));
         return new PostgresUrl(

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -99,5 +100,25 @@ class PostgresUrlTest {
         assertThat(Libpq.warning("sslMode").orElseThrow()).contains("sslmode");
         assertThat(Libpq.warning("sslmode")).isEmpty();
         assertThat(Libpq.warning("cloudSqlInstance")).isEmpty();
+    }
+
+    @Test
+    void aServiceOverridesTheEnvironmentButNotTheUri(@TempDir Path folder) throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("services"),
+                "\uFEFF[shop]\r\n# login\r\nhost=db\r\ndbname=a\r\nuser=dba\r\npassword=p=&1\r\nconnect_timeout=30\r\n\r\n[other]\r\nhush\r\n");
+        Map<String, String> environment =
+                Map.of("PGSERVICE", "shop", "PGSERVICEFILE", file.toString(), "PGUSER", "me", "PGHOST", "elsewhere");
+
+        PostgresUrl url = PostgresUrl.parse("postgresql:///b", environment);
+
+        assertThat(url).hasToString("db:5432/b");
+        assertThat(url.parameters()).isEqualTo(Map.of("user", "dba", "password", "p=&1", "connectTimeout", "30"));
+        for (String broken : List.of("other", "absent")) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> PostgresUrl.parse("postgresql://?service=" + broken, environment))
+                    .withMessageContaining(file.toString())
+                    .withMessageNotContaining("hush");
+        }
     }
 }

@@ -5,7 +5,6 @@ import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.sql.internal.Poolers;
 
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
@@ -25,12 +24,12 @@ public record DatabaseAddress(PostgresUrl url) {
         url = url.withDefault("password", url.effectivePassword());
     }
 
-    /** Connects within ten seconds. Parameters in the URL override {@code defaults}. */
+    /** Connects within ten seconds, or the URL's {@code connectTimeout} if that is longer. Parameters in the URL override {@code defaults}. */
     public static Connection open(String jdbcUrl, Map<String, String> defaults) throws SQLException {
         Properties properties = new Properties();
         properties.setProperty("loginTimeout", "10");
         properties.putAll(defaults);
-        return DriverManager.getConnection(jdbcUrl, properties);
+        return LoginTimeout.connect(jdbcUrl, properties);
     }
 
     public Connection connect() throws SQLException {
