@@ -121,7 +121,10 @@ public final class StatusCommand extends PipelineCommand {
         do {
             Duration limit = watch ? Duration.ZERO : Objects.requireNonNullElse(wait, observer.defaultWait());
             if (!watch && ++samples == SAMPLES_BEFORE_NOTICE) {
-                output.err().println("Waiting up to " + Words.duration(limit) + " for the slot to advance ...");
+                output.err()
+                        .println(
+                                "Waiting up to " + Words.duration(limit)
+                                        + " for the slot to advance, which it does when the worker stores an offset (offset.flush.interval.ms) ...");
             }
             Optional<StatusObserver.Status> status = observer.sample(limit);
             if (status.isPresent()) {

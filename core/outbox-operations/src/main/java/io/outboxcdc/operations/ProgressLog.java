@@ -7,7 +7,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Prints progress at most every two seconds, so a short run prints none. */
+/** Prints progress when it has changed, and at most every two seconds, so a short run prints none. */
 public final class ProgressLog {
 
     public interface Reminder extends AutoCloseable {
@@ -20,6 +20,7 @@ public final class ProgressLog {
 
     private final PrintWriter err;
     private volatile String latest = "";
+    private volatile String printed = "";
     private volatile long shownAt = System.nanoTime();
 
     public ProgressLog(PrintWriter err) {
@@ -47,7 +48,8 @@ public final class ProgressLog {
 
     public void say(String what) {
         latest = what;
-        if (System.nanoTime() - shownAt >= EVERY_NANOS) {
+        if (System.nanoTime() - shownAt >= EVERY_NANOS && !what.equals(printed)) {
+            printed = what;
             print(what);
         }
     }

@@ -1,5 +1,6 @@
 package io.outboxcdc.service;
 
+import io.outboxcdc.service.internal.Excerpt;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -58,7 +59,7 @@ public final class ConfigurationFile {
         Map<String, String> raw = new HashMap<>();
         found.stringPropertyNames().forEach(key -> raw.put(key, found.getProperty(key)));
         ConfigurationFile read = of(file.toString(), raw, environment);
-        found.repeated.forEach(key -> read.problems.add(key + " is set more than once; keep one entry"));
+        found.repeated.forEach(key -> read.problems.add(Excerpt.of(key) + " is set more than once; keep one entry"));
         return read;
     }
 
@@ -150,7 +151,7 @@ public final class ConfigurationFile {
 
     /** Records an unknown option and suggests the closest known one. */
     public void unknown(String key, Collection<String> known) {
-        problems.add(key + " is not a known option"
+        problems.add(Excerpt.of(key) + " is not a known option"
                 + NearestName.of(key, known)
                         .map(found -> "; did you mean " + found + "?")
                         .orElse(""));

@@ -15,6 +15,8 @@ public final class NearestName {
     public static Optional<String> of(String name, Collection<String> known) {
         LevenshteinDistance distance = LevenshteinDistance.getDefaultInstance();
         return known.stream()
+                // The distance is at least the difference in length, and takes long to compute for a huge name.
+                .filter(candidate -> name.length() <= 2 * candidate.length())
                 .min(Comparator.comparing((String candidate) -> distance.apply(name, candidate))
                         .thenComparing(Comparator.naturalOrder()))
                 .filter(candidate ->

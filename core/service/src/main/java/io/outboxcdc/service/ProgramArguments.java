@@ -1,5 +1,6 @@
 package io.outboxcdc.service;
 
+import io.outboxcdc.service.internal.Excerpt;
 import io.outboxcdc.service.internal.Flag;
 import io.outboxcdc.service.internal.FlagValues;
 
@@ -71,7 +72,7 @@ record ProgramArguments(Optional<Path> file, Map<String, String> environment, Fl
 
     private static Flag find(String name, Map<String, Flag> known) {
         return Optional.ofNullable(known.get(name))
-                .orElseThrow(() -> new IllegalArgumentException("Unknown option " + name + "."
+                .orElseThrow(() -> new IllegalArgumentException("Unknown option " + Excerpt.of(name) + "."
                         + NearestName.of(name, known.keySet())
                                 .map(nearest -> " Did you mean " + nearest + "?")
                                 .orElse("")));

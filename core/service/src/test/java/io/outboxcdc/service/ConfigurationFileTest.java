@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -81,5 +82,14 @@ class ConfigurationFileTest {
         overridden.throwIfWrong();
         assertThat(overridden.entries()).containsEntry("url", "worker:1");
         assertThatThrownBy(leftOver::throwIfWrong).hasMessageContaining("UNSET");
+    }
+
+    @Test
+    void aHugeUnknownKeyIsShortened() {
+        ConfigurationFile file = ConfigurationFile.of("test", Map.of(), Map.of());
+
+        file.unknown("k".repeat(200_000), List.of("http.port"));
+
+        assertThatThrownBy(file::throwIfWrong).message().contains("kkk").hasSizeLessThan(500);
     }
 }

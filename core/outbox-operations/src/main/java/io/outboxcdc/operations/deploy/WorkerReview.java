@@ -4,6 +4,7 @@ import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.state.Cadence;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.service.NearestName;
+import io.outboxcdc.service.internal.Excerpt;
 import io.outboxcdc.sql.internal.task.RecoveryOption;
 import org.postgresql.PGProperty;
 
@@ -79,11 +80,12 @@ final class WorkerReview {
             // OutboxRouter fails on an unknown option, unlike the stock router.
             boolean ofTransform = setting.startsWith("transforms.");
             boolean harmless = LEFTOVER.test(setting) || (deployed.contains(setting) && !ofTransform);
+            String shown = Excerpt.of(setting);
             problems.add(new Finding(
-                    setting,
+                    shown,
                     harmless ? Finding.Level.WARNING : Finding.Level.ERROR,
-                    "setting " + setting,
-                    "unknown setting " + setting + (ofTransform ? "" : ": Kafka Connect ignores it"),
+                    "setting " + shown,
+                    "unknown setting " + shown + (ofTransform ? "" : ": Kafka Connect ignores it"),
                     NearestName.of(setting, check.knownKeys())
                             .map(nearest -> "Did you mean " + nearest + "?")
                             .orElse("Remove it.")));
@@ -144,10 +146,13 @@ final class WorkerReview {
                     "Check database.password and database.user, then database.hostname and database.port." + rotation);
         }
         if (setting.equals("database.hostname") && error.contains("FATAL:")) {
-return Finding.error(setting, object, login + ": " + error,
-"The server was reached, and refused the connection. Check the role, pg_hba.conf, and the database that the message names.");
-}
-return Finding.error(setting, object, problem, "Correct " + setting + ".");
+            return Finding.error(
+                    setting,
+                    object,
+                    login + ": " + error,
+                    "The server was reached, and refused the connection. Check the role, pg_hba.conf, and the database that the message names.");
+        }
+        return Finding.error(setting, object, problem, "Correct " + setting + ".");
     }
 
     private static Set<String> passedOn(Map<String, String> settings, ConfigCheck check) {

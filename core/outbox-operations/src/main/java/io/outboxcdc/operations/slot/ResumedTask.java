@@ -6,6 +6,7 @@ import io.outboxcdc.sql.internal.task.ListPosition;
 
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Follows the task that a recovery has resumed. */
@@ -71,6 +72,7 @@ public final class ResumedTask {
             }
             if (position.published() != published) {
                 published = position.published();
+
                 progressedAt = System.nanoTime();
             }
             // Twice the wait, whose default equals the interval at which an at-least-once worker stores offsets.
@@ -78,11 +80,17 @@ public final class ResumedTask {
                     || System.nanoTime() - progressedAt > 2 * patience.toNanos()) {
                 return;
             }
-            planner.progress().count("events published", position.delivered(), position.events());
+
+            planner.progress().say(describe(position));
             for (int poll = 0; poll < POLLS_PER_OFFSET && hasUnfinishedList(); poll++) {
                 Thread.sleep(POLL_MILLIS);
             }
         }
+    }
+
+    private static String describe(ListPosition position) {
+        return String.format(Locale.ROOT, "%,d of %,d events published", position.delivered(), position.events())
+                + (position.published() == 0 ? "; the count moves when the worker stores its offset" : "");
     }
 
     public boolean hasUnfinishedList() throws SQLException {

@@ -13,6 +13,8 @@ final class NearestName {
     /** The known name with the smallest edit distance, unless more than a third of it differs. */
     static Optional<String> of(String name, Collection<String> known) {
         return known.stream()
+                // The distance is at least the difference in length, and takes long to compute for a huge name.
+                .filter(candidate -> name.length() <= 2 * candidate.length())
                 .min(Comparator.comparingInt((String candidate) -> distance(name, candidate))
                         .thenComparing(Comparator.naturalOrder()))
                 .filter(candidate -> distance(name, candidate) <= Math.max(name.length(), candidate.length()) / 3);

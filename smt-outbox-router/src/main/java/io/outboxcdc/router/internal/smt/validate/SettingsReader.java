@@ -100,7 +100,7 @@ public final class SettingsReader {
         }
         Optional<String> suggestion =
                 Optional.ofNullable(RENAMED.get(name)).map(option -> option.key).or(() -> NearestName.of(name, known));
-        return Optional.of("Unknown configuration " + name + ": there is no such option; "
+        return Optional.of("Unknown configuration %.200s: there is no such option; ".formatted(name)
                 + suggestion
                         .map(nearest -> "did you mean " + nearest + "?")
                         .orElseGet(() -> "there are " + String.join(", ", known)));
