@@ -13,6 +13,7 @@ import io.outboxcdc.service.internal.FlagValues;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /** Starts the monitor from its configuration file. */
 public final class Main {
@@ -69,13 +70,16 @@ public final class Main {
         if (flags.has(TEST_ALERT)) {
             System.exit(ReceiverCheck.run(given.alerts(), System.out, System.err));
         }
-        Configuration configuration = namesSlots ? given : SlotDiscovery.apply(given);
+        Optional<Configuration> complete =
+                !namesSlots && SlotDiscovery.appliesTo(given) ? SlotDiscovery.find(given) : Optional.of(given);
+        Configuration configuration = complete.orElse(given);
         if (flags.has(ONCE)) {
             boolean json = flags.has(JSON) || flags.value(OUTPUT).orElse("").equalsIgnoreCase("json");
             System.exit(SingleCheck.run(configuration, json, System.out, System.err));
         }
         SlotMonitor monitor = SlotMonitor.start(configuration);
-        return new Program.Running("The slot monitor runs at " + monitor.url(), monitor::close);
+        Runnable end = complete.isPresent() ? monitor::close : new LateDiscovery(given, monitor)::close;
+        return new Program.Running("The slot monitor runs at " + monitor.url(), end);
     }
 
     @SuppressWarnings("SystemOut") // before there is a log

@@ -6,9 +6,8 @@ import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.health.internal.read.DatabaseTarget;
+import io.outboxcdc.health.internal.verdict.PipelineChoice;
 import io.outboxcdc.monitor.config.Configuration;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,30 +15,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
-/** Replaces the default slot of a configuration that names none with the slots of the default connector and its shards. */
+/** Completes a configuration that names no slot with the slots of the default connector, or with the connector of the default slot. */
 final class SlotDiscovery {
 
-    private static final Logger LOG = LoggerFactory.getLogger(SlotDiscovery.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private SlotDiscovery() {}
 
-    static Configuration apply(Configuration given) {
-        if (given.clusters().size() != 1
-                || given.databases().size() != 1
-                || given.databases().get(0).slots().isEmpty()) {
-            return given;
-        }
+    static boolean appliesTo(Configuration given) {
+        return given.clusters().size() == 1
+                && given.databases().size() == 1
+                && !given.databases().get(0).slots().isEmpty();
+    }
+
+    /** Empty if Connect is unavailable, or has no such connector yet. */
+    static Optional<Configuration> find(Configuration given) {
         DatabaseTarget database = given.databases().get(0);
         ConnectTarget cluster = given.clusters().get(0);
-        List<ExpectedSlot> slots = slots(database.slots().get(0), cluster);
+        List<ExpectedSlot> slots = slots(database, cluster);
         if (slots.isEmpty()) {
-            LOG.info(
-                    "Kafka Connect did not provide the connector's slot name. Until the next start, only the default slot can be compared with its connector.");
-            return given;
+            return Optional.empty();
         }
-        return new Configuration(
+        return Optional.of(new Configuration(
                 given.sampleInterval(),
                 given.httpAddress(),
                 given.httpPort(),
@@ -52,15 +51,23 @@ final class SlotDiscovery {
                 given.actions(),
                 given.upkeeps(),
                 given.audits(),
-                given.secrets());
+                given.secrets()));
     }
 
-    private static List<ExpectedSlot> slots(ExpectedSlot assumed, ConnectTarget cluster) {
+    private static List<ExpectedSlot> slots(DatabaseTarget database, ConnectTarget cluster) {
+        ExpectedSlot assumed = database.slots().get(0);
         Map<String, ConnectorFacts> deployed = new ConnectReader(cluster.watching(Set.of()), TIMEOUT)
                 .read()
                 .value()
                 .orElse(Map.of());
         String name = assumed.connector().map(ExpectedSlot.ConnectorRef::name).orElse("");
+        if (name.equals(PipelineChoice.DEFAULT)) {
+            Map<String, Pipeline> pipelines = deployed.values().stream()
+                    .collect(Collectors.toMap(ConnectorFacts::name, ConnectorFacts::pipeline));
+            name = PipelineChoice.readerOfDefaultSlot(
+                            pipelines, database.address().database())
+                    .orElse(name);
+        }
         List<ExpectedSlot> slots = new ArrayList<>();
         for (ConnectorFacts connector : ConnectorFacts.withShards(deployed, name)) {
             Pipeline pipeline = connector.pipeline();

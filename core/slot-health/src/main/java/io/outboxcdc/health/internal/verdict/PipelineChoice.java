@@ -9,6 +9,7 @@ import io.outboxcdc.admin.model.Shard;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,13 +29,16 @@ public final class PipelineChoice {
     private PipelineChoice() {}
 
     /**
-     * The connector names, without shard suffixes. It is only {@link #DEFAULT} if a connector or slot has that name, or if
-     * nothing is found. A source that cannot be read is left out, because the command reports that itself.
+     * The connector names, without shard suffixes. It is only {@link #DEFAULT} if a connector has that name or nothing is
+     * found, and only the reader of the default slot if that exists.
+     * A source that cannot be read is left out, because the command reports that itself.
      */
     public static List<String> candidates(Optional<ConnectClient> connect, Optional<DatabaseAddress> database) {
         Optional<Set<String>> slots = database.flatMap(PipelineChoice::slots);
         if (slots.filter(names -> names.contains(DEFAULT)).isPresent()) {
-            return List.of(DEFAULT);
+            return List.of(connect.flatMap(client ->
+                            readerOfDefaultSlot(client, database.orElseThrow().database()))
+                    .orElse(DEFAULT));
         }
         List<String> found = connect.flatMap(client -> deployed(client, slots))
                 .orElseGet(() -> slots.stream()
@@ -44,6 +48,45 @@ public final class PipelineChoice {
                         .sorted()
                         .toList());
         return found.isEmpty() || found.contains(DEFAULT) ? List.of(DEFAULT) : found;
+    }
+
+    /** The connector that reads the default slot of a database. Empty if one has the default name, or the answer is ambiguous. */
+    public static Optional<String> readerOfDefaultSlot(Map<String, Pipeline> deployed, String database) {
+        if (deployed.keySet().stream().anyMatch(name -> Shard.of(name).base().equals(DEFAULT))) {
+            return Optional.empty();
+        }
+        List<String> readers = deployed.entrySet().stream()
+                .filter(connector -> readsDefaultSlot(connector.getValue(), database))
+                .map(connector -> Shard.of(connector.getKey()).base())
+                .distinct()
+                .toList();
+        return readers.size() == 1 ? Optional.of(readers.get(0)) : Optional.empty();
+    }
+
+    private static Optional<String> readerOfDefaultSlot(ConnectClient connect, String database) {
+        Map<String, Pipeline> deployed = new HashMap<>();
+        try {
+            connect.connectors()
+                    .properties()
+                    .forEach(connector -> deployed.put(
+                            connector.getKey(),
+                            Pipeline.of(
+                                    ConnectClient.settings(connector.getValue().at("/info/config")))));
+        } catch (ConnectRestException e) {
+            return Optional.empty();
+        }
+        return readerOfDefaultSlot(deployed, database);
+    }
+
+    /** Ignores the host, which the worker may know by another name. */
+    private static boolean readsDefaultSlot(Pipeline pipeline, String database) {
+        return pipeline.slot()
+                        .filter(slot -> Shard.of(slot).base().equals(DEFAULT))
+                        .isPresent()
+                && pipeline.settings()
+                        .resolved("database.dbname", "")
+                        .orElse(database)
+                        .equals(database);
     }
 
     /** The outbox connectors, except those of other databases. */
