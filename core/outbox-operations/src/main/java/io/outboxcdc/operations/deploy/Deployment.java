@@ -126,6 +126,9 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
                     pipeline,
                     facts.database().map(Catalog::tables).orElse(List.of()))));
             existing.ifPresent(found -> problems.addAll(ofStop(found, pipeline)));
+            existing.map(found -> new ClassSwitchReview(found.pipeline(), pipeline))
+                    .ifPresent(review -> problems.addAll(
+                            review.findings(() -> connect.get("/connector-plugins"), () -> connect.offsets(name()))));
             existing.map(found -> new SwitchReview(found.pipeline(), pipeline, request.database()))
                     .ifPresent(review -> problems.addAll(review.findings(
                             facts.database().map(Catalog::tables).orElse(List.of()))));
