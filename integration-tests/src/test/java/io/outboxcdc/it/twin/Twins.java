@@ -101,18 +101,15 @@ final class Twins implements AutoCloseable {
                 return;
             }
         }
-        resetStockOffset();
+        restartWorker();
         await("stock Debezium").atMost(SOON).pollInSameThread().until(this::stockDelivers);
     }
 
-    /** After a restart, Debezium 3.2 can report RUNNING and deliver nothing more. */
-    private void resetStockOffset() {
-        System.out.println("  The stock task needed a reset of its offset.");
-        stack.connect().stop(STOCK);
-        await().atMost(SOON)
-                .ignoreExceptions()
-                .untilAsserted(() -> stack.connect().deleteOffsets(STOCK));
-        stack.connect().resume(STOCK);
+    /** If Debezium 3.2 is stopped while Kafka is down, its former task can keep the slot until the worker restarts. */
+    private void restartWorker() {
+        System.out.println("  The stock task needed a restart of the worker.");
+        stack.connectProcess().stop();
+        stack.connectProcess().start();
     }
 
     /** Each attempt has a new event, because older versions can skip one after a restart. */
