@@ -10,11 +10,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** Which absent rows a recovery replays, and what it tries before it stops the connector. Results are read from Kafka. */
 @Tag("full")
@@ -47,13 +49,28 @@ class RecoveryDecisionsIT extends OperatedPipeline {
             List<String> events = routine.deliver("order", 10, "0");
             routine.kafka.purge(routine.topic("order"));
 
-            assertThat(routine.own.run("slot recover").expect(4).number("/possibly_removed"))
+            assertThat(routine.own.run("slot recover --full").expect(4).number("/possibly_removed"))
                     .isEqualTo(10);
             routine.own.run("slot recover --removed-records=skip").expect(0);
             assertThat(routine.kafka.ids(routine.topic("order"))).isEmpty();
 
             routine.own.run("slot recover --removed-records=replay").expect(0);
             assertThat(routine.kafka.ids(routine.topic("order"))).containsExactlyInAnyOrderElementsOf(events);
+        }
+    }
+
+    @Test
+    void expiredRowsOfARunningPipelineNeedADecisionOnlyWithoutTheOffsetsProof() throws Exception {
+        try (RoutinePipeline routine = startUnaudited("expired")) {
+            routine.deliver("order", 10, "0");
+            routine.kafka.purge(routine.topic("order"));
+
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> routine.own.run("slot recover").expect(0));
+            assertThat(routine.kafka.ids(routine.topic("order"))).isEmpty();
+
+            routine.own.execute("ALTER PUBLICATION expired SET (publish = 'insert')");
+            routine.own.run("slot recover").expect(4);
         }
     }
 

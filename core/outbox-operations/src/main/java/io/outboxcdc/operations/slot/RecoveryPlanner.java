@@ -232,7 +232,11 @@ public final class RecoveryPlanner {
             return true;
         }
         boolean doubtful = tally.count(Kind.NOT_RETAINED) > 0;
-        undecided = doubtful && options.removed().isEmpty() ? Optional.of(result) : Optional.empty();
+        boolean asks = doubtful
+                && options.removed().isEmpty()
+                && !new ReplayPlanner(connection, target, options, selection(), progress)
+                        .provesDelivery(tally.count(Kind.NOT_RETAINED));
+        undecided = asks ? Optional.of(result) : Optional.empty();
         return doubtful && options.removed().equals(Optional.of(RecoveryOptions.Removed.REPLAY));
     }
 }

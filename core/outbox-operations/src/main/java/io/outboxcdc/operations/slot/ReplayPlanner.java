@@ -8,6 +8,7 @@ import io.outboxcdc.operations.internal.selection.Compared;
 import io.outboxcdc.operations.internal.selection.MissingEvents;
 import io.outboxcdc.operations.internal.selection.PassedEvidence;
 import io.outboxcdc.operations.internal.selection.Selection;
+import io.outboxcdc.operations.internal.selection.SkipReason;
 import io.outboxcdc.operations.listing.ListSupport;
 import io.outboxcdc.operations.slot.RecoveryPlanner.Planned;
 import io.outboxcdc.operations.table.OutboxTables;
@@ -67,6 +68,20 @@ record ReplayPlanner(
                 : replay.rehearse(options.start(), plan.action() == RecoveryPlan.Action.REPLAY);
         return new Planned(
                 found, facts, plan.withRehearsal(result), Optional.of(compared), Optional.of(replay), obstacle);
+    }
+
+    /** Whether the offset proves that the connector delivered all {@code absent} rows, whose records Kafka has removed. */
+    boolean provesDelivery(long absent) throws SQLException, InterruptedException {
+        Optional<PassedEvidence> passed = options.trustsPast()
+                ? OffsetHistory.read(target).passed(target.scope().tables().pipeline())
+                : Optional.empty();
+        if (passed.isEmpty() || !kafkaKeepsAcknowledged()) {
+            return false;
+        }
+        MissingEvents missing = selection.compare(passed).missingEvents(AbsencePolicy.of(AbsencePolicy.Mode.MANUAL));
+        Rehearsal rehearsal = new SlotListing(missing, progress).rehearse().rehearsal();
+        return rehearsal.removed().uncertain() == 0
+                && rehearsal.account().skipped().getOrDefault(SkipReason.PASSED, 0L) == absent;
     }
 
     private Optional<String> listObstacle(RecoveryFacts facts, RecoveryPlan plan) throws SQLException {
