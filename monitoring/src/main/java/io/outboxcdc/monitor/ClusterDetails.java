@@ -49,6 +49,13 @@ record ClusterDetails(Snapshot snapshot) {
                 .map(TaskFailure::cause)
                 .map(Words::sentence)
                 .ifPresent(sentences::add);
+        if (!over) {
+            connector
+                    .flatMap(ConnectorFacts::firstFailure)
+                    .filter(failure -> !failure.retriable())
+                    .flatMap(TaskFailure::fix)
+                    .ifPresent(sentences::add);
+        }
         if (over && sentences.isEmpty()) {
             sentences.add(connector
                     .map(found -> "The connector is now " + found.state() + ".")

@@ -1,7 +1,9 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.state.AuditFacts;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.Measurement;
@@ -118,6 +120,14 @@ record SlotDetails(Snapshot snapshot, List<Measurement> measurements) {
                 && slot.finding().state() == SlotState.OK
                 && !slot.observation().isSlotActive()) {
             sentences.add(slot.finding().describe() + " Run its client now, or raise max_slot_wal_keep_size.");
+        }
+        if (rule == AlertRule.READER_MISSING) {
+            slot.observation()
+                    .connectorFacts()
+                    .flatMap(ConnectorFacts::firstFailure)
+                    .filter(failure -> !failure.retriable())
+                    .flatMap(TaskFailure::fix)
+                    .ifPresent(sentences::add);
         }
         return sentences.stream().flatMap(String::lines).distinct().collect(Collectors.joining("\n"));
     }

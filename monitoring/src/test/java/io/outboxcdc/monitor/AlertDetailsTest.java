@@ -161,6 +161,17 @@ class AlertDetailsTest {
                         .reason(AlertRule.TASK_FAILED, connector));
     }
 
+    @Test
+    void theAlertsOfAFailedTaskNameTheFix() {
+        SampleBuilder failed = healthy()
+                .inactive()
+                .taskTrace("org.postgresql.util.PSQLException: FATAL: password authentication failed for user \"cdc\"");
+
+        assertThat(said(failed, AlertRule.READER_MISSING, SLOT, false)).contains("database.password");
+        assertThat(said(failed, AlertRule.TASK_FAILED, Map.of("cluster", "main", "connector", "outbox"), false))
+                .contains("database.password");
+    }
+
     private static String said(SampleBuilder sample, AlertRule rule, Map<String, String> labels, boolean over) {
         return details(sample).of(rule, labels, over);
     }

@@ -142,6 +142,7 @@ class IncidentsIT {
         stack.postgresProcess().orElseThrow().stop();
         stack.postgresProcess().orElseThrow().start();
         awaitPage("OutboxReaderMissing");
+        assertThat(webhook.values("/text")).last().asString().contains("database.password");
         screenshot();
         awaitRecoveryService();
         monitor.close();

@@ -22,7 +22,6 @@ import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.internal.incident.Incident;
 import io.outboxcdc.monitor.internal.incident.Scope;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -196,14 +195,13 @@ final class StatusJson {
         return detail.toString();
     }
 
-    /** Adds the open incidents, pages first, and their alerts, causes first. */
+    /** Adds the open incidents, the most urgent first, and their alerts, causes first. */
     private static void incidents(ObjectNode detail, View view) {
         Overview overview = new Overview(view);
         ArrayNode incidents = detail.putArray("incidents");
         ArrayNode alerts = detail.putArray("alerts");
-        for (Incident incident : view.incidents().stream()
-                .sorted(Comparator.comparing(Incident::severity))
-                .toList()) {
+        for (Incident incident :
+                view.incidents().stream().sorted(Incident.URGENT_FIRST).toList()) {
             ObjectNode json = incidents
                     .addObject()
                     .put("id", incident.id())

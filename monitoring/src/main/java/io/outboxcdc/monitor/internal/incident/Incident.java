@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.internal.incident;
 
+import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.alert.Severity;
 import io.outboxcdc.monitor.alert.Alert;
 
@@ -21,6 +22,14 @@ import java.util.stream.Stream;
  */
 public record Incident(
         AlertGroup group, FaultHistory history, Notification latest, Optional<Instant> paged, List<Alert> leads) {
+
+    /** By the most urgent alert that fires now, so a disk that is about to fill precedes the slot that fills it. */
+    public static final Comparator<Incident> URGENT_FIRST = Comparator.comparing(
+            incident -> incident.group.alerts().stream()
+                    .map(Alert::rule)
+                    .min(urgency())
+                    .orElse(incident.latest.rule()),
+            urgency());
 
     private static final int LEADS_KEPT = 10;
 
@@ -76,6 +85,10 @@ public record Incident(
                 notification,
                 paging.isPresent() ? Optional.of(now) : paged,
                 leadsWith(lead.alert(), notification));
+    }
+
+    private static Comparator<AlertRule> urgency() {
+        return Comparator.comparing(AlertRule::severity).thenComparing(Comparator.naturalOrder());
     }
 
     /** The alert that opens the incident or makes it a page. It notifies even if another alert explains it. */

@@ -152,6 +152,15 @@ class IncidentsTest {
         assertThat(timeline.pass(60).pass(5).told()).containsExactly("PAGE READER_MISSING", "UPDATE SLOT_LOST_SOON");
     }
 
+    @Test
+    void aFillingDiskIsListedBeforeOlderIncidents() {
+        timeline.fire(0, "b", LAG_HIGH).fire(5, "a", SLOT_LOST_SOON).fire(5, "a", AlertRule.DISK_FULL_IN_MINUTES);
+
+        assertThat(timeline.incidents.stream().sorted(Incident.URGENT_FIRST))
+                .extracting(incident -> incident.group().subject().name())
+                .containsExactly("main", "main/a", "main/b");
+    }
+
     private Timeline kafkaOutage() {
         timeline.kafkaDown = true;
         timeline.flow = Topology.Flow.STOPPED;
