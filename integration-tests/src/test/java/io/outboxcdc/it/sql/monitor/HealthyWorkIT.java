@@ -46,6 +46,35 @@ class HealthyWorkIT {
     }
 
     @Test
+    void confirmedWalOfAnIdleServerRaisesNoRetentionAlert() throws Exception {
+        try (WalIncident incident = new WalIncident(folder, PostgresVersion.PG18)) {
+            incident.set("autovacuum", "off");
+            // It would log a restart point at a random moment after the load.
+            incident.own(() -> incident.signal("background writer", "CONT"));
+            incident.signal("background writer", "STOP");
+            incident.set("max_wal_size", "1GB");
+            incident.createSlot();
+            incident.primary.run(
+                    "BEGIN",
+                    "INSERT INTO events SELECT n, repeat('x', 1000) FROM generate_series(1, 20000) n",
+                    "CHECKPOINT",
+                    "COMMIT");
+            incident.set("max_wal_size", "8MB");
+            incident.connect(WalIncident.SLOT, WalIncident.Client.CONFIRMS);
+            incident.ageWal();
+
+            incident.watch();
+
+            await().atMost(SOON).during(Duration.ofSeconds(2)).untilAsserted(() -> {
+                JsonNode detail = TestMonitors.detail(incident.monitor.url());
+                assertThat(detail.at("/wal/0/retained_bytes").asLong()).isGreaterThan(16 << 20);
+                assertThat(detail.path("alerts").findValuesAsText("name")).isEmpty();
+                assertThat(detail.toString()).doesNotContain("pg_drop_replication_slot");
+            });
+        }
+    }
+
+    @Test
     void aSlotInCreationNamesItsBlockerWhoseStatementSparesLaterTransactions() throws Exception {
         try (WalIncident incident = new WalIncident(folder, PostgresVersion.PG18);
                 Connection blocker = incident.primary.connect();
