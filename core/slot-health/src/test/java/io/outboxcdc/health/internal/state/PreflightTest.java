@@ -119,7 +119,13 @@ class PreflightTest {
     @ParameterizedTest
     @CsvSource({"3.6.1.Final, true", "2.7.4.Final, true", "3.7.0.Final, false", "4.0.0.Final, false", "'', false"})
     void aDebeziumThatLosesRowsIsNamed(String version, boolean loses) throws IOException {
-        assertThat(findings(healthy(), version, shipped())).hasSize(loses ? 1 : 0);
+        Map<String, String> config = shipped();
+        config.put("connector.class", "io.debezium.connector.postgresql.PostgresConnector");
+
+        assertThat(findings(healthy(), version, config))
+                .filteredOn(finding -> finding.contains("Debezium " + version + " "))
+                .hasSize(loses ? 1 : 0);
+        assertThat(findings(healthy(), version, shipped())).isEmpty();
     }
 
     @ParameterizedTest
