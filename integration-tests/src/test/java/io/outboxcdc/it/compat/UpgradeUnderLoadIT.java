@@ -94,7 +94,7 @@ class UpgradeUnderLoadIT {
             awaitDelivery();
             awaitAudited();
             held.addAll(List.of(writeLetter(), outbox.insert(OutboxRow.of("order"))));
-            skipped.addAll(List.of(writeUnpublished(), writeUnpublished()));
+            skipped.addAll(List.of(outbox.insertUnpublished(), outbox.insertUnpublished()));
             awaitAudited();
             monitor.stop();
         }
@@ -195,19 +195,6 @@ class UpgradeUnderLoadIT {
         UUID letter = outbox.insertUnchecked(OutboxRow.of("order").headers("[]"));
         topics.await(LETTERS, letter, SOON);
         return letter;
-    }
-
-    /** Skips the publication and its guard, which only the audit can notice. */
-    private UUID writeUnpublished() throws Exception {
-        UUID id = UUID.randomUUID();
-        outbox.execute("""
-                BEGIN;
-                SET LOCAL session_replication_role = replica;
-                ALTER PUBLICATION outbox SET (publish = 'update');
-                INSERT INTO outbox (id, aggregate_type, aggregate_id, payload) VALUES ('%1$s', 'marker', '%1$s', '{}');
-                ALTER PUBLICATION outbox SET (publish = 'insert');
-                COMMIT""".formatted(id));
-        return id;
     }
 
     private MonitorProcess auditor(Path home) throws Exception {
