@@ -74,7 +74,7 @@ class MySqlUpgradeIT {
 
     @Test
     void theGuardRunsOnTheOldestDebezium(@TempDir Path folder) throws Exception {
-        assertResumes(Flavor.MARIADB, TestHome.path(), "3.3.2.Final", "3.3.2.Final", folder);
+        assertResumes(Flavor.MYSQL, TestHome.path(), "3.3.2.Final", "3.3.2.Final", folder);
     }
 
     private static List<Integer> ids(MySqlPipeline pipeline, String topic, int count) {

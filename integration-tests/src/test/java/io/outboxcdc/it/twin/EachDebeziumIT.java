@@ -1,8 +1,10 @@
 package io.outboxcdc.it.twin;
 
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.Releases;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.SequencedEvents;
+import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.stack.ConnectRest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,10 @@ class EachDebeziumIT {
         try (ReadmePipeline pipeline = new ReadmePipeline(home, ReadmePipeline.OLDEST_DEBEZIUM, false);
                 SequencedEvents events =
                         new SequencedEvents(pipeline.stack, pipeline.stack.postgres(), ReadmePipeline.TOPIC, 10, 100)) {
+            String fullFile = home.resolve("connector-configs/outbox-connector-at-least-once.json")
+                    .toString();
+            Outboxctl.startWith(TestStacks.environment(pipeline.stack), "deploy", fullFile, "--dry-run")
+                    .expect(0, SOON);
             pipeline.deploy(Map.of());
             ConnectRest connect = pipeline.stack.connect();
             for (String debezium : Releases.debeziumMinors()) {

@@ -34,7 +34,7 @@ final class WorkerReview {
             "snapshot.select.statement.overrides.",
             "topic.key.");
 
-    /** Settings that Debezium reads without declaring them to Connect. */
+    /** Settings that Debezium reads without declaring them to Connect, in some supported version. */
     private static final Set<String> UNDECLARED = Set.of(
             "topic.heartbeat.prefix",
             "topic.heartbeat.name",
@@ -44,6 +44,7 @@ final class WorkerReview {
             "topic.regex",
             "topic.replacement",
             "offset.mismatch.strategy",
+            "event.converting.failure.handling.mode",
             "money.fraction.digits",
             "poll.dispatch.interval.ms",
             "queue.provider.type",
@@ -79,7 +80,7 @@ final class WorkerReview {
         for (String setting : unknown(settings, check)) {
             // OutboxRouter fails on an unknown option, unlike the stock router.
             boolean ofTransform = setting.startsWith("transforms.");
-            boolean harmless = LEFTOVER.test(setting) || (deployed.contains(setting) && !ofTransform);
+            boolean harmless = isHarmless(setting, settings) || (deployed.contains(setting) && !ofTransform);
             String shown = Excerpt.of(setting);
             problems.add(new Finding(
                     shown,
@@ -98,13 +99,19 @@ final class WorkerReview {
             Map<String, String> settings, ConfigCheck check, Set<String> accepted) {
         Map<String, String> meant = new TreeMap<>(settings);
         for (String setting : unknown(settings, check)) {
-            if (accepted.contains(setting) || LEFTOVER.test(setting)) {
+            if (accepted.contains(setting) || isHarmless(setting, settings)) {
                 continue;
             }
             String value = settings.get(setting);
             NearestName.of(setting, check.knownKeys()).ifPresent(nearest -> meant.putIfAbsent(nearest, value));
         }
         return meant;
+    }
+
+    /** The shipped files have a flush mode that came in Debezium 3.4. Before that, the task reports the safeguard that it lacks. */
+    private static boolean isHarmless(String setting, Map<String, String> settings) {
+        return LEFTOVER.test(setting)
+                || (setting.equals("lsn.flush.mode") && "connector".equals(settings.get(setting)));
     }
 
     private static List<String> unknown(Map<String, String> settings, ConfigCheck check) {

@@ -71,6 +71,21 @@ class WorkerReviewTest {
     }
 
     @Test
+    void shippedSettingsThatAnOlderDebeziumDoesNotDeclareBlockNothing() {
+        ConfigCheck older = new ConfigCheck(Set.of(), Map.of());
+        Map<String, String> shipped =
+                Map.of("event.converting.failure.handling.mode", "fail", "lsn.flush.mode", "connector");
+
+        assertThat(WorkerReview.problems(shipped, older))
+                .singleElement()
+                .returns("lsn.flush.mode", Finding::code)
+                .returns(Finding.Level.WARNING, Finding::severity);
+        assertThat(WorkerReview.problems(Map.of("lsn.flush.mode", "manual"), older))
+                .singleElement()
+                .returns(Finding.Level.ERROR, Finding::severity);
+    }
+
+    @Test
     void aMissingClassIsReportedWithoutItsSettings() {
         Map<String, String> settings =
                 Map.of("transforms.outbox.type", "x.Router", "transforms.outbox.route.by.field", "y");
