@@ -104,7 +104,7 @@ final class OffsetReview {
                 "NOT_CHECKED",
                 denied ? Finding.Level.INFO : Finding.Level.WARNING,
                 "slot " + slot,
-                "cannot read the slot to check whether the offset has passed undelivered events: "
+                "cannot read slot " + slot + " to check whether the offset has passed undelivered events: "
                         + SqlErrors.firstLine(failure),
                 "If the server was restored or the offset was edited, "
                         + (denied ? "deploy with a REPLICATION role." : "run outboxctl verify after the deployment."));
