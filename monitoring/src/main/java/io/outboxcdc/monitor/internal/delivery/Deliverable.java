@@ -11,7 +11,7 @@ public interface Deliverable<T> {
     /** The same from when it is raised until it is resolved. */
     String key();
 
-    /** It is sent again when this changes. */
+    /** It is resent when this changes. */
     String reason();
 
     /** Items of one group are sent together. */
