@@ -1,7 +1,6 @@
 package io.outboxcdc.router;
 
 import io.debezium.config.Configuration;
-import io.outboxcdc.router.internal.connector.tuning.SharedSourceSchema;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +21,8 @@ final class TaskExtensions {
     static Configuration addTo(Configuration stored) {
         Map<String, String> settings = new HashMap<>(stored.asMap());
         DroppedTypeConverter.addTo(settings);
-        SharedSourceSchema.addTo(settings);
+        // Release 0.2.0 stored this class of its own in task configurations, which outlive an upgrade.
+        settings.remove("sourceinfo.struct.maker", "io.outboxcdc.router.internal.tuning.SharedSourceSchema");
         addTimeouts(settings);
         String drain = settings.remove(SHUTDOWN_DRAIN);
         if (drain != null && !drain.strip().equals("0")) {

@@ -33,8 +33,17 @@ class OutboxConnectorTest {
 
         assertThat(TaskExtensions.addTo(stored).asMap())
                 .isEqualTo(stored.asMap())
-                .containsEntry("converters", "own,outboxDroppedTypes")
-                .containsKey("sourceinfo.struct.maker");
+                .containsEntry("converters", "own,outboxDroppedTypes");
+    }
+
+    @Test
+    void onlyTheStructMakerThatAnEarlierReleaseStoredIsRemoved() {
+        String option = "sourceinfo.struct.maker";
+        Map<String, String> stored = Map.of(option, "io.outboxcdc.router.internal.tuning.SharedSourceSchema");
+        Map<String, String> own = Map.of(option, "com.example.Own");
+
+        assertThat(TaskExtensions.addTo(Configuration.from(stored)).asMap()).doesNotContainKey(option);
+        assertThat(TaskExtensions.addTo(Configuration.from(own)).asMap()).containsAllEntriesOf(own);
     }
 
     @Test
