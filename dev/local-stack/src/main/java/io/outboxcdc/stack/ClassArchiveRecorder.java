@@ -1,11 +1,14 @@
 package io.outboxcdc.stack;
 
+import io.outboxcdc.admin.connect.Poll;
+
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.stream.Stream;
 
 /**
- * A build step that starts a broker and a worker once to record their class data sharing (CDS) archives. It does
+ * A build step that runs a pipeline once to record the class data sharing (CDS) archives of its broker and worker. It does
  * nothing if the archives are newer than all jars. Not for users.
  */
 public final class ClassArchiveRecorder {
@@ -36,6 +39,9 @@ public final class ClassArchiveRecorder {
         StackOptions options = StackOptions.of(runtime.home());
         try (LocalStack stack = LocalStack.start(options, true, StartupProgress.SILENT)) {
             stack.connect().plugins();
+            // An archive holds only the classes that were loaded, and a task loads thousands.
+            OutboxPipeline.on(stack, options, StartupProgress.SILENT).deployConnector();
+            Poll.until(() -> stack.connect().offsets(OutboxPipeline.CONNECTOR).isPresent(), Duration.ofSeconds(10));
             stack.connectProcess().stop();
             stack.kafkaProcess().stop();
         }

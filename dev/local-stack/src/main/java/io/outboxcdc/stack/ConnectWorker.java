@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.function.Supplier;
 
 /**
  * A distributed Connect worker with the shipped settings, adjusted for a stack on one machine.
@@ -28,14 +29,14 @@ record ConnectWorker(int number, StackContext stack) {
         Path properties = folder.resolve("worker.properties");
         PropertiesFile.write(properties, settings(folder, url, bootstrapServers));
         JvmProfile jvms = stack.options().jvms();
-        List<String> command = stack.java()
+        Supplier<List<String>> command = () -> stack.java()
                 .running(
                         "org.apache.kafka.connect.cli.ConnectDistributed",
                         ARCHIVE,
                         folder,
                         jvms.workerHeap(),
-                        jvms.flags());
-        command.add(properties.toString());
+                        jvms.flags(),
+                        properties.toString());
         Map<String, String> environment = Map.of(
                 "OUTBOX_DB_HOST", database.host(),
                 "OUTBOX_DB_PORT", Integer.toString(database.port()),

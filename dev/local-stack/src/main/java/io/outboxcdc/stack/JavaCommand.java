@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
@@ -13,7 +14,7 @@ import java.util.stream.Collectors;
  * @param classPaths each component's class path, keyed by the name of its class archive
  * @param recording whether the JVM writes its class archive instead of loading it
  */
-record JavaCommand(Map<String, String> classPaths, ClassArchives archives, boolean recording) {
+record JavaCommand(Map<String, Path> classPaths, ClassArchives archives, boolean recording) {
 
     /** Commas are escaped, because Log4j treats them as separators between configuration URLs. */
     private static final String LOG = String.valueOf(JavaCommand.class.getResource("child-log4j2.properties"))
@@ -21,12 +22,19 @@ record JavaCommand(Map<String, String> classPaths, ClassArchives archives, boole
 
     /**
      * The command that runs {@code mainClass} with the class archive named {@code archive}. Temporary files go into
-     * {@code folder}, because a killed JVM does not delete the native libraries that it unpacked.
+     * {@code folder}, because a killed JVM does not delete the native libraries that it unpacked. The jars are listed
+     * at each call, so that a restart picks up an upgrade.
      */
-    List<String> running(String mainClass, String archive, Path folder, String heap, List<String> flags) {
+    List<String> running(
+            String mainClass, String archive, Path folder, String heap, List<String> flags, String... arguments) {
         List<String> command = plain(folder, heap, flags);
         command.addAll(recording ? archives.flagsToRecord(archive) : archives.flagsToUse(archive));
-        command.addAll(List.of("-Dlog4j2.configurationFile=" + LOG, "-cp", classPaths.get(archive), mainClass));
+        command.addAll(List.of(
+                "-Dlog4j2.configurationFile=" + LOG,
+                "-cp",
+                classPath(Objects.requireNonNull(classPaths.get(archive))),
+                mainClass));
+        command.addAll(List.of(arguments));
         return command;
     }
 
@@ -43,8 +51,8 @@ record JavaCommand(Map<String, String> classPaths, ClassArchives archives, boole
     }
 
     static JavaCommand of(RuntimeFolder runtime, boolean recording) {
-        Map<String, String> classPaths = Map.of(
-                KafkaBroker.ARCHIVE, classPath(runtime.kafka()), ConnectWorker.ARCHIVE, classPath(runtime.connect()));
+        Map<String, Path> classPaths =
+                Map.of(KafkaBroker.ARCHIVE, runtime.kafka(), ConnectWorker.ARCHIVE, runtime.connect());
         return new JavaCommand(classPaths, ClassArchives.of(runtime), recording);
     }
 

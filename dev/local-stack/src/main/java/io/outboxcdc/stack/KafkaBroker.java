@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -46,10 +47,15 @@ record KafkaBroker(int node, StackContext stack, String clusterId, String worker
         Path properties = folder.resolve("broker.properties");
         PropertiesFile.write(properties, settings(folder));
         JvmProfile jvms = stack.options().jvms();
-        List<String> command = stack.java()
-                .running("io.outboxcdc.broker.BrokerMain", ARCHIVE, folder, jvms.brokerHeap(), jvms.flags());
-        command.add(properties.toString());
-        command.add(clusterId);
+        Supplier<List<String>> command = () -> stack.java()
+                .running(
+                        "io.outboxcdc.broker.BrokerMain",
+                        ARCHIVE,
+                        folder,
+                        jvms.brokerHeap(),
+                        jvms.flags(),
+                        properties.toString(),
+                        clusterId);
         return stack.jvm(node == 1 ? NAME : NAME + " " + node, folder, command, Map.of(), this::isReady);
     }
 

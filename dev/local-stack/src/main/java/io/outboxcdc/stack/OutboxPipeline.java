@@ -77,7 +77,11 @@ public final class OutboxPipeline implements AutoCloseable {
             StackOptions options, GivenDatabaseConsent consent, StartupProgress progress) {
         // Check an existing database first, so that no process is started for an unsuitable one.
         options.givenPostgres().ifPresent(given -> prepareGiven(given, options.home(), consent));
-        LocalStack stack = LocalStack.start(options, progress);
+        return on(LocalStack.start(options, progress), options, progress);
+    }
+
+    /** Prepares the embedded database of a running stack, and closes the stack if that fails. */
+    static OutboxPipeline on(LocalStack stack, StackOptions options, StartupProgress progress) {
         try {
             if (options.givenPostgres().isEmpty()) {
                 prepare(stack.postgres(), LocalStack.CDC_USER, options.home(), true);

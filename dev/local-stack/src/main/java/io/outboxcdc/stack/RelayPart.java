@@ -34,7 +34,7 @@ final class RelayPart {
         List<String> command = JavaCommand.plain(folder, jvms.workerHeap(), jvms.flags());
         command.addAll(List.of("-cp", stack.runtime().relayClassPath(), "io.outboxcdc.relay.Main", file.toString()));
         Map<String, String> environment = Map.of("RELAY_PASSWORD", database.password());
-        return stack.jvm("Polling relay", folder, command, environment, () -> ownsAllShards(database));
+        return stack.jvm("Polling relay", folder, () -> command, environment, () -> ownsAllShards(database));
     }
 
     private static boolean ownsAllShards(PostgresAddress database) {

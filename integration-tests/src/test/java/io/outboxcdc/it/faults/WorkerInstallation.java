@@ -6,10 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.jar.Attributes;
-import java.util.jar.JarOutputStream;
-import java.util.jar.Manifest;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -22,9 +18,13 @@ public record WorkerInstallation(Path home) {
 
     /** With the software of the project's own stack. */
     public static WorkerInstallation in(Path home) throws IOException {
-        Files.createDirectories(home.resolve("dev"));
+        Files.createDirectories(home.resolve(RUNTIME));
         for (String shared : List.of("connector-configs", "dev/local-broker", "sql")) {
             Files.createSymbolicLink(home.resolve(shared), TestHome.path().resolve(shared));
+        }
+        for (String cache : List.of(RUNTIME + "/class-archives", RUNTIME + "/postgres")) {
+            Files.createSymbolicLink(
+                    home.resolve(cache), Files.createDirectories(TestHome.path().resolve(cache)));
         }
         WorkerInstallation installation = new WorkerInstallation(home);
         for (Software software : Software.values()) {
@@ -47,28 +47,23 @@ public record WorkerInstallation(Path home) {
                 .toList();
         switch (software) {
             case DEBEZIUM -> linkPlugin(jars);
-            case CONNECT -> referToClassPath(jars);
+            case CONNECT -> link("connect", jars);
         }
     }
 
     private void linkPlugin(List<Path> jars) throws IOException {
-        Path plugin = emptied("plugins/debezium-connector-postgres");
         Path router = TestHome.path()
                 .resolve("smt-outbox-router/target/smt-outbox-router-%s.jar".formatted(TestHome.projectVersion()));
-        for (Path jar : Stream.concat(jars.stream(), Stream.of(router)).toList()) {
-            Files.createSymbolicLink(plugin.resolve(jar.getFileName()), jar);
-        }
+        link(
+                "plugins/debezium-connector-postgres",
+                Stream.concat(jars.stream(), Stream.of(router)).toList());
     }
 
-    /** A stack lists the jars of its workers once, and their names hold the version. */
-    private void referToClassPath(List<Path> jars) throws IOException {
-        Manifest manifest = new Manifest();
-        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
-        manifest.getMainAttributes()
-                .put(
-                        Attributes.Name.CLASS_PATH,
-                        jars.stream().map(jar -> jar.toUri().toASCIIString()).collect(Collectors.joining(" ")));
-        new JarOutputStream(Files.newOutputStream(emptied("connect").resolve("kafka.jar")), manifest).close();
+    private void link(String name, List<Path> jars) throws IOException {
+        Path folder = emptied(name);
+        for (Path jar : jars) {
+            Files.createSymbolicLink(folder.resolve(jar.getFileName()), jar);
+        }
     }
 
     private Path emptied(String name) throws IOException {
