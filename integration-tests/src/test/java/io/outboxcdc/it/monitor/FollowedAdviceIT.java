@@ -32,6 +32,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -106,6 +108,29 @@ class FollowedAdviceIT {
 
     @Test
     @Order(3)
+    void stoppingUnderWritesReportsNoSkippedEvents() throws Exception {
+        for (int round = 0; round < 8; round++) {
+            stack.connect().awaitRunning(CONNECTOR, SOON);
+            outbox.awaitConfirmed(SOON);
+            CompletableFuture<Void> stop = CompletableFuture.runAsync(
+                    () -> stack.connect().stop(CONNECTOR),
+                    CompletableFuture.delayedExecutor(150L * round, TimeUnit.MILLISECONDS));
+            while (!stop.isDone()) {
+                outbox.insert(OutboxRow.of("load"));
+            }
+            stop.join();
+
+            assertThat(run("status").expect(3).text())
+                    .contains("outboxctl resume")
+                    .doesNotContain("OFFSET_AHEAD");
+            run("resume").expect(0);
+        }
+
+        assertThat(monitor.log()).doesNotContain("OutboxOffsetAhead", "OutboxOffsetGap");
+    }
+
+    @Test
+    @Order(4)
     void theCommandForASlotThatWasLostDuringAPauseLosesNothing() throws Exception {
         try (Topics topics = new Topics(stack)) {
             List<UUID> events = new ArrayList<>(List.of(outbox.insert(OutboxRow.of("order"))));
