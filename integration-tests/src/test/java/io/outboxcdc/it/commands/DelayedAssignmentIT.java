@@ -6,17 +6,18 @@ import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
+import io.outboxcdc.stack.StackProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.Map;
 
-import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A worker that has lost its group in a Kafka outage rejoins it, and then waits for its own return. */
+/** A worker whose membership has expired, as in a Kafka outage, rejoins its group and then waits for its own return. */
 @Tag("full")
 class DelayedAssignmentIT {
 
@@ -27,13 +28,10 @@ class DelayedAssignmentIT {
         try (OutboxPipeline pipeline =
                 TestStacks.start(TestHome.options().withWorkerSettings(Map.of(DELAY, "300000")))) {
             LocalStack stack = pipeline.stack();
-            stack.kafkaProcess().stop();
-            await().atMost(SOON)
-                    .until(() ->
-                            Files.readString(stack.connectProcess().log()).contains("Revoking previous assignment"));
-            stack.kafkaProcess().start();
-            await().atMost(SOON)
-                    .until(() -> Files.readString(stack.connectProcess().log()).contains("rebalance delay: 300000"));
+            stack.connectProcess().freeze();
+            awaitLog(stack.kafkaProcess(), "has failed, removing it from the group");
+            stack.connectProcess().thaw();
+            awaitLog(stack.connectProcess(), "rebalance delay: 300000");
 
             assertThat(run(stack, "doctor").expect(3).text())
                     .contains("TASK_NOT_RUNNING", DELAY)
@@ -41,6 +39,12 @@ class DelayedAssignmentIT {
             assertThat(run(stack, "status").expect(3).text()).contains(DELAY).doesNotContain("outboxctl restart");
             assertThat(run(stack, "restart").expect(1).errors()).contains(DELAY);
         }
+    }
+
+    private static void awaitLog(StackProcess process, String text) {
+        await(text)
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> Files.readString(process.log()).contains(text));
     }
 
     private static CommandResult run(LocalStack stack, String command) {

@@ -23,6 +23,7 @@ enum Disturbance {
     NETWORK_PAUSES {
         @Override
         void apply(Twins twins) throws Exception {
+            int reader = twins.pipeline.readerPort(NAME);
             List<Interruptions> all = new ArrayList<>();
             for (String slot : Twins.BOTH) {
                 Interruptions pauses = Interruptions.seeded(2, 100_000, Interruptions.pause(Duration.ofSeconds(5)));
@@ -30,7 +31,9 @@ enum Disturbance {
                 all.add(pauses);
             }
             twins.events.writeInOneTransaction(3_000);
-            await().atMost(SOON).until(() -> all.stream().allMatch(Interruptions::haveAllBegun));
+            await().atMost(SOON)
+                    .failFast("a pause ended our stream", () -> twins.pipeline.readerPort(NAME) != reader)
+                    .until(() -> all.stream().allMatch(Interruptions::haveAllBegun));
         }
     },
     SLOW_NETWORK {
