@@ -80,10 +80,18 @@ class TwinIT {
         System.out.println(Instant.now() + " " + disturbance);
         long start = System.currentTimeMillis();
         twins.database.execute("SELECT pg_stat_reset_replication_slot(NULL)");
+        int ourConnection = twins.pipeline.readerPort(NAME);
+        int stockConnection = twins.pipeline.readerPort(STOCK);
 
         disturbance.apply(twins);
         twins.awaitDelivery();
 
+        // One reconnection only doubles the counters, but a longer disturbance would repeat it.
+        if (twins.pipeline.readerPort(STOCK) == stockConnection) {
+            softly.assertThat(twins.pipeline.readerPort(NAME))
+                    .as("our connection after %s", disturbance)
+                    .isEqualTo(ourConnection);
+        }
         for (String counter : List.of("total_bytes", "spill_bytes")) {
             long ours = twins.statistic(counter, NAME);
             long stock = twins.statistic(counter, STOCK);
