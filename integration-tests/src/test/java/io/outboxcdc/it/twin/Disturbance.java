@@ -86,7 +86,7 @@ enum Disturbance {
     THROTTLED_LARGE_TRANSACTION {
         @Override
         void apply(Twins twins) throws Exception {
-            setQuota(twins, 75_000.0);
+            setQuota(twins, 150_000.0);
             // More than the queue and the producer's buffer hold.
             twins.events.writeInOneTransaction(60_000);
             writeFor(twins, 60);

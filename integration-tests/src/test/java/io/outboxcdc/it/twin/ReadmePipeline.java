@@ -11,6 +11,7 @@ import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
+import io.outboxcdc.stack.JvmProfile;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.StackOptions;
 
@@ -40,10 +41,15 @@ final class ReadmePipeline implements AutoCloseable {
     private final int proxyPort;
 
     ReadmePipeline(Path home, String debezium, boolean exactlyOnce) throws Exception {
+        this(home, debezium, exactlyOnce, JvmProfile.QUICK_START);
+    }
+
+    ReadmePipeline(Path home, String debezium, boolean exactlyOnce, JvmProfile jvms) throws Exception {
         installation = WorkerInstallation.in(home);
         install(debezium);
         SharedPipeline.stopIdle();
         stack = TestStacks.startWithoutConnector(StackOptions.of(home)
+                        .withJvms(jvms)
                         .withWorkerSettings(
                                 Map.of("exactly.once.source.support", exactlyOnce ? "enabled" : "disabled")))
                 .stack();

@@ -2,6 +2,7 @@ package io.outboxcdc.it.twin;
 
 import io.outboxcdc.it.fixture.Releases;
 import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.stack.JvmProfile;
 import org.assertj.core.api.AutoCloseableSoftAssertions;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
@@ -61,8 +62,12 @@ class TwinIT {
                 .filter(row -> row.name().matches(selection))
                 .toList();
         assertThat(selected).isNotEmpty();
+        // Two blocked producers fill the small heap, and its collections would then hide a stall.
+        JvmProfile jvms = selected.contains(Disturbance.THROTTLED_LARGE_TRANSACTION)
+                ? JvmProfile.THROUGHPUT
+                : JvmProfile.QUICK_START;
         try (AutoCloseableSoftAssertions softly = new AutoCloseableSoftAssertions();
-                ReadmePipeline pipeline = new ReadmePipeline(home, debezium, exactlyOnce);
+                ReadmePipeline pipeline = new ReadmePipeline(home, debezium, exactlyOnce, jvms);
                 Twins twins = new Twins(pipeline, home)) {
             twins.awaitDelivery();
             for (Disturbance disturbance : selected) {
