@@ -14,6 +14,7 @@
 
   <properties>
     <it.all.releases>false</it.all.releases>
+    <it.real.timers>false</it.real.timers>
     <it.forks>2</it.forks>
     <failsafe.runOrder>alphabetical</failsafe.runOrder>
   </properties>
@@ -340,6 +341,7 @@
           <systemPropertyVariables>
             <debezium.version>${debezium.version}</debezium.version>
             <it.all.releases>${it.all.releases}</it.all.releases>
+            <it.real.timers>${it.real.timers}</it.real.timers>
             <maven.repository>${settings.localRepository}</maven.repository>
             <outbox.home>${project.basedir}/..</outbox.home>
             <outbox.version>${project.version}</outbox.version>
@@ -383,6 +385,7 @@
       <id>full</id>
       <properties>
         <it.all.releases>true</it.all.releases>
+        <it.real.timers>true</it.real.timers>
       </properties>
     </profile>
     <profile>

@@ -66,12 +66,23 @@ class MinimalConnectorIT {
     }
 
     static void restartWithDefaults(LocalStack stack) throws IOException {
+        restartWithDefaults(stack, Map.of());
+    }
+
+    private static void restartWithDefaults(LocalStack stack, Map<String, String> exceptions) throws IOException {
         stack.connectProcess().stop();
         Path file = stack.workFolder().resolve("connect/worker.properties");
         Map<String, String> settings = SecuredPipeline.properties(Files.readString(file));
         settings.keySet().removeIf(name -> !name.matches(REQUIRED));
+        settings.putAll(exceptions);
         Files.writeString(file, SecuredPipeline.text(settings));
         stack.connectProcess().start();
+    }
+
+    /** For tests that only wait for the plugin scan and the offset flush. With {@code -Pfull}, those keep their defaults too. */
+    static void restartWithQuickDefaults(LocalStack stack) throws IOException {
+        Map<String, String> quick = Map.of("offset.flush.interval.ms", "5000", "plugin.discovery", "service_load");
+        restartWithDefaults(stack, Boolean.getBoolean("it.real.timers") ? Map.of() : quick);
     }
 
     /** The README's connector, with the stack's database. */

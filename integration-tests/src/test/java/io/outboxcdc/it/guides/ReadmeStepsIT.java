@@ -129,7 +129,7 @@ class ReadmeStepsIT {
         Files.writeString(file, WAL_LIMIT, StandardOpenOption.APPEND);
         assertThat(TestHome.path().resolve("README.md")).content().contains(WAL_LIMIT);
         postgres.start();
-        MinimalConnectorIT.restartWithDefaults(stack);
+        MinimalConnectorIT.restartWithQuickDefaults(stack);
     }
 
     /** Works in a folder of links, so that the edited connector file and the monitor's state stay out of the checkout. */

@@ -42,7 +42,7 @@ class UnattendedOutageIT {
             LocalStack stack = site.stack();
             OutboxTable database = new OutboxTable(stack.postgres());
             TestKafka.of(stack).createTopic(TOPIC, Map.of());
-            MinimalConnectorIT.restartWithDefaults(stack);
+            MinimalConnectorIT.restartWithQuickDefaults(stack);
             stack.connect().put(NAME, MinimalConnectorIT.readmeJson(stack));
             Outboxctl service = startService(stack, database);
             try (WalLimit unusedLimit = WalLimit.of(database, 64);
