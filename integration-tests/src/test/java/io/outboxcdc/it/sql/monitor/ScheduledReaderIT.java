@@ -77,6 +77,22 @@ class ScheduledReaderIT extends WatchedDatabase {
                 .doesNotContain("pg_drop_replication_slot");
     }
 
+    @Test
+    void onlyADeclaredSlotIsMissedWhenItIsDropped() throws Exception {
+        createSlot("nightly");
+        createSlot("undeclared");
+        watch("dba", "database.main.slot.nightly.cadence=1d");
+        assertThat(slot("nightly").path("state").asText()).isEqualTo("OK");
+
+        database.run("SELECT pg_drop_replication_slot('undeclared'), pg_drop_replication_slot('nightly')");
+
+        await().atMost(SOON).until(() -> alerts().contains("OutboxSlotMissing"));
+        assertThat(detail().path("alerts").findValuesAsText("subject")).containsOnly("main/nightly");
+
+        createSlot("nightly");
+        await().atMost(SOON).until(() -> slot("nightly").path("state").asText().equals("OK"));
+    }
+
     private void writeFor(Duration time) throws Exception {
         Instant end = Instant.now().plus(time);
         while (Instant.now().isBefore(end)) {

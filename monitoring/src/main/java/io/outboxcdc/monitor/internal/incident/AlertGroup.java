@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * The firing alerts that share a subject and a concern.
  *
  * @param opened when its first alert fired
- * @param affected the objects that have a firing alert, and the pipelines that had one and do not deliver yet
+ * @param affected the objects that have a firing alert, and the pipelines and slots that had one and do not deliver yet
  * @param members the cause first
  */
 public record AlertGroup(

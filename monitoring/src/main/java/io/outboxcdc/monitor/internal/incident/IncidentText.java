@@ -49,7 +49,9 @@ record IncidentText(AlertGroup group, Topology topology) {
                 .replace("wal", "WAL");
         sentences.add("The incident (" + concern + ") ended after " + Words.duration(lasted.abs()) + ".");
         if (group.concern() != Fault.Concern.DELIVERY) {
-            return sentences.get(0);
+            // Its subject may have another incident, and this must not read as the end of that one.
+            boolean stopped = topology.slotsOf(group.subject()).anyMatch(slot -> slot.flow() == Topology.Flow.STOPPED);
+            return sentences.get(0) + (stopped ? " Delivery is still stopped." : "");
         }
         boolean ofSlot =
                 group.subject().type() == Scope.Type.PIPELINE || group.subject().type() == Scope.Type.SLOT;

@@ -76,8 +76,14 @@ public record Topology(List<Slot> slots, Set<String> unreadableDatabases) {
         return slotsOf(scope).flatMap(slot -> slot.outage.stream()).findFirst();
     }
 
-    /** Whether this is a pipeline that is not known to deliver. After a restart, an unreadable database may list no slots. */
+    /**
+     * Whether this is a pipeline that is not known to deliver, or another slot whose client is stopped.
+     * After a restart, an unreadable database may list no slots.
+     */
     boolean awaitsDelivery(Scope scope) {
+        if (scope.type() == Scope.Type.SLOT) {
+            return slotsOf(scope).anyMatch(slot -> slot.flow == Flow.STOPPED);
+        }
         return scope.type() == Scope.Type.PIPELINE
                 && (slotsOf(scope).anyMatch(slot -> slot.flow != Flow.FLOWING)
                         || unreadableDatabases.stream()

@@ -120,6 +120,23 @@ class IncidentsTest {
     }
 
     @Test
+    void anotherSlotsIncidentStaysOpenWhileItsClientIsStopped() {
+        timeline.flow = Topology.Flow.STOPPED;
+        timeline.fire(0, "etl", SLOT_LOST_SOON).end(70, "etl", SLOT_LOST_SOON).fire(25, "etl", AlertRule.SLOT_INACTIVE);
+
+        assertThat(timeline.repairAll().told()).containsExactly("PAGE SLOT_LOST_SOON", "RESOLVED");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theEndOfAnotherConcernSaysWhetherDeliveryIsStopped(Topology.Flow flow) {
+        timeline.flow = flow;
+        timeline.fire(0, "a", AlertRule.RECOVERY_SERVICE_GONE).end(60, "a", AlertRule.RECOVERY_SERVICE_GONE);
+
+        assertThat(timeline.received.get(1).message().contains("stopped")).isEqualTo(flow == Topology.Flow.STOPPED);
+    }
+
+    @Test
     void anOldPageDoesNotHideANewStall() {
         timeline.fire(0, "a", EVENTS_MISSING).fire(3600, "a", HEARTBEAT_OLD).fire(240, "a", HEARTBEAT_DEAD);
 

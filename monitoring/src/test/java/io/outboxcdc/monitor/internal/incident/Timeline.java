@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Feeds chosen alerts through the incidents to a receiver. Each of the pipelines "a" and "b" has a slot and a connector of its name. */
+/** Feeds chosen alerts through the incidents to a receiver. Each of the pipelines "a" and "b" has a slot and a connector of its name, and "etl" is another slot. */
 final class Timeline implements Destination<Notification> {
 
     private static final ObjectMapper JSON = new ObjectMapper().registerModules(new Jdk8Module(), new JavaTimeModule());
@@ -59,8 +59,13 @@ final class Timeline implements Destination<Notification> {
 
     Timeline pass(int seconds) {
         now = now.plusSeconds(seconds);
+        Topology.Slot other =
+                new Topology.Slot(ExpectedSlot.discovered("main", "etl"), flow, Optional.empty(), Optional.empty());
         incidents = Incidents.after(
-                incidents, List.copyOf(firing.values()), new Topology(List.of(slot("a"), slot("b")), Set.of()), now);
+                incidents,
+                List.copyOf(firing.values()),
+                new Topology(List.of(slot("a"), slot("b"), other), Set.of()),
+                now);
         delivery.take(incidents.stream().map(Incident::latest).toList());
         boolean more = true;
         while (more) {

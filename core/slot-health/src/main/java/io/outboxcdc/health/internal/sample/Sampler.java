@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /** Samples the databases, Connect and Kafka, and keeps the history that evaluation needs. Not thread-safe. */
 public final class Sampler {
@@ -39,6 +40,7 @@ public final class Sampler {
     private final Clock clock;
     private final Sources sources;
     private final Evaluator evaluator;
+    private final Set<String> scheduled;
 
     /** The slots of each database, as of its last successful sample. */
     private final Map<String, List<ExpectedSlot>> watched = new LinkedHashMap<>();
@@ -48,6 +50,7 @@ public final class Sampler {
         this.clock = clock;
         this.sources = sources;
         this.evaluator = new Evaluator(databases, thresholds, interval);
+        this.scheduled = thresholds.schedules().keySet();
         databases.forEach(database -> watched.put(
                 database.name(),
                 database.slots().stream()
@@ -122,8 +125,8 @@ public final class Sampler {
         facts.forEach((name, reading) -> reading.value()
                 .ifPresent(server -> watched.put(name, new ArrayList<>(selection.expected(target(name), server)))));
         facts.forEach((name, reading) -> reading.value()
-                .ifPresent(server ->
-                        Objects.requireNonNull(watched.get(name)).addAll(selection.discovered(target(name), server))));
+                .ifPresent(server -> Objects.requireNonNull(watched.get(name))
+                        .addAll(selection.discovered(target(name), server, scheduled))));
     }
 
     private DatabaseTarget target(String database) {

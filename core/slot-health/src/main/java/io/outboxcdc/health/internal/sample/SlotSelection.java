@@ -13,6 +13,7 @@ import io.outboxcdc.health.internal.state.ServerFacts;
 
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -45,9 +46,15 @@ final class SlotSelection {
         return slots;
     }
 
-    List<ExpectedSlot> discovered(DatabaseTarget target, ServerFacts server) {
+    /** Includes the {@code scheduled} slots, given as {@code database/slot}, even if they are missing: their readers need them. */
+    List<ExpectedSlot> discovered(DatabaseTarget target, ServerFacts server, Set<String> scheduled) {
+        Set<String> names = new LinkedHashSet<>(server.allSlots().keySet());
+        String prefix = target.name() + "/";
+        scheduled.stream()
+                .filter(key -> key.startsWith(prefix))
+                .forEach(key -> names.add(key.substring(prefix.length())));
         List<ExpectedSlot> slots = new ArrayList<>();
-        for (String name : server.allSlots().keySet()) {
+        for (String name : names) {
             if (target.discovers() && taken.add(id(server, name))) {
                 slots.add(ExpectedSlot.discovered(target.name(), name));
             }

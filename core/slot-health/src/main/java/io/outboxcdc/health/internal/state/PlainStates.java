@@ -39,7 +39,8 @@ final class PlainStates {
 
         String client = client(sample);
         String next = switch (finding.state()) {
-            case MISSING -> "Recreate the slot and resynchronize its client, or remove it from the monitor's slots.";
+            case MISSING ->
+                "Recreate the slot and resynchronize its client, or remove it from the monitor's configuration.";
             case LOST ->
                 "For an outbox, run outboxctl slot recover. "
                         + new DestructiveStep(Evidence.invalidated())
