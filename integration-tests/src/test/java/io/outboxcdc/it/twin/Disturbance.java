@@ -16,6 +16,7 @@ import java.util.Set;
 
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static io.outboxcdc.it.twin.ReadmePipeline.NAME;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** What stock Debezium survives. Each disturbance writes its own events, meets both twins, and has ended when it returns. */
@@ -118,18 +119,35 @@ enum Disturbance {
     MANY_PARTITIONS {
         @Override
         void apply(Twins twins) throws Exception {
-            TestKafka.of(twins.stack).createTopics(List.of(new NewTopic("outbox.event.wide", 300, (short) 1)));
+            TestKafka.of(twins.stack)
+                    .createTopics(List.of(new NewTopic("outbox.event.wide", WIDE_PARTITIONS, (short) 1)));
             twins.database.execute(
                     "INSERT INTO outbox (aggregate_type, aggregate_id, payload) SELECT 'wide', n, '1' FROM generate_series(1, 2000) n");
-            writeFor(twins, 15);
             await().atMost(SOON)
                     .until(() -> Set.copyOf(twins.pipeline.topics.idsOf("outbox.event.wide"))
                                     .size()
                             == 2_000);
+            writeToOneTopicFor(twins, 8);
+            long idleSince = System.currentTimeMillis();
+            writeToOneTopicFor(twins, 8);
+            assertThat(twins.averageOffsetBytesSince(idleSince))
+                    .as("bytes per offset beside idle partitions")
+                    .isLessThan(Twins.OFFSET_BYTES);
+        }
+
+        @Override
+        int writtenPartitions() {
+            return super.writtenPartitions() + WIDE_PARTITIONS;
         }
     };
 
+    private static final int WIDE_PARTITIONS = 300;
+
     abstract void apply(Twins twins) throws Exception;
+
+    int writtenPartitions() {
+        return Twins.PARTITIONS;
+    }
 
     /** Writes several segments, and waits until the server has logged its running transactions for the last time. */
     static void loadAndGoIdle(OutboxTable server) throws SQLException, InterruptedException {
@@ -144,6 +162,13 @@ enum Disturbance {
     private static void writeFor(Twins twins, int seconds) throws SQLException, InterruptedException {
         for (int second = 0; second < seconds; second++) {
             twins.events.write(20);
+            Thread.sleep(1_000);
+        }
+    }
+
+    private static void writeToOneTopicFor(Twins twins, int seconds) throws SQLException, InterruptedException {
+        for (int second = 0; second < seconds; second++) {
+            twins.pipeline.awaitDelivery();
             Thread.sleep(1_000);
         }
     }

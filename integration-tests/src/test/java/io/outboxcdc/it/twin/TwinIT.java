@@ -31,6 +31,9 @@ class TwinIT {
     /** After a restart, each slot decodes from its own {@code restart_lsn}, which can be a few transactions apart. */
     private static final long DECODING_TOLERANCE_BYTES = 4 << 20;
 
+    /** Until the next receipt, an offset lists each partition that has received a record. */
+    private static final int ACKNOWLEDGEMENT_BYTES = 6;
+
     @TempDir
     Path home;
 
@@ -110,7 +113,7 @@ class TwinIT {
                 .until(() -> twins.retainedBytes(NAME) <= twins.retainedBytes(STOCK) + Twins.SEGMENT_BYTES);
         softly.assertThat(twins.averageOffsetBytesSince(start))
                 .as("bytes per offset after %s", disturbance)
-                .isLessThan(1_000);
+                .isLessThan(Twins.OFFSET_BYTES + ACKNOWLEDGEMENT_BYTES * disturbance.writtenPartitions());
         softly.assertThat(twins.monitorActions())
                 .as("the monitor's actions after %s", disturbance)
                 .isEmpty();

@@ -36,7 +36,10 @@ final class Twins implements AutoCloseable {
     static final List<String> BOTH = List.of(NAME, STOCK);
 
     static final long SEGMENT_BYTES = 16 << 20;
-    private static final int PARTITIONS = 64;
+    /** The limit for an offset, however many partitions are idle. */
+    static final int OFFSET_BYTES = 1_000;
+
+    static final int PARTITIONS = 64;
 
     final ReadmePipeline pipeline;
     final LocalStack stack;
