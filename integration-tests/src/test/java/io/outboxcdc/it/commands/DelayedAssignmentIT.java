@@ -1,23 +1,24 @@
 package io.outboxcdc.it.commands;
 
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
-import io.outboxcdc.stack.StackProcess;
+import io.outboxcdc.stack.StackOptions;
+import io.outboxcdc.stack.StackSize;
+import io.outboxcdc.stack.StackWorker;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import java.nio.file.Files;
-import java.time.Duration;
 import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A worker whose membership has expired, as in a Kafka outage, rejoins its group and then waits for its own return. */
+/** After a worker has left its group, as it can in a Kafka outage, Connect waits five minutes before it reassigns the task. */
 @Tag("full")
 class DelayedAssignmentIT {
 
@@ -25,13 +26,30 @@ class DelayedAssignmentIT {
 
     @Test
     void theCommandsNameTheSettingInsteadOfARestart() throws Exception {
-        try (OutboxPipeline pipeline =
-                TestStacks.start(TestHome.options().withWorkerSettings(Map.of(DELAY, "300000")))) {
+        StackOptions options =
+                TestHome.options().withSize(new StackSize(1, 2)).withWorkerSettings(Map.of(DELAY, "300000"));
+        try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(options)) {
             LocalStack stack = pipeline.stack();
-            stack.connectProcess().freeze();
-            awaitLog(stack.kafkaProcess(), "has failed, removing it from the group");
-            stack.connectProcess().thaw();
-            awaitLog(stack.connectProcess(), "rebalance delay: 300000");
+            StackWorker follower = stack.workers().get(1);
+            // Another connector occupies the leader, so that the follower gets ours.
+            follower.process().stop();
+            stack.connect()
+                    .put(
+                            "other",
+                            ConnectorVariant.named("other")
+                                    .with("slot.name", "other")
+                                    .with("topic.prefix", "other")
+                                    .json());
+            await().atMost(SOON)
+                    .until(() -> stack.connect()
+                            .status("other")
+                            .filter(status -> !status.tasks().isEmpty())
+                            .isPresent());
+            follower.process().start();
+            pipeline.deployConnector();
+            assertThat(stack.connect().status("outbox").orElseThrow()).matches(follower::runsTaskOf);
+
+            follower.process().stop();
 
             assertThat(run(stack, "doctor").expect(3).text())
                     .contains("TASK_NOT_RUNNING", DELAY)
@@ -41,13 +59,7 @@ class DelayedAssignmentIT {
         }
     }
 
-    private static void awaitLog(StackProcess process, String text) {
-        await(text)
-                .atMost(Duration.ofMinutes(1))
-                .until(() -> Files.readString(process.log()).contains(text));
-    }
-
     private static CommandResult run(LocalStack stack, String command) {
-        return Outboxctl.run(TestStacks.environment(stack), command);
+        return Outboxctl.run(TestStacks.environment(stack), command, "--connector=outbox");
     }
 }

@@ -82,7 +82,7 @@ class ScheduledReaderIT extends WatchedDatabase {
         createSlot("nightly");
         createSlot("undeclared");
         watch("dba", "database.main.slot.nightly.cadence=1d");
-        assertThat(slot("nightly").path("state").asText()).isEqualTo("OK");
+        await().atMost(SOON).until(() -> detail().path("slots").size() == 2);
 
         database.run("SELECT pg_drop_replication_slot('undeclared'), pg_drop_replication_slot('nightly')");
 
