@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.Map;
 
+import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -33,13 +34,7 @@ class DelayedAssignmentIT {
             StackWorker follower = stack.workers().get(1);
             // Another connector occupies the leader, so that the follower gets ours.
             follower.process().stop();
-            stack.connect()
-                    .put(
-                            "other",
-                            ConnectorVariant.named("other")
-                                    .with("slot.name", "other")
-                                    .with("topic.prefix", "other")
-                                    .json());
+            stack.connect().put("other", ConnectorVariant.named("other").json());
             await().atMost(SOON)
                     .until(() -> stack.connect()
                             .status("other")
