@@ -7,6 +7,7 @@ import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
+import io.outboxcdc.stack.StackException;
 import io.outboxcdc.stack.StackOptions;
 import io.outboxcdc.stack.StackSize;
 import io.outboxcdc.stack.StackWorker;
@@ -34,7 +35,11 @@ class DelayedAssignmentIT {
             StackWorker follower = stack.workers().get(1);
             // Another connector occupies the leader, so that the follower gets ours.
             follower.process().stop();
-            stack.connect().put("other", ConnectorVariant.named("other").json());
+            await("a new leader")
+                    .atMost(SOON)
+                    .ignoreException(StackException.class)
+                    .untilAsserted(() -> stack.connect()
+                            .put("other", ConnectorVariant.named("other").json()));
             await().atMost(SOON)
                     .until(() -> stack.connect()
                             .status("other")
