@@ -40,5 +40,8 @@ final class TaskExtensions {
         }
         // The reader tests its ordinary connection this often. That is how it notices a shutdown, which waits for it.
         settings.putIfAbsent("status.update.interval.ms", "2000");
+        // A confirmation waits while a message is incomplete. Debezium would fail the task before the network resumes,
+        // or the connection is replaced.
+        settings.putIfAbsent("lsn.flush.timeout.action", "warn");
     }
 }

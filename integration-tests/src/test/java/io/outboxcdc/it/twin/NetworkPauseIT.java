@@ -1,5 +1,6 @@
 package io.outboxcdc.it.twin;
 
+import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Releases;
 import io.outboxcdc.it.fixture.RequiresProgram;
@@ -10,7 +11,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,6 +68,33 @@ class NetworkPauseIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {OLDEST_DEBEZIUM, Releases.CURRENT})
+    void aDeadConnectionIsReplacedDespiteABlockedConfirmationAndSlowLogins(String debezium) throws Exception {
+        try (ReadmePipeline pipeline = new ReadmePipeline(home, debezium, false);
+                Connection admin = pipeline.database.connect()) {
+            pipeline.deploy(Map.of("lsn.flush.timeout.ms", "2000"));
+            dropAfter(pipeline, DATE);
+            // The first event arrives, and its confirmation waits for the rest of the second.
+            Map<UUID, OutboxRow> rows = new LinkedHashMap<>();
+            rows.put(UUID.randomUUID(), OutboxRow.of("order"));
+            rows.put(UUID.randomUUID(), OutboxRow.of("order").payload("\"" + DATE + "T12:00:00Z\""));
+            pipeline.database.insertAll(rows);
+            written.addAll(rows.keySet());
+            Path log = pipeline.stack.connectProcess().log();
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> Files.readString(log).contains("timeout of 2000 ms"));
+
+            Sql.execute(admin, "ALTER SYSTEM SET pre_auth_delay = 4");
+            Sql.execute(admin, "SELECT pg_reload_conf(), pg_terminate_backend(active_pid) FROM pg_replication_slots");
+
+            assertEachArrivesOnce(pipeline);
+            pipeline.database.awaitConfirmed(SOON);
+            assertThat(Files.readAllLines(log))
+                    .noneMatch(line -> line.matches(".* WARN .*(ReceiptWriter|TransactionSampler):.*"));
+        }
+    }
+
     private void assertSurvivesAPauseAndADeadConnection(String debezium) throws Exception {
         try (ReadmePipeline pipeline = new ReadmePipeline(home, debezium, false)) {
             pipeline.deploy(Map.of());
@@ -87,13 +117,18 @@ class NetworkPauseIT {
         assertThat(pipeline.readerPort(NAME)).as("the replication connection").isEqualTo(reader);
     }
 
-    private void assertADeadConnectionIsReplaced(ReadmePipeline pipeline) throws Exception {
+    private static Interruptions dropAfter(ReadmePipeline pipeline, String text) throws SQLException, IOException {
         int reader = pipeline.readerPort(NAME);
-        Interruptions drop = Interruptions.after(DATE, () -> {
+        Interruptions drop = Interruptions.after(text, () -> {
             pipeline.stack.proxy().silenceConnectionFrom(reader);
             throw new IOException("The rest of the message is lost.");
         });
         pipeline.interrupt(NAME, drop);
+        return drop;
+    }
+
+    private void assertADeadConnectionIsReplaced(ReadmePipeline pipeline) throws Exception {
+        Interruptions drop = dropAfter(pipeline, DATE);
 
         write(pipeline, 0);
         await().atMost(SOON).until(drop::haveAllBegun);

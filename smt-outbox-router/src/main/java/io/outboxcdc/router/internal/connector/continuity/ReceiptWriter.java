@@ -96,7 +96,7 @@ final class ReceiptWriter {
         synchronized (this) {
             if ((position != 0 || content.lossJson.isPresent()) && !atStop.equals(Optional.of(content))) {
                 atStop = Optional.of(content);
-                writeIfChanged(content);
+                writeAtStop(content);
             }
         }
     }
@@ -136,10 +136,8 @@ final class ReceiptWriter {
         try {
             detector.orElseThrow().check();
             Content content = content(position, Map.of());
-            synchronized (this) {
-                if (!executor.isShutdown() && check.registry().takesReceipts()) {
-                    writeIfChanged(content);
-                }
+            if (!executor.isShutdown() && check.registry().takesReceipts() && needsWrite(content)) {
+                writeUnlessStopped(content);
             }
         } catch (RuntimeException e) {
             if (!executor.isShutdown()) {
@@ -148,21 +146,41 @@ final class ReceiptWriter {
         }
     }
 
-    private void writeIfChanged(Content content) {
+    /** Logs in outside the lock, for which a stopping task waits. */
+    private void writeUnlessStopped(Content content) {
+        try (Session session = Session.background(settings, Session.NAME)) {
+            synchronized (this) {
+                if (!executor.isShutdown()) {
+                    writeOnSameServer(session, content);
+                }
+            }
+        } catch (SQLException e) {
+            warn(e);
+        }
+    }
+
+    private void writeAtStop(Content content) {
+        if (needsWrite(content)) {
+            try (Session session = Session.impatient(settings)) {
+                writeOnSameServer(session, content);
+            } catch (SQLException e) {
+                warn(e);
+            }
+        }
+    }
+
+    private synchronized boolean needsWrite(Content content) {
         String server = check.server().startedAt();
         // If the server cannot be identified, a failover may have happened, so only the start position is safe to
         // record.
         boolean unsafe = server.isEmpty() && !content.offset.isEmpty() && content.lossJson.isEmpty();
-        if (!isWritable() || unsafe || written.equals(Optional.of(content))) {
-            return;
-        }
-        try (Session session = Session.impatient(settings)) {
-            if (content.lossJson.isPresent()
-                    || new ServerReader(session).startedAt().equals(server)) {
-                write(session, content);
-            }
-        } catch (SQLException e) {
-            warn(e);
+        return isWritable() && !unsafe && !written.equals(Optional.of(content));
+    }
+
+    private void writeOnSameServer(Session session, Content content) throws SQLException {
+        if (content.lossJson.isPresent()
+                || new ServerReader(session).startedAt().equals(check.server().startedAt())) {
+            write(session, content);
         }
     }
 
@@ -189,7 +207,7 @@ final class ReceiptWriter {
         }
     }
 
-    private void warn(SQLException e) {
+    private synchronized void warn(SQLException e) {
         if (!failing) {
             LOG.warn(
                     "Cannot record the position of slot {} in the database (SQLSTATE {}). Until that succeeds, only the stored offset has it.",

@@ -17,6 +17,11 @@ public record Session(Connection jdbc) implements AutoCloseable {
 
     static final String NAME = "Outbox continuity check";
 
+    private static final int BRIEF_SECONDS = 3;
+
+    /** The default socket timeout of the task's other connections. */
+    private static final int SLOW_LOGIN_SECONDS = 30;
+
     /** The SQLSTATEs that are not a refusal: connection errors, deadlock, insufficient resources, shutdown and lock timeout. */
     private static final Pattern TRANSIENT = Pattern.compile("(08|40|53|57)...|55P03");
 
@@ -31,11 +36,18 @@ public record Session(Connection jdbc) implements AutoCloseable {
 
     /** Opens a session that times out within the five seconds that Connect allows a task for stopping. */
     static Session impatient(StreamSettings settings) throws SQLException {
-        return impatient(settings, NAME);
+        return open(withTimeouts(settings, BRIEF_SECONDS), NAME);
     }
 
-    static Session impatient(StreamSettings settings, String name) throws SQLException {
-        return open(settings.jdbc().edit().with("loginTimeout", 3).with("socketTimeout", 3), name);
+    /** For a thread that nothing waits for. It outlasts a slow login, and its queries still time out quickly. */
+    static Session background(StreamSettings settings, String name) throws SQLException {
+        Session session = open(withTimeouts(settings, SLOW_LOGIN_SECONDS), name);
+        session.jdbc.setNetworkTimeout(Runnable::run, BRIEF_SECONDS * 1_000);
+        return session;
+    }
+
+    private static Configuration.Builder withTimeouts(StreamSettings settings, int seconds) {
+        return settings.jdbc().edit().with("loginTimeout", seconds).with("socketTimeout", seconds);
     }
 
     private static Session open(Configuration.Builder settings, String name) throws SQLException {

@@ -85,7 +85,7 @@ public final class SlotAttachment {
 
     /** Opens a short session for {@link #condition}. */
     public Session visit() throws SQLException {
-        return Session.impatient(settings);
+        return Session.background(settings, Session.NAME);
     }
 
     /** Also refreshes the slot's {@code restart_lsn}. */
@@ -102,7 +102,7 @@ public final class SlotAttachment {
 
     /** Opens the session of a {@link StalledReader}. */
     public Session announceStall() throws SQLException {
-        return Session.impatient(settings, StalledReader.PREFIX + name());
+        return Session.background(settings, StalledReader.PREFIX + name());
     }
 
     State state() {

@@ -110,7 +110,7 @@ final class TransactionSampler {
         }
         try {
             if (connected == null) {
-                connected = Session.impatient(settings);
+                connected = Session.background(settings, Session.NAME);
             }
             sample(connected, position);
             failing = false;
