@@ -85,11 +85,14 @@ public record ConnectorControl(
 
     /** Stops and resumes the connector, because after Connect's own restart request the old task's state passes for the new one's. */
     public void restart(String name) {
-        JsonNode connector = read(name);
+        // Only an assigned connector can recreate its task, whatever the task's state.
+        JsonNode connector = ReportedState.readSettled(
+                () -> connect.connectors().path(name),
+                found -> new ReportedState(reportedState(found).connector(), List.of()));
         if (reportedState(connector).mayHideStop()) {
             throw new OperationException("Connector " + name + " is unchanged: " + ReportedState.NO_WORKER);
         }
-        if (reportedState(connector).equals(new ReportedState("UNASSIGNED", List.of("UNASSIGNED")))) {
+        if (reportedState(connector).connector().equals("UNASSIGNED")) {
             throw new OperationException(
                     "Connector " + name + " is unchanged: it has no worker. " + ConnectorFacts.AWAIT_WORKER);
         }

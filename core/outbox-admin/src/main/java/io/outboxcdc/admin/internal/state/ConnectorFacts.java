@@ -88,11 +88,11 @@ public record ConnectorFacts(
                 && tasks.stream().anyMatch(task -> task.state().equals("RUNNING"));
     }
 
-    /** Whether Connect has yet to assign it or its task to a worker. */
+    /** Whether Connect has yet to assign it or its task to a worker. A worker that has left can leave its task's status RUNNING. */
     public boolean awaitsWorker() {
-        return tasks.isEmpty()
-                ? state.equals("UNASSIGNED")
-                : tasks.stream().allMatch(task -> task.state().equals("UNASSIGNED"));
+        return failedTasks().isEmpty()
+                && (state.equals("UNASSIGNED")
+                        || tasks.stream().anyMatch(task -> task.state().equals("UNASSIGNED")));
     }
 
     /** Whether it confirms WAL only when an event is written. */

@@ -135,9 +135,11 @@ class AdviceTest {
 
     @Test
     void anUnassignedTaskIsExplainedByTheRebalanceDelay() {
-        assertThat(ofOutbox(0, healthy().inactive().connector("UNASSIGNED", "UNASSIGNED"))
-                        .next())
-                .contains("scheduled.rebalance.max.delay.ms");
+        for (String task : List.of("UNASSIGNED", "RUNNING")) {
+            assertThat(ofOutbox(0, healthy().inactive().connector("UNASSIGNED", task))
+                            .next())
+                    .contains("scheduled.rebalance.max.delay.ms");
+        }
     }
 
     @Test
