@@ -106,8 +106,6 @@ final class PostgresServer {
                         "--username=" + SUPERUSER,
                         "--pwfile=" + passwordFile,
                         "--auth=scram-sha-256",
-                        // Stretching adds nothing to the superuser's random password, and would slow every login.
-                        "--set=scram_iterations=1",
                         "--encoding=UTF8",
                         "--locale=C",
                         "--no-sync")))
@@ -127,8 +125,6 @@ final class PostgresServer {
                 Map.entry("listen_addresses", "'127.0.0.1'"),
                 Map.entry("port", Integer.toString(address.port())),
                 Map.entry("unix_socket_directories", "''"),
-                // PostgreSQL's default, for all later passwords.
-                Map.entry("scram_iterations", "4096"),
                 Map.entry("wal_level", "logical"),
                 // Lets outboxctl verify determine the commit order of events.
                 Map.entry("track_commit_timestamp", "on"),
