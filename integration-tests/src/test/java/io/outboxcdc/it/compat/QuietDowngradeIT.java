@@ -55,8 +55,6 @@ class QuietDowngradeIT {
             events.write(20);
             if (layout == RepairPipeline.Layout.OWN_TABLE) {
                 TestKafka.of(stack).createTopics(List.of(new NewTopic("quiet.event.wide", 80, (short) 1)));
-                own.execute(
-                        "INSERT INTO outbox SELECT gen_random_uuid(), 'wide', n, 'Created', '{}' FROM generate_series(1, 500) n");
             }
             awaitQuietOffset(own);
 
@@ -87,6 +85,11 @@ class QuietDowngradeIT {
     }
 
     private static void awaitQuietOffset(RepairPipeline own) throws SQLException {
+        if (own.layout == RepairPipeline.Layout.OWN_TABLE) {
+            // Each time, because the offsets of 0.7.0 drop the partitions that only the second entry lists.
+            own.execute(
+                    "INSERT INTO outbox SELECT gen_random_uuid(), 'wide', n, 'Created', '{}' FROM generate_series(1, 500) n");
+        }
         own.execute("SELECT pg_current_xact_id()");
         own.awaitConfirmed(own.shards.get(0));
         await().atMost(SOON).untilAsserted(() -> {
