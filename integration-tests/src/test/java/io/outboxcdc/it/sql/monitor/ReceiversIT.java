@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.sql.Connection;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Map;
@@ -45,9 +46,20 @@ class ReceiversIT extends WatchedDatabase {
             awaitWebhookUp(1);
             watch("dba", settings);
             awaitSample();
-            createSlot("etl");
 
-            await().atMost(SOON).until(() -> webhook.values("/incident/status").contains("resolved"));
+            // A slot is active while it is created, which a sample would take for a client.
+            stopMonitor();
+            database.run("CREATE PUBLICATION etl");
+            createSlot("etl");
+            watch("dba", settings);
+            awaitStates(Map.of("etl", "INACTIVE"));
+            awaitSample();
+            assertThat(detail().at("/incidents/0/id").asText()).isEqualTo(id);
+
+            try (Connection unused = read("etl", "etl")) {
+                await().atMost(SOON)
+                        .until(() -> webhook.values("/incident/status").contains("resolved"));
+            }
             assertThat(webhook.values("/incident/id")).containsExactly(id, id);
             assertThat(webhook.received().toString())
                     .contains("#outboxslotmissing")
