@@ -77,7 +77,7 @@ BEGIN
 END
 $outbox$;
 
--- Validate an existing outbox table, and report all problems in one error.
+-- Validate an existing outbox table, and report all problems in one error. outboxctl also runs this block before any script.
 DO $shape$
 DECLARE
     payload_type text := nullif(current_setting('outbox.payload_type', true), '');
@@ -114,7 +114,8 @@ BEGIN
         RAISE EXCEPTION 'table public.outbox exists and is not the outbox of this pipeline'
             USING ERRCODE = 'object_not_in_prerequisite_state',
                   DETAIL = problems,
-                  HINT = 'Fix the listed problems or rename the table, then apply this script again.';
+                  HINT = 'If the table is in use, see docs/how-to/switch-from-the-stock-router.md#keep-your-table. '
+                      'Otherwise fix the listed problems, or give the new pipeline another name.';
     END IF;
 END
 $shape$;

@@ -72,6 +72,7 @@ final class SchemaApplyCommand extends DatabaseCommand {
             }
             SchemaPlan plan = pipeline.plan(connection, settings, Optional.ofNullable(only));
             plan.requireNoDowngrade();
+            upgrade.requireCompatibleTable(plan);
             Logins logins = logins(plan);
             List<String> loginSteps = logins.plan(connection);
             output.put("scripts", plan.scripts());

@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 /** Reads the installed version and settings. Releases before 0.4.0 recorded neither, and are recognized by their objects. */
 public record SchemaReader(Connection connection) {
 
+    static final String TABLE_SCRIPT = "20_outbox.sql";
     static final String SLOT_SCRIPT = "40_slot.sql";
     static final String INBOX_SCRIPT = "70_inbox.sql";
     private static final String RULES_SCRIPT = "15_event_rules.sql";
@@ -64,9 +65,7 @@ public record SchemaReader(Connection connection) {
         String recorded = has(records, "given")
                 ? "coalesce((SELECT settings FROM " + records.sql() + " ORDER BY applied_at DESC LIMIT 1), '{}')"
                 : "'{}'";
-        String script = String.join(
-                "", SqlScripts.bundled().named(names).only(RULES_SCRIPT).texts().values());
-        String query = script.split("\\$settings\\$", -1)[1].replace("$1", recorded);
+        String query = quoted(names, RULES_SCRIPT, "$settings$").replace("$1", recorded);
         Sql.forEach(
                 connection,
                 "SELECT * FROM jsonb_each_text((" + query + "))",
@@ -86,6 +85,20 @@ public record SchemaReader(Connection connection) {
         return SqlScripts.bundled().texts().keySet().stream()
                 .filter(Pattern.compile("^(" + numbers + ")_").asPredicate())
                 .toList();
+    }
+
+    /** Runs the check of script 20 on a table that the scripts have not installed. */
+    void checkExistingTable(PipelineNames names) throws SQLException {
+        if (!isUnused(names.outbox()) && !hasRegistry(names.outbox())) {
+            Sql.execute(connection, "DO $shape$" + quoted(names, TABLE_SCRIPT, "$shape$") + "$shape$");
+        }
+    }
+
+    /** The text between a script's dollar quotes. */
+    private static String quoted(PipelineNames names, String script, String quote) {
+        String text = String.join(
+                "", SqlScripts.bundled().named(names).only(script).texts().values());
+        return text.split(Pattern.quote(quote), -1)[1];
     }
 
     boolean isPublishedByRelay(TableName table) throws SQLException {

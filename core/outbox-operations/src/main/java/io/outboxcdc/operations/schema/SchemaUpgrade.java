@@ -6,6 +6,9 @@ import io.outboxcdc.sql.SqlScriptException;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.internal.Backoff;
 import io.outboxcdc.sql.internal.Poolers;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.PSQLState;
+import org.postgresql.util.ServerErrorMessage;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -46,6 +49,23 @@ public record SchemaUpgrade(Connection connection, Duration patience, Consumer<S
             }
             progress.accept("  Another installation is running; retrying.");
             Thread.sleep(BACKOFF.jitteredMillis(attempt));
+        }
+    }
+
+    /** Fails if the outbox's name belongs to a table of another shape, before the first scripts leave half an installation. */
+    public void requireCompatibleTable(SchemaPlan plan) throws SQLException {
+        if (!plan.scripts().contains(SchemaReader.TABLE_SCRIPT)) {
+            return;
+        }
+        try {
+            new SchemaReader(connection).checkExistingTable(plan.names());
+        } catch (PSQLException e) {
+            ServerErrorMessage error = e.getServerErrorMessage();
+            if (error == null || !PSQLState.OBJECT_NOT_IN_STATE.getState().equals(e.getSQLState())) {
+                throw e;
+            }
+            throw new OperationException(
+                    error.getMessage() + ": " + error.getDetail() + ". Nothing was changed. " + error.getHint(), e);
         }
     }
 

@@ -70,6 +70,29 @@ class SchemaCommandIT extends EachPostgresVersion {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--dry-run", "--only=outbox"})
+    void aTableOfAnotherShapeIsRefusedBeforeAnyChange(String argument) throws Exception {
+        database.run("CREATE TABLE outbox (id uuid PRIMARY KEY, aggregatetype text, aggregateid text, payload jsonb)");
+
+        assertThat(schema(database, "apply", argument).expect(1).errors()).contains("aggregate_id", "#keep-your-table");
+
+        assertThat(database.query("SELECT rolname FROM pg_roles WHERE rolname ~ 'box'"))
+                .isEmpty();
+        assertThat(schema(database, "status").expect(3).at("/status")).isEqualTo("not-installed");
+    }
+
+    @Test
+    void anExistingTableOfTheRightShapeIsAdopted() throws Exception {
+        database.run("""
+                CREATE TABLE outbox (id uuid PRIMARY KEY, aggregate_type text, aggregate_id text, event_type text,
+                    payload jsonb, headers jsonb, created_at timestamptz DEFAULT now())""");
+
+        schema(database, "apply").expect(0);
+
+        assertThat(database.query(SLOTS)).containsExactly("outbox");
+    }
+
     @Test
     void theUsersOwnTablesAreLeftAlone() throws Exception {
         database.run("CREATE TABLE outbox (id int)", "CREATE TABLE inbox (mail text)");
