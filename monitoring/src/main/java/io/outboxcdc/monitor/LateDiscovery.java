@@ -27,15 +27,16 @@ final class LateDiscovery implements AutoCloseable {
     private final Configuration given;
     private Optional<SlotMonitor> monitor;
 
-    /** Takes over {@code running}, which was started with {@code given}. */
-    LateDiscovery(Configuration given, SlotMonitor running) {
-        this.given = given;
+    /** Takes over {@code running}, which was started with the given configuration. */
+    LateDiscovery(SlotDiscovery discovery, SlotMonitor running) {
+        this.given = discovery.given();
         this.monitor = Optional.of(running);
         LOG.info(
-                "Kafka Connect did not provide the connector's slot name. Until the next start, only the default slot can be compared with its connector.");
+                "Kafka Connect did not provide the connector's slot name. Until the next start, only the default slot can be compared with its connector."
+                        + " If your connector has another name, export it as OUTBOX_CONNECTOR.");
         long millis = 3 * given.sampleInterval().toMillis();
         Future<?> unused = timer.scheduleWithFixedDelay(
-                () -> SlotDiscovery.find(given).ifPresent(this::adopt), millis, millis, TimeUnit.MILLISECONDS);
+                () -> discovery.find().ifPresent(this::adopt), millis, millis, TimeUnit.MILLISECONDS);
     }
 
     private synchronized void adopt(Configuration found) {
@@ -43,7 +44,7 @@ final class LateDiscovery implements AutoCloseable {
         Set<String> assumed = given.clusters().get(0).connectors();
         if (timer.isShutdown()
                 || connectors.stream()
-                        .anyMatch(name -> assumed.contains(Shard.of(name).base()))) {
+                        .allMatch(name -> assumed.contains(Shard.of(name).base()))) {
             timer.shutdown();
             return;
         }

@@ -70,15 +70,15 @@ public final class Main {
         if (flags.has(TEST_ALERT)) {
             System.exit(ReceiverCheck.run(given.alerts(), System.out, System.err));
         }
-        Optional<Configuration> complete =
-                !namesSlots && SlotDiscovery.appliesTo(given) ? SlotDiscovery.find(given) : Optional.of(given);
+        SlotDiscovery discovery = SlotDiscovery.of(given, file.environment());
+        Optional<Configuration> complete = !namesSlots && discovery.applies() ? discovery.find() : Optional.of(given);
         Configuration configuration = complete.orElse(given);
         if (flags.has(ONCE)) {
             boolean json = flags.has(JSON) || flags.value(OUTPUT).orElse("").equalsIgnoreCase("json");
             System.exit(SingleCheck.run(configuration, json, System.out, System.err));
         }
         SlotMonitor monitor = SlotMonitor.start(configuration);
-        Runnable end = complete.isPresent() ? monitor::close : new LateDiscovery(given, monitor)::close;
+        Runnable end = complete.isPresent() ? monitor::close : new LateDiscovery(discovery, monitor)::close;
         return new Program.Running("The slot monitor runs at " + monitor.url(), end);
     }
 

@@ -17,21 +17,27 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Completes a configuration that names no slot with the slots of the default connector, or with the connector of the default slot. */
-final class SlotDiscovery {
-
+/**
+ * Completes a configuration that names no slot with the slots of the database's outbox connector.
+ *
+ * @param named the connector that the environment names
+ */
+record SlotDiscovery(Configuration given, Optional<String> named) {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    private SlotDiscovery() {}
+    static SlotDiscovery of(Configuration given, Map<String, String> environment) {
+        return new SlotDiscovery(
+                given, Optional.ofNullable(environment.get("OUTBOX_CONNECTOR")).filter(name -> !name.isBlank()));
+    }
 
-    static boolean appliesTo(Configuration given) {
+    boolean applies() {
         return given.clusters().size() == 1
                 && given.databases().size() == 1
                 && !given.databases().get(0).slots().isEmpty();
     }
 
     /** Empty if Connect is unavailable, or has no such connector yet. */
-    static Optional<Configuration> find(Configuration given) {
+    Optional<Configuration> find() {
         DatabaseTarget database = given.databases().get(0);
         ConnectTarget cluster = given.clusters().get(0);
         List<ExpectedSlot> slots = slots(database, cluster);
@@ -54,22 +60,14 @@ final class SlotDiscovery {
                 given.secrets()));
     }
 
-    private static List<ExpectedSlot> slots(DatabaseTarget database, ConnectTarget cluster) {
+    private List<ExpectedSlot> slots(DatabaseTarget database, ConnectTarget cluster) {
         ExpectedSlot assumed = database.slots().get(0);
         Map<String, ConnectorFacts> deployed = new ConnectReader(cluster.watching(Set.of()), TIMEOUT)
                 .read()
                 .value()
                 .orElse(Map.of());
-        String name = assumed.connector().map(ExpectedSlot.ConnectorRef::name).orElse("");
-        if (name.equals(PipelineChoice.DEFAULT)) {
-            Map<String, Pipeline> pipelines = deployed.values().stream()
-                    .collect(Collectors.toMap(ConnectorFacts::name, ConnectorFacts::pipeline));
-            name = PipelineChoice.readerOfDefaultSlot(
-                            pipelines, database.address().database())
-                    .orElse(name);
-        }
         List<ExpectedSlot> slots = new ArrayList<>();
-        for (ConnectorFacts connector : ConnectorFacts.withShards(deployed, name)) {
+        for (ConnectorFacts connector : connectors(database, deployed)) {
             Pipeline pipeline = connector.pipeline();
             pipeline.slot()
                     .ifPresent(slot -> slots.add(new ExpectedSlot(
@@ -83,5 +81,33 @@ final class SlotDiscovery {
                             assumed.accepted())));
         }
         return slots;
+    }
+
+    private List<ConnectorFacts> connectors(DatabaseTarget database, Map<String, ConnectorFacts> deployed) {
+        ExpectedSlot assumed = database.slots().get(0);
+        String databaseName = database.address().database();
+        Map<String, Pipeline> pipelines =
+                deployed.values().stream().collect(Collectors.toMap(ConnectorFacts::name, ConnectorFacts::pipeline));
+        String name = assumed.connector().map(ExpectedSlot.ConnectorRef::name).orElse("");
+        if (name.equals(PipelineChoice.DEFAULT)) {
+            name = PipelineChoice.readerOfDefaultSlot(pipelines, databaseName).orElse(name);
+        }
+        List<ConnectorFacts> found = new ArrayList<>(ConnectorFacts.withShards(deployed, name));
+        if (assumed.kind() != ExpectedSlot.Kind.ASSUMED) {
+            return found;
+        }
+        // The variable may be left over from outboxctl, so it only adds slots of this database.
+        List<Optional<String>> slots =
+                found.stream().map(connector -> connector.pipeline().slot()).toList();
+        found.addAll(named.stream()
+                .flatMap(each -> ConnectorFacts.withShards(deployed, each).stream())
+                .filter(connector -> PipelineChoice.readsDatabase(connector.pipeline(), databaseName))
+                .filter(connector -> !slots.contains(connector.pipeline().slot()))
+                .toList());
+        if (found.isEmpty()) {
+            PipelineChoice.onlyWithRouter(pipelines, database.address())
+                    .ifPresent(only -> found.addAll(ConnectorFacts.withShards(deployed, only)));
+        }
+        return found;
     }
 }

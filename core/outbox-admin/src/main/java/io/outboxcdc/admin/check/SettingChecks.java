@@ -129,7 +129,7 @@ record SettingChecks(Pipeline pipeline, Findings out) {
             out.warn(
                     "connector.class",
                     "PostgresConnector can duplicate or, rarely, skip events when it restarts amid overlapping transactions",
-                    "Use io.outboxcdc.router.OutboxConnector, which takes the same settings and offsets.");
+                    "On Debezium 3.2 or later, use io.outboxcdc.router.OutboxConnector, which takes the same settings and offsets.");
         }
         if (pipeline.takesSnapshot()) {
             boolean drops = pipeline.routers().stream().anyMatch(Router::dropsSnapshot);

@@ -155,6 +155,11 @@ public final class SlotDatabase {
         return false;
     }
 
+    /** The role that this login lacks for {@link #recordUnattendedStop} on the user's own table. */
+    Optional<String> missingOwnerRole() throws SQLException {
+        return registry.outboxes().isEmpty() ? stopMarker().missingRole() : Optional.empty();
+    }
+
     void recordUnattendedStop(OutboxTables captured) throws SQLException {
         if (registry.outboxes().isEmpty()) {
             stopMarker().install(captured);

@@ -86,12 +86,18 @@ public final class SlotWatcher {
                 stoppedOn = Optional.empty();
             }
             reinsertion = reinsertion.filter(attempt -> !attempt.isDeliveredBy(found));
+            Optional<String> missingRole = database.missingOwnerRole();
             if (found.server().standby()) {
                 report(State.WAITING, "The server is a standby. --jdbc-url must lead to the primary.");
             } else if (!found.server().mayRegister()) {
                 report(
                         State.WAITING,
                         "This role could not recover the slot. Use a member of the outbox's owner role with REPLICATION.");
+            } else if (missingRole.isPresent()) {
+                report(
+                        State.WAITING,
+                        "This role could not recover the slot. Log in as the outbox's owner, " + missingRole.get()
+                                + ", or as a member of that role, with REPLICATION.");
             } else if (status.state() == ConnectorStatus.UNASSIGNED) {
                 // Plan without a backoff once the connector has a worker again.
                 planned = Optional.empty();

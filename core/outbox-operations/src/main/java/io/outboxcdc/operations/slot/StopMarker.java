@@ -8,12 +8,16 @@ import io.outboxcdc.operations.table.OutboxTables;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Optional;
 
 /**
  * Records that an unattended recovery has stopped a connector, for outboxes without an audit log. The next attempt would otherwise
  * take the stop for an operator's, and wait forever.
  */
 record StopMarker(Connection connection, String slot, TableId outbox) {
+    private static final String OTHER_OWNER = """
+            SELECT relowner::regrole::text FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
+            WHERE nspname = ? AND relname = ? AND NOT pg_has_role(relowner, 'MEMBER')""";
 
     /** Creates the table unless it exists. The connection is in auto-commit mode. */
     void install(OutboxTables captured) throws SQLException {
@@ -31,6 +35,13 @@ record StopMarker(Connection connection, String slot, TableId outbox) {
         } finally {
             Sql.endTransaction(connection);
         }
+    }
+
+    /** The outbox's owner, if this login can neither write the table nor create it for that owner. */
+    Optional<String> missingRole() throws SQLException {
+        return exists()
+                ? Optional.empty()
+                : Sql.first(connection, OTHER_OWNER, row -> row.getString(1), outbox.schema(), outbox.name());
     }
 
     boolean isSet() throws SQLException {

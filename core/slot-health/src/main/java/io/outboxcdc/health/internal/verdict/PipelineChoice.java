@@ -78,15 +78,40 @@ public final class PipelineChoice {
         return readerOfDefaultSlot(deployed, database);
     }
 
+    /**
+     * The database's only connector with {@code OutboxRouter}. Empty if the default pipeline is installed, or if the connector's slot
+     * and publication are both absent, because it may then read another server.
+     */
+    public static Optional<String> onlyWithRouter(Map<String, Pipeline> deployed, DatabaseAddress database) {
+        Map<String, Pipeline> candidates = new HashMap<>();
+        deployed.forEach((name, pipeline) -> {
+            if (readsDatabase(pipeline, database.database())
+                    && pipeline.routers().stream().anyMatch(router -> !router.stock())) {
+                candidates.put(Shard.of(name).base(), pipeline);
+            }
+        });
+        if (candidates.size() != 1) {
+            return Optional.empty();
+        }
+        Map.Entry<String, Pipeline> only = candidates.entrySet().iterator().next();
+        return slots(database)
+                .filter(names -> !names.contains(DEFAULT) && reads(only.getValue(), names))
+                .map(names -> only.getKey());
+    }
+
     /** Ignores the host, which the worker may know by another name. */
+    public static boolean readsDatabase(Pipeline pipeline, String database) {
+        return pipeline.settings()
+                .resolved("database.dbname", "")
+                .orElse(database)
+                .equals(database);
+    }
+
     private static boolean readsDefaultSlot(Pipeline pipeline, String database) {
         return pipeline.slot()
                         .filter(slot -> Shard.of(slot).base().equals(DEFAULT))
                         .isPresent()
-                && pipeline.settings()
-                        .resolved("database.dbname", "")
-                        .orElse(database)
-                        .equals(database);
+                && readsDatabase(pipeline, database);
     }
 
     /** The outbox connectors, except those of other databases. */
