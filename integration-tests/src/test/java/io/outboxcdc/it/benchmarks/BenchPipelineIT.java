@@ -63,7 +63,14 @@ class BenchPipelineIT {
         assertThat(contenders)
                 .isEqualTo(Map.of(
                         "events_per_second",
-                        Set.of("ours", "ours-hold", "stock-tuned", "stock-default", "relay", "raw-slot"),
+                        Set.of(
+                                "ours",
+                                "ours-minimal",
+                                "ours-hold",
+                                "stock-tuned",
+                                "stock-default",
+                                "relay",
+                                "raw-slot"),
                         "p50_ms",
                         all,
                         "p99_ms",
@@ -71,7 +78,7 @@ class BenchPipelineIT {
                         "written_per_second",
                         all,
                         "cpu_seconds_per_million",
-                        Set.of("ours", "ours-hold", "stock-tuned", "stock-default", "relay"),
+                        Set.of("ours", "ours-minimal", "ours-hold", "stock-tuned", "stock-default", "relay"),
                         "cpu_percent",
                         connectors,
                         "heap_mib",
