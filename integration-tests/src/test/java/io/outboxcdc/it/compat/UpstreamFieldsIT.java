@@ -67,14 +67,24 @@ class UpstreamFieldsIT {
     @MethodSource("io.outboxcdc.it.fixture.Releases#debeziumMinors")
     void debeziumHasEveryField(String version) throws Exception {
         String postgres = Releases.debezium(version);
-        // The binlog guard needs 3.3.
-        String guarded = version.compareTo("3.5") < 0 ? "3.3.2.Final" : version;
+        String guarded = binlogRelease(version);
         String binlog = Releases.fetch(
                 "binlog-" + guarded, "copy", "artifact=io.debezium:debezium-connector-binlog:" + guarded);
         Set<DebeziumField> fields = EnumSet.allOf(DebeziumField.class);
 
         assertThat(missing(fields, postgres, binlog, connect("4.3.1"), mariaDb()))
                 .isEmpty();
+    }
+
+    /** The binlog guard needs 3.3, and not every repository has this module's later patch releases. */
+    private static String binlogRelease(String debezium) {
+        return switch (debezium) {
+            case "3.2.2.Final" -> "3.3.2.Final";
+            case "3.4.3.Final" -> "3.4.1.Final";
+            case "3.5.2.Final" -> "3.5.0.Final";
+            case "3.6.4.Final" -> "3.6.1.Final";
+            default -> debezium;
+        };
     }
 
     private static String mariaDb() throws Exception {

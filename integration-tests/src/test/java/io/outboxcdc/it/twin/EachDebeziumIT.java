@@ -51,6 +51,14 @@ class EachDebeziumIT {
 
                 events.assertAllArriveOnce();
                 pipeline.database.awaitConfirmed(SOON);
+
+                // A new connector is validated more strictly than a running one.
+                connect.delete(ReadmePipeline.NAME);
+                await().atMost(SOON).until(pipeline.database::slotIsFree);
+                Outboxctl.startWith(TestStacks.environment(pipeline.stack), "deploy", fullFile, "--dry-run")
+                        .expect(0, SOON);
+                pipeline.deploy(Map.of());
+                pipeline.database.awaitConfirmed(SOON);
             }
             assertThat(pipeline.stack.connectProcess().log()).content().doesNotContain("Cannot tune", "HEAP_LIMIT");
         }
