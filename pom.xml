@@ -143,8 +143,9 @@
     <it.few.stacks>true</it.few.stacks>
     <class-archives.skip>false</class-archives.skip>
     <postgres.versions>18</postgres.versions>
-    <!-- Test JVMs are short-lived: the optimising compiler costs more than it returns. Huge pages, on Linux, save page faults. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
+    <!-- Test JVMs are short-lived: the optimising compiler costs more than it returns. Huge pages, on Linux, save page faults.
+         Without nodelay, a stub HTTP server waits 40 ms in each response. -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Dsun.net.httpserver.nodelay=true</argLine>
 
     <!-- A library sets this to false to get a source jar, and a javadoc jar when it is installed or deployed. -->
     <library.skip>true</library.skip>
