@@ -41,6 +41,7 @@ class UnattendedOutageIT {
         try (StackWithoutCommitTimes site = StackWithoutCommitTimes.start(TestHome.options(), folder)) {
             LocalStack stack = site.stack();
             OutboxTable database = new OutboxTable(stack.postgres());
+            WalLimit.disableOutboxAutovacuum(database);
             TestKafka.of(stack).createTopic(TOPIC, Map.of());
             MinimalConnectorIT.restartWithQuickDefaults(stack);
             stack.connect().put(NAME, MinimalConnectorIT.readmeJson(stack));
@@ -66,6 +67,7 @@ class UnattendedOutageIT {
                         .as("the stored offset follows the expired events")
                         .isGreaterThanOrEqualTo(EXPIRED);
                 assertThat(database.number("SELECT count(*) FROM outbox_slot_log WHERE action = 'recreate'"))
+                        .as("recreated slots, with this log:%n%s", service.everything())
                         .isOne();
             } finally {
                 service.kill();

@@ -21,6 +21,7 @@ class WalLimitRecoveryIT extends WatchedRecovery {
     @Test
     void reinsertionIsRefusedAndAListDeliversUnderTheSameLimit() throws Exception {
         LocalStack stack = pipeline.stack();
+        WalLimit.disableOutboxAutovacuum(outbox);
         kafka().createTopic(TOPIC, Map.of());
         pipeline.deployConnector();
         try (SequencedEvents events = new SequencedEvents(stack, stack.postgres(), TOPIC, 100, 1_800);
