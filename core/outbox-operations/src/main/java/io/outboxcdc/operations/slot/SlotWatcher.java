@@ -216,7 +216,12 @@ public final class SlotWatcher {
             return;
         }
         // Offsets are expensive to read, and a list may have ended while no instance was running.
-        if ((listed.isPresent() || !checkedEarlierList) && !reportIfIncomplete(target)) {
+        boolean complete = (listed.isPresent() || !checkedEarlierList) && !reportIfIncomplete(target);
+        // Reading an offset blocks while Kafka is down, and the slot may have been lost since.
+        if (!database.hasReader()) {
+            return;
+        }
+        if (complete) {
             listed.ifPresent(this::reportRecovered);
         }
         checkedEarlierList = true;
