@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Completes a configuration that names no slot with the slots of the database's outbox connector.
+ * Completes a configuration that names no slot with the slots of the database's outbox connectors.
  *
  * @param named the connector that the environment names
  */
@@ -105,8 +105,8 @@ record SlotDiscovery(Configuration given, Optional<String> named) {
                 .filter(connector -> !slots.contains(connector.pipeline().slot()))
                 .toList());
         if (found.isEmpty()) {
-            PipelineChoice.onlyWithRouter(pipelines, database.address())
-                    .ifPresent(only -> found.addAll(ConnectorFacts.withShards(deployed, only)));
+            PipelineChoice.withRouter(pipelines, database.address())
+                    .forEach(each -> found.addAll(ConnectorFacts.withShards(deployed, each)));
         }
         return found;
     }

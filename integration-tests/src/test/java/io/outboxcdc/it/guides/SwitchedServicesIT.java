@@ -1,5 +1,6 @@
 package io.outboxcdc.it.guides;
 
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.LoggedProcess;
 import io.outboxcdc.it.fixture.OutboxTable;
@@ -92,6 +93,44 @@ class SwitchedServicesIT {
             assertThat(watchUntil("dba", "RECOVERED")).doesNotContain("RETRYING");
             topics.await(TOPIC, written.get(1), SOON);
             assertThat(topics.idsOf(TOPIC)).isEqualTo(written);
+        }
+    }
+
+    @Test
+    void eachOfSeveralSwitchedConnectorsIsWatched() throws Exception {
+        connector.follow("Switch");
+        connector.deploy(0);
+        Map<String, String> second = new HashMap<>(connector.settings());
+        second.putAll(Map.of("slot.name", "archive", "topic.prefix", "archive"));
+        stack.connect().put("archive", ConnectorVariant.json(second));
+        await().atMost(SOON).ignoreExceptionsInstanceOf(SQLException.class).until(() -> database.slotIsRead("archive"));
+        try (LoggedProcess monitor = monitor(Map.of())) {
+            URI page = pageOf(monitor);
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(states(page)).isEqualTo(Map.of("debezium", "OK", "archive", "OK")));
+            assertThat(TestMonitors.alerts(page)).isEmpty();
+
+            dropSlot();
+
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(TestMonitors.alerts(page)).contains("OutboxSlotMissing"));
+            assertThat(states(page)).isEqualTo(Map.of("debezium", "MISSING", "archive", "OK"));
+        }
+    }
+
+    @Test
+    void aConnectorThatIsSwitchedAfterTheMonitorStartedIsWatched() throws Exception {
+        try (LoggedProcess monitor = monitor(Map.of())) {
+            pageOf(monitor);
+            connector.follow("Switch");
+            connector.deploy(0);
+            URI page =
+                    URI.create(monitor.awaitOutput("\\[shop].* runs at (\\S+)").group(1));
+
+            dropSlot();
+
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(TestMonitors.alerts(page)).contains("OutboxSlotMissing"));
         }
     }
 

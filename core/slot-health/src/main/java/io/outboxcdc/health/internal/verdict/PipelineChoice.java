@@ -9,6 +9,7 @@ import io.outboxcdc.admin.model.Shard;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,10 +80,10 @@ public final class PipelineChoice {
     }
 
     /**
-     * The database's only connector with {@code OutboxRouter}. Empty if the default pipeline is installed, or if the connector's slot
-     * and publication are both absent, because it may then read another server.
+     * The database's connectors with {@code OutboxRouter}, without shard suffixes. Empty if the default pipeline is installed. A connector
+     * that may read another server is left out.
      */
-    public static Optional<String> onlyWithRouter(Map<String, Pipeline> deployed, DatabaseAddress database) {
+    public static List<String> withRouter(Map<String, Pipeline> deployed, DatabaseAddress database) {
         Map<String, Pipeline> candidates = new HashMap<>();
         deployed.forEach((name, pipeline) -> {
             if (readsDatabase(pipeline, database.database())
@@ -90,13 +91,35 @@ public final class PipelineChoice {
                 candidates.put(Shard.of(name).base(), pipeline);
             }
         });
-        if (candidates.size() != 1) {
-            return Optional.empty();
+        if (candidates.isEmpty()) {
+            return List.of();
         }
-        Map.Entry<String, Pipeline> only = candidates.entrySet().iterator().next();
         return slots(database)
-                .filter(names -> !names.contains(DEFAULT) && reads(only.getValue(), names))
-                .map(names -> only.getKey());
+                .filter(names -> !names.contains(DEFAULT))
+                .map(names -> readersOf(candidates, names))
+                .orElse(List.of());
+    }
+
+    /** The candidates that unambiguously read the database which has these slots and publications. */
+    static List<String> readersOf(Map<String, Pipeline> candidates, Set<String> names) {
+        // Debezium's default publication has the same name everywhere, so it cannot tell servers apart.
+        boolean oneServer =
+                candidates.values().stream().map(Pipeline::server).distinct().count() == 1;
+        List<String> slots =
+                candidates.values().stream().map(PipelineChoice::baseSlot).toList();
+        Set<String> readers = new TreeSet<>();
+        candidates.forEach((name, pipeline) -> {
+            String slot = baseSlot(pipeline);
+            boolean present = oneServer ? reads(pipeline, names) : names.contains(slot);
+            if (present && Collections.frequency(slots, slot) == 1) {
+                readers.add(name);
+            }
+        });
+        return List.copyOf(readers);
+    }
+
+    private static String baseSlot(Pipeline pipeline) {
+        return pipeline.slot().map(slot -> Shard.of(slot).base()).orElse("");
     }
 
     /** Ignores the host, which the worker may know by another name. */
@@ -108,10 +131,7 @@ public final class PipelineChoice {
     }
 
     private static boolean readsDefaultSlot(Pipeline pipeline, String database) {
-        return pipeline.slot()
-                        .filter(slot -> Shard.of(slot).base().equals(DEFAULT))
-                        .isPresent()
-                && readsDatabase(pipeline, database);
+        return baseSlot(pipeline).equals(DEFAULT) && readsDatabase(pipeline, database);
     }
 
     /** The outbox connectors, except those of other databases. */

@@ -5,8 +5,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -18,7 +21,7 @@ class PipelineChoiceTest {
     @CsvSource({
         "'mine:outbox:shop other:billing:shop', mine",
         "'mine:outbox:shop other:outbox:crm', mine",
-        "'mine-0-of-2:outbox_0_of_2:shop mine-1-of-2:outbox_1_of_2:shop', mine",
+        "'mine-2-of-2:outbox_2_of_2:shop mine-1-of-2:outbox_1_of_2:shop', mine",
         "'mine:outbox:shop other:outbox:shop',",
         "'mine:outbox:shop outbox:billing:shop',"
     })
@@ -30,5 +33,31 @@ class PipelineChoiceTest {
                         parts -> Pipeline.of(Map.of("slot.name", parts[1], "database.dbname", parts[2]))));
 
         assertThat(PipelineChoice.readerOfDefaultSlot(deployed, "shop")).isEqualTo(Optional.ofNullable(expected));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'a:one:here b:two:here', one two, a b",
+        "'a:one:here b:two:here', dbz_publication, a b",
+        "'a:one_2_of_2:here b:two:here', one, a",
+        "'a:one:here b:two:alias', one two, a b",
+        "'a:one:here b:two:there', one dbz_publication, a",
+        "'a:one:here b:one:there', one dbz_publication, ''",
+        "'a:one:here b:one:here c:two:here', one two, c",
+        "'a:one:there b:two:there', three, ''"
+    })
+    void aConnectorThatMayReadAnotherServerIsLeftOut(String connectors, String names, String expected) {
+        Map<String, Pipeline> candidates = new HashMap<>();
+        for (String connector : connectors.split(" ", -1)) {
+            String[] parts = connector.split(":", 3);
+            candidates.put(
+                    parts[0],
+                    Pipeline.of(
+                            Map.of("slot.name", parts[1], "database.hostname", parts[2], "plugin.name", "pgoutput")));
+        }
+
+        List<String> readers = PipelineChoice.readersOf(candidates, Set.of(names.split(" ")));
+
+        assertThat(String.join(" ", readers)).isEqualTo(expected);
     }
 }
