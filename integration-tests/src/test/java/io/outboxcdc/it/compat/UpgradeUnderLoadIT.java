@@ -68,6 +68,11 @@ class UpgradeUnderLoadIT {
     @Test
     @Tag("ci")
     void holdsCheckpointsAndFindingsSurviveTogether() throws Exception {
+        assertAuditedPipelineSurvives(ReleasedBuild.V0_8_0);
+    }
+
+    @Test
+    void theFirstFormatOfKeepaliveOffsetsSurvives() throws Exception {
         assertAuditedPipelineSurvives(ReleasedBuild.V0_7_0);
     }
 
