@@ -3,8 +3,8 @@ package io.outboxcdc.monitor;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.MaintenanceCounts;
 import io.outboxcdc.health.internal.metric.Measurement;
-import io.outboxcdc.health.internal.sample.Snapshot;
-import io.outboxcdc.health.internal.sample.Snapshot.DatabaseStatus;
+import io.outboxcdc.health.internal.sample.HealthSample;
+import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
 import io.outboxcdc.health.internal.state.Remedy;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.monitor.alert.Alert;
@@ -37,19 +37,20 @@ final class AlertDetails {
         this.writerAge = writerAge;
     }
 
-    AlertEngine.Details of(Snapshot snapshot, List<Measurement> measurements, Map<String, MaintenanceCounts> upkeep) {
-        SlotDetails slots = new SlotDetails(snapshot, measurements);
-        DatabaseDetails databases = new DatabaseDetails(snapshot, upkeep, writerAge);
-        ClusterDetails clusters = new ClusterDetails(snapshot);
+    AlertEngine.Details of(
+            HealthSample healthSample, List<Measurement> measurements, Map<String, MaintenanceCounts> upkeep) {
+        SlotDetails slots = new SlotDetails(healthSample, measurements);
+        DatabaseDetails databases = new DatabaseDetails(healthSample, upkeep, writerAge);
+        ClusterDetails clusters = new ClusterDetails(healthSample);
         return new AlertEngine.Details() {
             @Override
             public String of(AlertRule rule, Map<String, String> labels, boolean over) {
                 if (labels.containsKey("slot")) {
-                    return withoutSecrets(located(slots.of(rule, labels, over), snapshot, labels, over));
+                    return withoutSecrets(located(slots.of(rule, labels, over), healthSample, labels, over));
                 }
                 return withoutSecrets(
                         labels.containsKey("database")
-                                ? located(databases.of(rule, labels, over), snapshot, labels, over)
+                                ? located(databases.of(rule, labels, over), healthSample, labels, over)
                                 : clusters.of(rule, labels, over));
             }
 
@@ -62,13 +63,14 @@ final class AlertDetails {
     }
 
     /** Names the server and the slot's database, since the label {@code database} is only a name in the configuration. */
-    private String located(String detail, Snapshot snapshot, Map<String, String> labels, boolean over) {
+    private String located(String detail, HealthSample healthSample, Map<String, String> labels, boolean over) {
         String server = servers.get(labels.get("database"));
         if (server == null || over) {
             return detail;
         }
         String slot = labels.getOrDefault("slot", "");
-        String database = snapshot.database(labels.get("database"))
+        String database = healthSample
+                .database(labels.get("database"))
                 .flatMap(DatabaseStatus::lastKnown)
                 .flatMap(facts -> databaseOf(facts, slot))
                 .map(", database "::concat)

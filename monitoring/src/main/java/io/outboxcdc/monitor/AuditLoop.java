@@ -4,7 +4,7 @@ import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.health.internal.read.DatabaseTarget;
-import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.state.AcceptedFilter;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.operations.audit.Audit;
@@ -25,7 +25,7 @@ record AuditLoop(
         List<ExpectedSlot> shards,
         Configuration configuration,
         Duration interval,
-        Supplier<Snapshot> snapshot) {
+        Supplier<HealthSample> healthSample) {
 
     private static final Logger LOG = LoggerFactory.getLogger("slot-monitor.audit");
     private static final Duration MAX_EXTENDED_PAUSE = Duration.ofMinutes(1);
@@ -65,7 +65,8 @@ record AuditLoop(
                 if (pipeline.isPresent()) {
                     Optional<Set<String>> filters = AcceptedFilter.of(
                             shard,
-                            snapshot.get()
+                            healthSample
+                                    .get()
                                     .lastKnown(shard)
                                     .map(server -> server.publications().get(shard.slot())));
                     if (filters.isEmpty()) {

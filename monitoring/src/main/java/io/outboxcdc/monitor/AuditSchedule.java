@@ -2,7 +2,7 @@ package io.outboxcdc.monitor;
 
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.health.internal.read.DatabaseTarget;
-import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.service.Daemons;
 
@@ -17,7 +17,7 @@ final class AuditSchedule implements AutoCloseable {
 
     private final List<Thread> threads = new ArrayList<>();
 
-    AuditSchedule(Configuration configuration, Supplier<Snapshot> snapshot) {
+    AuditSchedule(Configuration configuration, Supplier<HealthSample> healthSample) {
         for (DatabaseTarget database : configuration.databases()) {
             Duration interval = configuration.audits().get(database.name());
             if (interval == null) {
@@ -26,7 +26,7 @@ final class AuditSchedule implements AutoCloseable {
             database.slots().stream()
                     .collect(Collectors.groupingBy(slot -> Shard.of(slot.slot()).base()))
                     .forEach((name, shards) -> threads.add(Daemons.named("slot-monitor-audit-" + name)
-                            .newThread(new AuditLoop(database, shards, configuration, interval, snapshot)::run)));
+                            .newThread(new AuditLoop(database, shards, configuration, interval, healthSample)::run)));
         }
     }
 

@@ -5,8 +5,8 @@ import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.Metric;
-import io.outboxcdc.health.internal.sample.Snapshot;
-import io.outboxcdc.health.internal.sample.Snapshot.ClusterStatus;
+import io.outboxcdc.health.internal.sample.HealthSample;
+import io.outboxcdc.health.internal.sample.HealthSample.ClusterStatus;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -14,10 +14,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Alert details for a Connect cluster, its Kafka cluster and its connectors. */
-record ClusterDetails(Snapshot snapshot) {
+record ClusterDetails(HealthSample healthSample) {
 
     String of(AlertRule rule, Map<String, String> labels, boolean over) {
-        return snapshot.cluster(labels.get("cluster"))
+        return healthSample
+                .cluster(labels.get("cluster"))
                 .map(cluster -> labels.containsKey("group")
                         ? group(cluster, labels, over)
                         : of(cluster, rule, labels.getOrDefault("connector", ""), over))
@@ -26,7 +27,8 @@ record ClusterDetails(Snapshot snapshot) {
 
     /** The cause of the task failure that the alert reports. */
     String reason(AlertRule rule, Map<String, String> labels) {
-        return snapshot.cluster(labels.get("cluster"))
+        return healthSample
+                .cluster(labels.get("cluster"))
                 .filter(cluster -> rule.metrics().contains(Metric.CONNECTOR_FAILED_TASKS))
                 .map(cluster -> cluster.lastKnown().get(labels.getOrDefault("connector", "")))
                 .flatMap(ConnectorFacts::firstFailure)

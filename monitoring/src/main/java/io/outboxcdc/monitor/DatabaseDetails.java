@@ -5,9 +5,9 @@ import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.MaintenanceCounts;
 import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.internal.sample.HealthSample;
+import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
 import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.Snapshot;
-import io.outboxcdc.health.internal.sample.Snapshot.DatabaseStatus;
 import io.outboxcdc.health.internal.state.EscalationPolicy;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.ServerFacts.Holder;
@@ -23,12 +23,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Alert details for a database server, limited to the subject of the rule. */
-record DatabaseDetails(Snapshot snapshot, Map<String, MaintenanceCounts> upkeep, Duration writerAge) {
+record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts> upkeep, Duration writerAge) {
 
     private static final int HOLDERS = 3;
 
     String of(AlertRule rule, Map<String, String> labels, boolean over) {
-        return snapshot.database(labels.get("database"))
+        return healthSample
+                .database(labels.get("database"))
                 .map(database -> over ? now(rule, database) : found(rule, database))
                 .orElse("");
     }
@@ -55,7 +56,7 @@ record DatabaseDetails(Snapshot snapshot, Map<String, MaintenanceCounts> upkeep,
                             database,
                             facts,
                             rule.metrics().contains(Metric.WAL_HELD_BY_OTHERS_BYTES)
-                                    ? snapshot.otherHolders(database)
+                                    ? healthSample.otherHolders(database)
                                     : facts.holders())));
         }
         if (rule.metrics().contains(Metric.RELAY_OLDEST_EVENT_SECONDS)) {
@@ -119,7 +120,7 @@ record DatabaseDetails(Snapshot snapshot, Map<String, MaintenanceCounts> upkeep,
     /** The remedy for retained WAL. A monitored slot has a more specific one than other holders. */
     private String next(DatabaseStatus database, WalHolder holder) {
         return holder.slot()
-                .flatMap(name -> snapshot.slot(database.name(), name))
+                .flatMap(name -> healthSample.slot(database.name(), name))
                 .map(DatabaseDetails::advice)
                 .orElse(holder.next());
     }

@@ -5,8 +5,8 @@ import io.outboxcdc.health.internal.metric.Metric;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertDispatcher;
 import io.outboxcdc.monitor.alert.AlertmanagerReceiver;
-import io.outboxcdc.monitor.alert.Delivery;
 import io.outboxcdc.monitor.alert.LogReceiver;
+import io.outboxcdc.monitor.alert.NotificationQueue;
 import io.outboxcdc.monitor.alert.Receiver;
 import io.outboxcdc.monitor.alert.WebhookReceiver;
 import io.outboxcdc.monitor.config.Configuration;
@@ -58,27 +58,27 @@ final class Notifier implements AutoCloseable {
     }
 
     List<Measurement> measure() {
-        return all().map(AlertDispatcher::delivery)
-                .map(delivery -> new Measurement(
+        return all().map(AlertDispatcher::queue)
+                .map(queue -> new Measurement(
                         Metric.RECEIVER_UP,
-                        List.of(delivery.name()),
-                        delivery.failure().isEmpty() ? 1 : 0))
+                        List.of(queue.name()),
+                        queue.failure().isEmpty() ? 1 : 0))
                 .toList();
     }
 
     List<String> notices() {
-        return all().map(AlertDispatcher::delivery)
-                .flatMap(delivery -> delivery.failure().stream()
-                        .map(why -> "Alerts do not reach the " + delivery.name() + ": " + why + ". Check alert."
-                                + delivery.name() + ".url."))
+        return all().map(AlertDispatcher::queue)
+                .flatMap(queue -> queue.failure().stream()
+                        .map(why -> "Alerts do not reach the " + queue.name() + ": " + why + ". Check alert."
+                                + queue.name() + ".url."))
                 .toList();
     }
 
-    Map<String, Delivery.Saved<Alert>> saveAlerts() {
+    Map<String, NotificationQueue.Saved<Alert>> saveAlerts() {
         return save(Stream.concat(ofAlerts.stream(), ofLeads.stream()));
     }
 
-    Map<String, Delivery.Saved<Notification>> saveNotifications() {
+    Map<String, NotificationQueue.Saved<Notification>> saveNotifications() {
         return save(ofIncidents.stream());
     }
 
@@ -89,11 +89,9 @@ final class Notifier implements AutoCloseable {
     }
 
     private static <T extends Deliverable<T>> void restore(
-            List<AlertDispatcher<T>> dispatchers, Map<String, Delivery.Saved<T>> saved) {
+            List<AlertDispatcher<T>> dispatchers, Map<String, NotificationQueue.Saved<T>> saved) {
         for (AlertDispatcher<T> dispatcher : dispatchers) {
-            dispatcher
-                    .delivery()
-                    .restore(saved.getOrDefault(dispatcher.delivery().name(), Delivery.Saved.none()));
+            dispatcher.queue().restore(saved.getOrDefault(dispatcher.queue().name(), NotificationQueue.Saved.none()));
         }
     }
 
@@ -103,17 +101,17 @@ final class Notifier implements AutoCloseable {
     }
 
     private <T extends Deliverable<T>> void add(List<AlertDispatcher<T>> dispatchers, Destination<T> receiver) {
-        dispatchers.add(new AlertDispatcher<>(new Delivery<>(receiver, clock), afterSend));
+        dispatchers.add(new AlertDispatcher<>(new NotificationQueue<>(receiver, clock), afterSend));
     }
 
     private Stream<AlertDispatcher<?>> all() {
         return Stream.of(ofAlerts, ofLeads, ofIncidents).flatMap(List::stream);
     }
 
-    private static <T extends Deliverable<T>> Map<String, Delivery.Saved<T>> save(
+    private static <T extends Deliverable<T>> Map<String, NotificationQueue.Saved<T>> save(
             Stream<AlertDispatcher<T>> dispatchers) {
         return dispatchers
-                .map(AlertDispatcher::delivery)
-                .collect(Collectors.toMap(Delivery::name, Delivery::save, (first, last) -> last));
+                .map(AlertDispatcher::queue)
+                .collect(Collectors.toMap(NotificationQueue::name, NotificationQueue::save, (first, last) -> last));
     }
 }

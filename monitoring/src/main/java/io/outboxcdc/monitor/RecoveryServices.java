@@ -4,8 +4,8 @@ import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.sample.Sources;
 
 import java.util.ArrayList;
@@ -34,10 +34,10 @@ final class RecoveryServices {
         running.putAll(saved);
     }
 
-    List<Measurement> measure(Snapshot snapshot) {
+    List<Measurement> measure(HealthSample healthSample) {
         List<Measurement> all = new ArrayList<>();
-        for (Snapshot.DatabaseStatus database : snapshot.databases()) {
-            List<ExpectedSlot> slots = snapshot.slotsOf(database.name()).stream()
+        for (HealthSample.DatabaseStatus database : healthSample.databases()) {
+            List<ExpectedSlot> slots = healthSample.slotsOf(database.name()).stream()
                     .map(SlotStatus::expected)
                     .filter(ExpectedSlot::servesOutbox)
                     .toList();

@@ -3,7 +3,7 @@ package io.outboxcdc.monitor;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.sample.Snapshot.DatabaseStatus;
+import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
 import io.outboxcdc.health.internal.state.RelayFacts;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.ServerFacts.Wal;

@@ -4,8 +4,8 @@ import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.metric.KafkaHistory;
 import io.outboxcdc.health.internal.metric.Measurements;
 import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.Sampler;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.sample.Sources;
 import io.outboxcdc.health.internal.state.SlotState;
 import io.outboxcdc.health.internal.verdict.AlertCondition;
@@ -40,21 +40,21 @@ final class SingleCheck {
     /** Returns the exit code, as {@code outboxctl status} defines it. */
     static int run(Configuration configuration, boolean json, PrintStream out, PrintStream err) {
         KafkaHistory kafka = new KafkaHistory();
-        Snapshot snapshot = observe(configuration, kafka, err);
+        HealthSample healthSample = observe(configuration, kafka, err);
         List<AlertCondition> conditions = AlertCondition.of(
-                snapshot,
-                Measurements.of(snapshot, new Measurements.Extras(kafka)),
+                healthSample,
+                Measurements.of(healthSample, new Measurements.Extras(kafka)),
                 configuration.alerts().disabled(),
                 (rule, labels) -> rule.metrics().contains(Metric.LOST_ETA_SECONDS)
                         || rule.metrics().contains(Metric.DISK_FULL_ETA_SECONDS));
         Health verdict = Health.worst(Stream.of(
-                        snapshot.databases().stream()
+                        healthSample.databases().stream()
                                 .map(database ->
                                         Stage.database(database.reading()).health()),
-                        snapshot.slots().stream().map(HealthReport::ofShard),
+                        healthSample.slots().stream().map(HealthReport::ofShard),
                         conditions.stream().map(AlertCondition::health))
                 .flatMap(part -> part));
-        List<String> errors = snapshot.databases().stream()
+        List<String> errors = healthSample.databases().stream()
                 .flatMap(database ->
                         database
                                 .reading()
@@ -65,10 +65,10 @@ final class SingleCheck {
         errors.forEach(err::println);
         SlotTable table = new SlotTable(
                 verdict,
-                SlotSummary.watched(snapshot),
+                SlotSummary.watched(healthSample),
                 conditions,
                 errors,
-                ServerAdvice.of(snapshot, configuration.thresholds().writerAge()));
+                ServerAdvice.of(healthSample, configuration.thresholds().writerAge()));
         out.println(json ? table.json() : table.text());
         if (!errors.isEmpty()) {
             return 1;
@@ -80,20 +80,20 @@ final class SingleCheck {
         };
     }
 
-    private static Snapshot observe(Configuration configuration, KafkaHistory kafka, PrintStream err) {
+    private static HealthSample observe(Configuration configuration, KafkaHistory kafka, PrintStream err) {
         try (Sources sources = new Sources(configuration.databases(), configuration.clusters())) {
             Sampler sampler = new Sampler(
                     Clock.systemUTC(), sources, configuration.databases(), configuration.thresholds(), INTERVAL);
             Instant deadline = Instant.now().plus(LONGEST_WAIT);
             for (int samples = 1; ; samples++) {
-                Snapshot snapshot = sampler.sample();
-                kafka.take(snapshot);
-                boolean decided = snapshot.slots().stream()
+                HealthSample healthSample = sampler.sample();
+                kafka.take(healthSample);
+                boolean decided = healthSample.slots().stream()
                         .noneMatch(slot -> slot.finding().state() == SlotState.OK
                                 && (slot.measures().lag().atLeast()
                                         || slot.observation().reconnections() > 0));
-                if ((decided && samples >= SAMPLES) || snapshot.time().isAfter(deadline)) {
-                    return snapshot;
+                if ((decided && samples >= SAMPLES) || healthSample.time().isAfter(deadline)) {
+                    return healthSample;
                 }
                 if (samples == SAMPLES) {
                     err.println("Waiting up to " + Words.duration(LONGEST_WAIT) + " for a slot to advance ...");

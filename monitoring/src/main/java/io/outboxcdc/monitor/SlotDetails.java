@@ -8,8 +8,8 @@ import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.state.DebeziumServerAdvice;
 import io.outboxcdc.health.internal.state.Failover;
 import io.outboxcdc.health.internal.state.Mismatch.Skipped;
@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Alert details for a slot and its outbox: the rule's finding, then the slot's state if it is unhealthy. */
-record SlotDetails(Snapshot snapshot, List<Measurement> measurements) {
+record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
 
     String of(AlertRule rule, Map<String, String> labels, boolean over) {
         return slot(labels)
@@ -49,7 +49,7 @@ record SlotDetails(Snapshot snapshot, List<Measurement> measurements) {
     }
 
     private Optional<SlotStatus> slot(Map<String, String> labels) {
-        return snapshot.slot(labels.get("database"), labels.get("slot"));
+        return healthSample.slot(labels.get("database"), labels.get("slot"));
     }
 
     /** Advice for a resolved alert. After some faults, events can still be missing although the slot is healthy again. */
@@ -87,7 +87,7 @@ record SlotDetails(Snapshot snapshot, List<Measurement> measurements) {
             sentences.add("The slot may have skipped events, and retention is suspended. Run outboxctl slot recover "
                     + slot.expected().slot() + ", which replays those that Kafka lacks.");
         }
-        Optional<ServerFacts> server = snapshot.lastKnown(slot.expected());
+        Optional<ServerFacts> server = healthSample.lastKnown(slot.expected());
         Optional<AuditFacts> audit =
                 server.map(facts -> facts.audits().get(slot.expected().slot()));
         if (rule == AlertRule.EVENTS_MISSING) {

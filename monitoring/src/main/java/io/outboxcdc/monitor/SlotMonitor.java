@@ -6,8 +6,8 @@ import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.metric.Measurements;
 import io.outboxcdc.health.internal.metric.UnresolvedWatch;
 import io.outboxcdc.health.internal.read.DatabaseTarget;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.Sampler;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.sample.Sources;
 import io.outboxcdc.health.internal.verdict.AlertCondition;
 import io.outboxcdc.health.internal.verdict.HealthReport;
@@ -19,7 +19,7 @@ import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.inspect.Inspection;
 import io.outboxcdc.monitor.internal.incident.Incident;
 import io.outboxcdc.monitor.internal.incident.Incidents;
-import io.outboxcdc.monitor.internal.incident.Topology;
+import io.outboxcdc.monitor.internal.incident.SlotDependencies;
 import io.outboxcdc.monitor.serve.Pages;
 import io.outboxcdc.monitor.serve.Trends;
 import io.outboxcdc.monitor.serve.View;
@@ -94,7 +94,7 @@ public final class SlotMonitor implements AutoCloseable {
         this.actions = new Actions(
                 configuration.actions(), sources, configuration.alerts().holds());
         this.upkeep = new UpkeepSchedule(configuration);
-        this.audits = new AuditSchedule(configuration, () -> view.snapshot());
+        this.audits = new AuditSchedule(configuration, () -> view.healthSample());
         this.unresolved = new UnresolvedWatch(configuration.databases(), configuration.clusters());
         this.recoveryServices = new RecoveryServices(sources);
         this.stateFile = new StateFile(configuration.stateFile());
@@ -212,36 +212,37 @@ public final class SlotMonitor implements AutoCloseable {
     }
 
     private void sample() {
-        Snapshot snapshot = sampler.sample();
+        HealthSample healthSample = sampler.sample();
         samples++;
-        List<String> logged = view.snapshot().notices();
-        snapshot.notices().stream()
+        List<String> logged = view.healthSample().notices();
+        healthSample.notices().stream()
                 .filter(notice -> !logged.contains(notice))
                 .forEach(notice -> LOG.warn("{}", notice));
-        watch.take(snapshot);
-        actions.after(snapshot);
-        Instant now = snapshot.time();
+        watch.take(healthSample);
+        actions.after(healthSample);
+        Instant now = healthSample.time();
         List<Measurement> measurements = new ArrayList<>(Measurements.of(
-                snapshot, new Measurements.Extras(samples, actions.counts(now), watch, upkeep.counts())));
-        measurements.addAll(unresolved.measure(snapshot));
-        measurements.addAll(recoveryServices.measure(snapshot));
+                healthSample, new Measurements.Extras(samples, actions.counts(now), watch, upkeep.counts())));
+        measurements.addAll(unresolved.measure(healthSample));
+        measurements.addAll(recoveryServices.measure(healthSample));
         measurements.addAll(notifier.measure());
-        List<Alert> alerts = engine.evaluate(now, measurements, details.of(snapshot, measurements, upkeep.counts()));
+        List<Alert> alerts =
+                engine.evaluate(now, measurements, details.of(healthSample, measurements, upkeep.counts()));
         List<AlertCondition> conditions = AlertCondition.of(
-                snapshot,
+                healthSample,
                 measurements,
                 configuration.alerts().disabled(),
                 (rule, labels) -> alerts.stream()
                         .anyMatch(
                                 alert -> alert.rule() == rule && alert.labels().equals(labels)));
-        List<Incident> changed = Incidents.after(incidents, alerts, Topology.of(snapshot), now);
+        List<Incident> changed = Incidents.after(incidents, alerts, SlotDependencies.of(healthSample), now);
         incidents = changed.stream().filter(Incident::open).toList();
         view = view.after(
-                        snapshot,
+                        healthSample,
                         measurements,
                         alerts,
-                        HealthReport.of(snapshot, unresolved.backlogs(), conditions),
-                        trends.after(snapshot, sampler.histories()))
+                        HealthReport.of(healthSample, unresolved.backlogs(), conditions),
+                        trends.after(healthSample, sampler.histories()))
                 .with(unresolved.parkedInboxes(), incidents, notifier.notices());
         notifier.take(alerts, changed);
         if (Duration.between(savedAt, now).abs().compareTo(SAVE_EVERY) >= 0) {

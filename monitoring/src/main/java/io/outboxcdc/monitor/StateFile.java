@@ -15,7 +15,7 @@ import io.outboxcdc.health.internal.state.TimeSeries;
 import io.outboxcdc.monitor.act.RestartPlan;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
-import io.outboxcdc.monitor.alert.Delivery;
+import io.outboxcdc.monitor.alert.NotificationQueue;
 import io.outboxcdc.monitor.internal.incident.Incident;
 import io.outboxcdc.monitor.internal.incident.Notification;
 import org.slf4j.Logger;
@@ -63,7 +63,7 @@ record StateFile(Path file) {
             Optional<Instant> written,
             Sampler.Saved samples,
             List<AlertEngine.Track> alerts,
-            Map<String, Delivery.Saved<Alert>> receivers,
+            Map<String, NotificationQueue.Saved<Alert>> receivers,
             Map<String, RestartPlan> restarts,
             Optional<KafkaHistory.Saved> kafka,
             Optional<SavedIncidents> incidents,
@@ -73,7 +73,7 @@ record StateFile(Path file) {
                 Instant written,
                 Sampler.Saved samples,
                 List<AlertEngine.Track> alerts,
-                Map<String, Delivery.Saved<Alert>> receivers,
+                Map<String, NotificationQueue.Saved<Alert>> receivers,
                 Map<String, RestartPlan> restarts,
                 KafkaHistory.Saved kafka,
                 SavedIncidents incidents,
@@ -92,7 +92,7 @@ record StateFile(Path file) {
     }
 
     /** The open incidents, and the sent and pending notifications of each receiver. */
-    record SavedIncidents(List<Incident> open, Map<String, Delivery.Saved<Notification>> receivers) {}
+    record SavedIncidents(List<Incident> open, Map<String, NotificationQueue.Saved<Notification>> receivers) {}
 
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)
     private interface AsArray {}

@@ -5,11 +5,11 @@ import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.internal.sample.HealthSample;
+import io.outboxcdc.health.internal.sample.HealthSample.ClusterStatus;
+import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
 import io.outboxcdc.health.internal.sample.SlotStatus;
 import io.outboxcdc.health.internal.sample.SlotStatus.Measures;
-import io.outboxcdc.health.internal.sample.Snapshot;
-import io.outboxcdc.health.internal.sample.Snapshot.ClusterStatus;
-import io.outboxcdc.health.internal.sample.Snapshot.DatabaseStatus;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.SampleBuilder;
 import io.outboxcdc.health.internal.state.StateDecision;
@@ -198,10 +198,10 @@ class AlertDetailsTest {
                 List.of("outbox"),
                 observation.kafka().map(kafka -> kafka.map(facts -> Map.of("outbox", facts))),
                 List.of());
-        Snapshot snapshot =
-                new Snapshot(observation.now(), Duration.ZERO, List.of(database), List.of(slot), List.of(cluster));
+        HealthSample healthSample =
+                new HealthSample(observation.now(), Duration.ZERO, List.of(database), List.of(slot), List.of(cluster));
         List<Measurement> measurements =
                 List.of(new Measurement(Metric.DEAD_LETTERS_RECENTLY, List.of("shop", "outbox"), 1));
-        return new AlertDetails(Set.of(), Duration.ofSeconds(60), Map.of()).of(snapshot, measurements, Map.of());
+        return new AlertDetails(Set.of(), Duration.ofSeconds(60), Map.of()).of(healthSample, measurements, Map.of());
     }
 }

@@ -11,9 +11,9 @@ import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.metric.Measurements;
 import io.outboxcdc.health.internal.read.DatabaseTarget;
 import io.outboxcdc.health.internal.sample.Evaluator;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.Sampler;
 import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.OpenWriter;
 import io.outboxcdc.health.internal.state.SampleBuilder;
@@ -77,13 +77,13 @@ class RetentionPropertyTest {
             Reading<ServerFacts> server = Reading.known(server(facts, holder, rate * second));
             List<SlotStatus> slots = evaluator.evaluate(
                     now, "shop", server, Optional.empty(), watched ? List.of(input(facts, kind)) : List.of());
-            Snapshot snapshot = new Snapshot(
+            HealthSample healthSample = new HealthSample(
                     now, Duration.ZERO, List.of(evaluator.status("shop", server, any -> List.of())), slots, List.of());
-            List<Measurement> measured = Measurements.of(snapshot, new Measurements.Extras(new KafkaHistory()));
+            List<Measurement> measured = Measurements.of(healthSample, new Measurements.Extras(new KafkaHistory()));
             List<Alert> alerts = engine.evaluate(
                     now,
                     measured,
-                    new AlertDetails(Set.of(), Duration.ZERO, Map.of()).of(snapshot, measured, Map.of()));
+                    new AlertDetails(Set.of(), Duration.ZERO, Map.of()).of(healthSample, measured, Map.of()));
 
             if (second > due - 5) {
                 assertThat(alerts)
@@ -92,7 +92,7 @@ class RetentionPropertyTest {
                                 && alert.resolved().isEmpty());
                 assertThat(new HealthReport(
                                         Map.of(),
-                                        AlertCondition.of(snapshot, measured, Set.of(), (rule, labels) -> false))
+                                        AlertCondition.of(healthSample, measured, Set.of(), (rule, labels) -> false))
                                 .verdict())
                         .isIn(Health.DEGRADED, Health.FAILING);
                 assertThat(slots).noneMatch(slot -> slot.finding().state() == SlotState.OK);

@@ -2,15 +2,15 @@ package io.outboxcdc.monitor;
 
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.KafkaHistory;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.Sampler;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.state.KafkaFacts;
 import io.outboxcdc.monitor.act.RestartPlan;
 import io.outboxcdc.monitor.alert.Alert;
-import io.outboxcdc.monitor.alert.Delivery;
+import io.outboxcdc.monitor.alert.NotificationQueue;
 import io.outboxcdc.monitor.internal.incident.Incident;
 import io.outboxcdc.monitor.internal.incident.Incidents;
-import io.outboxcdc.monitor.internal.incident.Topology;
+import io.outboxcdc.monitor.internal.incident.SlotDependencies;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,7 +53,7 @@ class StateFileTest {
                 new Sampler.Saved(
                         Map.of(), Map.of(), Optional.of(Map.of("main/outbox", Map.of("topic.prefix", "shop")))),
                 List.of(),
-                Map.of("log", Delivery.Saved.none()),
+                Map.of("log", NotificationQueue.Saved.none()),
                 Map.of("main/outbox", new RestartPlan()),
                 new KafkaHistory.Saved(
                         Map.of("shop/outbox", Instant.EPOCH),
@@ -69,12 +69,14 @@ class StateFileTest {
 
     private static StateFile.SavedIncidents incidents() {
         Alert alert = new Alert(AlertRule.LAG_HIGH, Map.of("slot", "outbox"), "", "", Instant.EPOCH, Optional.empty());
-        List<Incident> open = Incidents.after(List.of(), List.of(alert), Topology.of(Snapshot.NONE), Instant.EPOCH);
+        List<Incident> open =
+                Incidents.after(List.of(), List.of(alert), SlotDependencies.of(HealthSample.NONE), Instant.EPOCH);
         return new StateFile.SavedIncidents(
                 open,
                 Map.of(
                         "webhook",
-                        new Delivery.Saved<>(Map.of(), List.of(open.get(0).latest()))));
+                        new NotificationQueue.Saved<>(
+                                Map.of(), List.of(open.get(0).latest()))));
     }
 
     /** After an upgrade, the monitor must not restart a connector whose offset would skip events. */
@@ -104,7 +106,7 @@ class StateFileTest {
                         Instant.EPOCH,
                         new Sampler.Saved(Map.of(), Map.of(), Optional.empty()),
                         List.of(),
-                        Map.of("log", new Delivery.Saved<>(Map.of(), List.of(other, lost))),
+                        Map.of("log", new NotificationQueue.Saved<>(Map.of(), List.of(other, lost))),
                         Map.of(),
                         new KafkaHistory().save(),
                         incidents(),

@@ -7,8 +7,8 @@ import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.health.internal.metric.ActionCounts;
 import io.outboxcdc.health.internal.metric.ActionCounts.Outcome;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.sample.Sources;
 import io.outboxcdc.health.internal.state.EscalationPolicy;
 import io.outboxcdc.health.internal.state.PendingReplay;
@@ -83,25 +83,25 @@ public final class Actions {
         return new ActionCounts(Map.copyOf(counts), Map.copyOf(restarts), recently);
     }
 
-    public void after(Snapshot snapshot) {
-        for (SlotStatus slot : snapshot.slots()) {
+    public void after(HealthSample healthSample) {
+        for (SlotStatus slot : healthSample.slots()) {
             if (slot.expected().isDiscovered()) {
                 continue;
             }
             Optional<ConnectorRef> connector = slot.expected().connector();
             Optional<ConnectorFacts> facts = slot.observation().connectorFacts();
             if (connector.isPresent() && facts.isPresent()) {
-                restart(snapshot.time(), slot, connector.get(), facts.get());
+                restart(healthSample.time(), slot, connector.get(), facts.get());
                 stop(slot, connector.get(), facts.get());
             }
-            heartbeat(snapshot.time(), slot);
+            heartbeat(healthSample.time(), slot);
             if (settings.terminate()) {
                 blockedSenders
-                        .due(snapshot.time(), slot.observation())
+                        .due(healthSample.time(), slot.observation())
                         .ifPresent(pid -> terminate(slot.expected(), pid));
             }
             if (settings.keep()) {
-                pendingReplays.due(snapshot.time(), slot.observation()).ifPresent(replay -> keep(slot, replay));
+                pendingReplays.due(healthSample.time(), slot.observation()).ifPresent(replay -> keep(slot, replay));
             }
         }
     }

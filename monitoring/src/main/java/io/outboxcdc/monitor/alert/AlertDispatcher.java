@@ -20,13 +20,13 @@ public final class AlertDispatcher<T extends Deliverable<T>> implements AutoClos
     /** How long {@link #close} waits for pending alerts. The remaining ones are sent after the next start. */
     private static final long SHUTDOWN_TIMEOUT_SECONDS = 6;
 
-    private final Delivery<T> delivery;
+    private final NotificationQueue<T> queue;
     private final Runnable afterSend;
     private final ExecutorService thread;
 
     /** {@code afterSend} runs on the dispatcher's thread after each accepted message. */
-    public AlertDispatcher(Delivery<T> delivery, Runnable afterSend) {
-        this.delivery = delivery;
+    public AlertDispatcher(NotificationQueue<T> queue, Runnable afterSend) {
+        this.queue = queue;
         this.afterSend = afterSend;
         // One queued run is enough, because it sends everything that is pending.
         this.thread = new ThreadPoolExecutor(
@@ -35,17 +35,17 @@ public final class AlertDispatcher<T extends Deliverable<T>> implements AutoClos
                 0,
                 TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(1),
-                Daemons.named("slot-monitor-" + delivery.name()),
+                Daemons.named("slot-monitor-" + queue.name()),
                 new DiscardPolicy());
     }
 
-    public Delivery<T> delivery() {
-        return delivery;
+    public NotificationQueue<T> queue() {
+        return queue;
     }
 
     /** Queues a sample's alerts for sending, without blocking. */
     public void take(List<T> alerts) {
-        delivery.take(alerts);
+        queue.take(alerts);
         thread.execute(this::round);
     }
 
@@ -65,11 +65,11 @@ public final class AlertDispatcher<T extends Deliverable<T>> implements AutoClos
 
     private void round() {
         try {
-            while (delivery.sendNext()) {
+            while (queue.sendNext()) {
                 afterSend.run();
             }
         } catch (RuntimeException e) {
-            LOG.error("Failed to send alerts to the {}.", delivery.name(), e);
+            LOG.error("Failed to send alerts to the {}.", queue.name(), e);
         }
     }
 }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.outboxcdc.admin.connect.TaskFailure;
-import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.service.Answer;
 import io.outboxcdc.sql.internal.task.TaskCode;
 
@@ -26,8 +26,8 @@ final class EventIdFilter {
 
     private final List<String> failures;
 
-    EventIdFilter(Snapshot snapshot) {
-        failures = snapshot.clusters().stream()
+    EventIdFilter(HealthSample healthSample) {
+        failures = healthSample.clusters().stream()
                 .flatMap(cluster -> cluster.lastKnown().values().stream())
                 .flatMap(connector -> connector.tasks().stream())
                 .flatMap(task -> task.failure().stream())

@@ -42,7 +42,7 @@ record InspectedPipeline(
 
     /** {@code key} is a slot's {@link ExpectedSlot#pipelineKey()}, or the name of a database. */
     static Optional<InspectedPipeline> find(Configuration configuration, View view, String key, Duration timeout) {
-        Optional<SlotStatus> slot = view.snapshot().slots().stream()
+        Optional<SlotStatus> slot = view.healthSample().slots().stream()
                 .filter(each -> each.expected().pipelineKey().equals(key))
                 .findFirst();
         String name = slot.map(found -> found.expected().database()).orElse(key);

@@ -108,7 +108,7 @@ public final class Inspection implements ReadOnlyServer.Site, AutoCloseable {
     /** The answer and the filter must be of the same sample. */
     private Answer withoutIds(Request request) throws IOException {
         View view = pages.view().get();
-        return new EventIdFilter(view.snapshot())
+        return new EventIdFilter(view.healthSample())
                 .applyTo(new Pages(
                                 () -> view,
                                 pages.clock(),

@@ -11,7 +11,7 @@ import io.outboxcdc.health.internal.state.SlotState;
 import io.outboxcdc.health.internal.verdict.Health;
 import io.outboxcdc.health.internal.verdict.Stage;
 import io.outboxcdc.monitor.alert.Alert;
-import io.outboxcdc.monitor.internal.incident.Topology;
+import io.outboxcdc.monitor.internal.incident.SlotDependencies;
 
 import java.util.EnumSet;
 import java.util.List;
@@ -80,7 +80,7 @@ record Overview(View view) {
 
     /** The alert's slot, or else all slots of its database or Connect cluster. */
     private Stream<SlotStatus> concerned(Map<String, String> labels) {
-        return view.snapshot().slots().stream().filter(slot -> Topology.isAbout(labels, slot.expected()));
+        return view.healthSample().slots().stream().filter(slot -> SlotDependencies.isAbout(labels, slot.expected()));
     }
 
     /** The pipelines that an alert with these labels is about. A database without slots counts as one. */

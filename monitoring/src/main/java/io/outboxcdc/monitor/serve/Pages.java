@@ -44,7 +44,7 @@ public record Pages(
         return switch (path) {
             case "/metrics" -> Answer.metrics(Exposition.of(now.measurements()), request.accept());
             case "/api/status" -> status(now);
-            case "/health/live" -> live(now.snapshot().time());
+            case "/health/live" -> live(now.healthSample().time());
             case "/health/ready" -> Answer.health("ready", now.readiness().problems());
             default -> {
                 Optional<ChartRange> range = ChartRange.of(path, DETAIL);

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.state.TimeLag;
 import io.outboxcdc.health.internal.state.TimeSeries.Point;
 import io.outboxcdc.health.internal.verdict.AlertCondition;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /** The overview: one row per pipeline, which covers all its shards. A figure that is unknown is left out. */
 record PipelineRows(View view) {
     void addTo(ArrayNode rows) {
-        Map<String, List<SlotStatus>> pipelines = view.snapshot().slots().stream()
+        Map<String, List<SlotStatus>> pipelines = view.healthSample().slots().stream()
                 .filter(slot -> !slot.expected().isDiscovered())
                 .collect(Collectors.groupingBy(
                         slot -> slot.expected().pipelineKey(), LinkedHashMap::new, Collectors.toList()));
@@ -32,8 +32,8 @@ record PipelineRows(View view) {
                         key,
                         shards.stream().map(slot -> slot.expected().key()).toList()),
                 shards));
-        view.snapshot().databases().stream()
-                .map(Snapshot.DatabaseStatus::name)
+        view.healthSample().databases().stream()
+                .map(HealthSample.DatabaseStatus::name)
                 .filter(view.health().pipelines()::containsKey)
                 .forEach(name -> sum(
                         Metric.HELD_AGGREGATES, List.of(List.of(name, "")), row(rows, name, List.of(name)), "holds"));
@@ -83,7 +83,7 @@ record PipelineRows(View view) {
         sum(Metric.DEAD_LETTERS_UNRESOLVED, labels, row, "dead_letters");
         sum(Metric.HELD_AGGREGATES, labels, row, "holds");
         sum(Metric.AUDIT_MISSING_EVENTS, labels, row, "missing");
-        view.snapshot()
+        view.healthSample()
                 .lastKnown(first)
                 .map(server -> server.audits().get(first.slot()))
                 .flatMap(AuditFacts::progress)
@@ -92,7 +92,7 @@ record PipelineRows(View view) {
 
     /** Estimates the events written during the lag. Each rate covers the time since the one before it. */
     private double written(List<Point> rates, TimeLag lag) {
-        double since = view.snapshot().time().toEpochMilli() - lag.seconds() * 1000;
+        double since = view.healthSample().time().toEpochMilli() - lag.seconds() * 1000;
         List<Point> during =
                 rates.stream().filter(point -> point.millis() >= since).toList();
         return lag.seconds()

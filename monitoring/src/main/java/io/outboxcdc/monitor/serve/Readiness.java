@@ -1,6 +1,6 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.sample.HealthSample;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -17,12 +17,12 @@ public record Readiness(List<String> last, List<String> before) {
 
     static final Readiness NONE = new Readiness(List.of(NO_SAMPLE), List.of(NO_SAMPLE));
 
-    Readiness next(Snapshot snapshot) {
+    Readiness next(HealthSample healthSample) {
         List<String> silent = new ArrayList<>();
-        for (Snapshot.DatabaseStatus database : snapshot.databases()) {
+        for (HealthSample.DatabaseStatus database : healthSample.databases()) {
             database.reading().reason().ifPresent(why -> silent.add("database " + database.name() + ": " + why));
         }
-        for (Snapshot.ClusterStatus cluster : snapshot.clusters()) {
+        for (HealthSample.ClusterStatus cluster : healthSample.clusters()) {
             cluster.reading().reason().ifPresent(why -> silent.add("Connect cluster " + cluster.name() + ": " + why));
         }
         return new Readiness(List.copyOf(silent), last);

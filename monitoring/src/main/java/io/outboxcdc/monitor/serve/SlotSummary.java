@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.SlotFacts;
@@ -46,9 +46,9 @@ public record SlotSummary(
         String next) {
 
     /** The watched slots, worst first. */
-    public static List<SlotSummary> watched(Snapshot snapshot) {
-        return snapshot.slots().stream()
-                .map(slot -> of(slot, snapshot.lastKnown(slot.expected())))
+    public static List<SlotSummary> watched(HealthSample healthSample) {
+        return healthSample.slots().stream()
+                .map(slot -> of(slot, healthSample.lastKnown(slot.expected())))
                 .sorted(Comparator.comparing(SlotSummary::health)
                         .thenComparing(row -> row.etaSeconds != null)
                         .reversed()
@@ -57,11 +57,11 @@ public record SlotSummary(
     }
 
     /** The watched slots, then the other slots of their servers. */
-    static List<SlotSummary> all(Snapshot snapshot) {
-        List<SlotSummary> rows = new ArrayList<>(watched(snapshot));
+    static List<SlotSummary> all(HealthSample healthSample) {
+        List<SlotSummary> rows = new ArrayList<>(watched(healthSample));
         Set<String> listed = new HashSet<>();
-        for (Snapshot.DatabaseStatus database : snapshot.databases()) {
-            for (ServerFacts.Holder holder : snapshot.otherHolders(database)) {
+        for (HealthSample.DatabaseStatus database : healthSample.databases()) {
+            for (ServerFacts.Holder holder : healthSample.otherHolders(database)) {
                 ServerFacts server = database.lastKnown().orElseThrow();
                 SlotFacts slot = server.allSlots().get(holder.name());
                 if (slot != null && listed.add(server.systemIdentifier() + "/" + slot.name())) {

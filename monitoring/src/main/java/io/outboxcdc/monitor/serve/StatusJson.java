@@ -8,9 +8,9 @@ import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.internal.sample.HealthSample.ClusterStatus;
+import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
 import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.Snapshot.ClusterStatus;
-import io.outboxcdc.health.internal.sample.Snapshot.DatabaseStatus;
 import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.OutboxFacts;
 import io.outboxcdc.health.internal.state.RelayFacts;
@@ -39,14 +39,14 @@ final class StatusJson {
     static String status(View view) {
         ObjectNode status = JSON.createObjectNode();
         ArrayNode slots = status.putArray("slots");
-        view.snapshot().slots().forEach(slot -> slot(slots.addObject(), view, slot));
+        view.healthSample().slots().forEach(slot -> slot(slots.addObject(), view, slot));
         health(status, view);
         return status.toString();
     }
 
     private static void health(ObjectNode json, View view) {
         ArrayNode connectors = json.putArray("connectors");
-        view.snapshot().clusters().forEach(cluster -> connectors(connectors, cluster));
+        view.healthSample().clusters().forEach(cluster -> connectors(connectors, cluster));
         json.put("verdict", view.health().verdict().name());
         json.set("pipelines", JSON.valueToTree(view.health().pipelines()));
 
@@ -116,16 +116,16 @@ final class StatusJson {
      */
     static String detail(View view, ChartRange range, Optional<String> pipeline, boolean tokenConfigured) {
         ObjectNode detail = JSON.createObjectNode();
-        detail.put("time", view.snapshot().time().toEpochMilli());
+        detail.put("time", view.healthSample().time().toEpochMilli());
         Overview overview = new Overview(view);
         health(detail, view);
         detail.put("token_configured", tokenConfigured);
-        detail.set("notices", JSON.valueToTree(view.snapshot().notices()));
+        detail.set("notices", JSON.valueToTree(view.healthSample().notices()));
         detail.set("receiver_failures", JSON.valueToTree(view.receiverFailures()));
         new PipelineRows(view).addTo(detail.putArray("overview"));
-        detail.set("wal", JSON.valueToTree(SlotSummary.all(view.snapshot())));
+        detail.set("wal", JSON.valueToTree(SlotSummary.all(view.healthSample())));
         ArrayNode slots = detail.putArray("slots");
-        for (SlotStatus slot : view.snapshot().slots()) {
+        for (SlotStatus slot : view.healthSample().slots()) {
             ObjectNode json = slot(slots.addObject(), view, slot);
             slot.expected().connector().ifPresent(connector -> json.put("connector", connector.toString()));
             json.put("health", Stage.slot(slot.finding()).health().name());
@@ -140,7 +140,7 @@ final class StatusJson {
                     slot.measures().forecast().first().map(Forecast.Event::what).orElse(null));
             json.put(
                     "disk_known",
-                    view.snapshot()
+                    view.healthSample()
                             .lastKnown(slot.expected())
                             .map(server -> server.wal().diskFree().isPresent())
                             .orElse(false));
@@ -156,7 +156,7 @@ final class StatusJson {
             json.set("dead_letter_reasons", JSON.valueToTree(overview.deadLetters(slot.expected())));
             slot.measures()
                     .facts()
-                    .flatMap(facts -> view.snapshot().lastKnown(slot.expected()))
+                    .flatMap(facts -> view.healthSample().lastKnown(slot.expected()))
                     .ifPresent(server -> server.settings()
                             .maxSlotWalKeepBytes()
                             .ifPresent(limit -> json.put("wal_limit_bytes", limit)));
@@ -171,14 +171,14 @@ final class StatusJson {
             }
         }
         ArrayNode databases = detail.putArray("databases");
-        for (DatabaseStatus database : view.snapshot().databases()) {
+        for (DatabaseStatus database : view.healthSample().databases()) {
             ObjectNode json = databases.addObject();
             json.put("database", database.name());
             ArrayNode preflight = json.putArray("preflight");
             database.preflight().forEach(preflight::add);
             relay(database).ifPresent(text -> json.put("relay", text));
             ArrayNode holders = json.putArray("other_wal_holders");
-            view.snapshot().otherHolders(database).stream()
+            view.healthSample().otherHolders(database).stream()
                     .filter(holder -> holder.retainedBytes() > usual(database))
                     .map(Holder::describe)
                     .forEach(holders::add);
@@ -233,7 +233,7 @@ final class StatusJson {
     }
 
     private static Optional<OutboxFacts> outbox(View view, SlotStatus slot) {
-        return view.snapshot()
+        return view.healthSample()
                 .lastKnown(slot.expected())
                 .filter(any -> slot.expected().servesOutbox())
                 .map(facts -> facts.outboxes().get(slot.expected().slot()));

@@ -1,7 +1,7 @@
 package io.outboxcdc.monitor.serve;
 
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.state.InsertCount;
 import io.outboxcdc.health.internal.state.OutboxFacts;
 import io.outboxcdc.health.internal.state.TimeSeries;
@@ -21,13 +21,13 @@ public final class Trends {
     private final Map<String, InsertCount> counts = new HashMap<>();
 
     /** Adds a sample, and returns its series together with the {@code stored} ones. */
-    public Histories after(Snapshot snapshot, Map<String, List<Point>> stored) {
-        for (SlotStatus slot : snapshot.slots()) {
+    public Histories after(HealthSample healthSample, Map<String, List<Point>> stored) {
+        for (SlotStatus slot : healthSample.slots()) {
             String key = slot.expected().key();
             if (slot.observation().slot().isPresent() && !slot.expected().isDiscovered()) {
                 add(
                         key + "/lag",
-                        snapshot.time().toEpochMilli(),
+                        healthSample.time().toEpochMilli(),
                         slot.measures().lag().seconds());
             }
             slot.observation()

@@ -2,7 +2,7 @@ package io.outboxcdc.monitor.serve;
 
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.health.internal.metric.Measurement;
-import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.verdict.HealthReport;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.internal.incident.Incident;
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param incidents the open ones
  */
 public record View(
-        Snapshot snapshot,
+        HealthSample healthSample,
         List<Measurement> measurements,
         List<Alert> alerts,
         HealthReport health,
@@ -34,7 +34,7 @@ public record View(
 
     /** Before the first sample. */
     public static final View NONE = new View(
-            Snapshot.NONE,
+            HealthSample.NONE,
             List.of(),
             List.of(),
             HealthReport.NONE,
@@ -47,7 +47,7 @@ public record View(
 
     /** The view after another sample. {@code raised} has the firing alerts, and those that this sample resolved. */
     public View after(
-            Snapshot next, List<Measurement> measured, List<Alert> raised, HealthReport report, Histories lines) {
+            HealthSample next, List<Measurement> measured, List<Alert> raised, HealthReport report, Histories lines) {
         Stream<Alert> ended = raised.stream().filter(alert -> alert.resolved().isPresent());
         return new View(
                 next,
@@ -64,6 +64,6 @@ public record View(
 
     public View with(Map<String, List<TableId>> inboxes, List<Incident> open, List<String> failures) {
         return new View(
-                snapshot, measurements, alerts, health, histories, readiness, inboxes, resolved, open, failures);
+                healthSample, measurements, alerts, health, histories, readiness, inboxes, resolved, open, failures);
     }
 }

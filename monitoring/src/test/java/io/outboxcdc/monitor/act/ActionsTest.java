@@ -2,9 +2,9 @@ package io.outboxcdc.monitor.act;
 
 import com.sun.net.httpserver.HttpServer;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.SlotStatus;
 import io.outboxcdc.health.internal.sample.SlotStatus.Measures;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.sample.Sources;
 import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.Observation;
@@ -410,6 +410,6 @@ class ActionsTest {
                 observation,
                 new Measures(
                         observation.slot(), 1, 1, 0, new TimeLag(0, false), 0, 0, OptionalDouble.empty(), forecast, 0));
-        actions.after(new Snapshot(time, Duration.ZERO, List.of(), List.of(slot), List.of()));
+        actions.after(new HealthSample(time, Duration.ZERO, List.of(), List.of(slot), List.of()));
     }
 }

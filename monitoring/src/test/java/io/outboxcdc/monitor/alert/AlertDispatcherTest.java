@@ -25,8 +25,8 @@ class AlertDispatcherTest {
     @Test
     void aHungReceiverDelaysNoSampleAndLaterReceivesAllAlerts() throws Exception {
         AtomicInteger remembered = new AtomicInteger();
-        try (AlertDispatcher<Alert> dispatcher =
-                new AlertDispatcher<>(new Delivery<>(new Hanging(), Clock.systemUTC()), remembered::incrementAndGet)) {
+        try (AlertDispatcher<Alert> dispatcher = new AlertDispatcher<>(
+                new NotificationQueue<>(new Hanging(), Clock.systemUTC()), remembered::incrementAndGet)) {
             dispatcher.take(List.of(alert("a")));
             entered.await();
 
@@ -45,7 +45,7 @@ class AlertDispatcherTest {
     @Test
     void shutdownWaitsForPendingDeliveries() throws Exception {
         AlertDispatcher<Alert> dispatcher =
-                new AlertDispatcher<>(new Delivery<>(new Hanging(), Clock.systemUTC()), () -> {});
+                new AlertDispatcher<>(new NotificationQueue<>(new Hanging(), Clock.systemUTC()), () -> {});
         dispatcher.take(List.of(alert("a")));
         entered.await();
         answer.countDown();
@@ -53,7 +53,7 @@ class AlertDispatcherTest {
         dispatcher.close();
 
         assertThat(told).containsExactly("a");
-        assertThat(dispatcher.delivery().save().waiting()).isEmpty();
+        assertThat(dispatcher.queue().save().waiting()).isEmpty();
     }
 
     private final class Hanging implements Receiver {

@@ -5,7 +5,7 @@ import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.state.SampleBuilder;
 import io.outboxcdc.health.internal.verdict.AuditStage;
 import io.outboxcdc.health.internal.verdict.HealthReport;
@@ -83,12 +83,12 @@ class InspectionTest {
                         .build()
                         .connectorFacts()
                         .orElseThrow());
-        Snapshot snapshot = new Snapshot(
+        HealthSample healthSample = new HealthSample(
                 Instant.EPOCH,
                 Duration.ZERO,
                 List.of(),
                 List.of(),
-                List.of(new Snapshot.ClusterStatus(
+                List.of(new HealthSample.ClusterStatus(
                         "main",
                         Reading.known(connectors),
                         connectors,
@@ -103,7 +103,7 @@ class InspectionTest {
                 Instant.EPOCH,
                 Optional.empty());
         View view = View.NONE.after(
-                snapshot,
+                healthSample,
                 List.of(),
                 List.of(duplicated),
                 new HealthReport(Map.of(slot.key(), List.of(AuditStage.of(audit, slot))), List.of()),

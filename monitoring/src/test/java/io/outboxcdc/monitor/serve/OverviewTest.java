@@ -3,8 +3,8 @@ package io.outboxcdc.monitor.serve;
 import io.outboxcdc.admin.internal.state.Cadence;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.Retention;
 import io.outboxcdc.health.internal.state.SampleBuilder;
@@ -62,9 +62,9 @@ class OverviewTest {
                 0);
         SlotStatus slot =
                 new SlotStatus(new StateFinding(SlotState.OK, "", ""), usual.now(), sample, SlotStatus.Measures.NONE);
-        Snapshot snapshot = new Snapshot(usual.now(), Duration.ZERO, List.of(), List.of(slot), List.of());
+        HealthSample healthSample = new HealthSample(usual.now(), Duration.ZERO, List.of(), List.of(slot), List.of());
         Overview page =
-                new Overview(View.NONE.after(snapshot, List.of(), List.of(), HealthReport.NONE, Histories.NONE));
+                new Overview(View.NONE.after(healthSample, List.of(), List.of(), HealthReport.NONE, Histories.NONE));
 
         assertThat(page.command(new Alert(rule, Map.of("database", "shop"), "", "", usual.now(), Optional.empty())))
                 .isEqualTo(command);

@@ -1,10 +1,10 @@
 package io.outboxcdc.monitor.serve;
 
 import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.sample.HealthSample;
+import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
 import io.outboxcdc.health.internal.sample.SlotStatus;
 import io.outboxcdc.health.internal.sample.SlotStatus.Measures;
-import io.outboxcdc.health.internal.sample.Snapshot;
-import io.outboxcdc.health.internal.sample.Snapshot.DatabaseStatus;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.OutboxFacts.Partition;
 import io.outboxcdc.health.internal.state.SampleBuilder;
@@ -115,8 +115,8 @@ class PagesTest {
         DatabaseStatus database = new DatabaseStatus(
                 "shop", sample.server(), sample.server().value(), OptionalDouble.empty(), List.of(), Map.of());
         SlotStatus slot = new SlotStatus(new StateFinding(SlotState.OK, "", ""), NOW, sample, Measures.NONE);
-        Snapshot snapshot = new Snapshot(NOW, Duration.ZERO, List.of(database), List.of(slot), List.of());
-        View view = View.NONE.after(snapshot, List.of(), List.of(), HealthReport.NONE, Histories.NONE);
+        HealthSample healthSample = new HealthSample(NOW, Duration.ZERO, List.of(database), List.of(slot), List.of());
+        View view = View.NONE.after(healthSample, List.of(), List.of(), HealthReport.NONE, Histories.NONE);
         return new Pages(() -> view, Instant::now, NOW, Duration.ofMinutes(5), false)
                 .at(path, null)
                 .body();

@@ -1,7 +1,7 @@
 package io.outboxcdc.monitor.serve;
 
 import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.sample.Snapshot;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.verdict.HealthReport;
 import io.outboxcdc.monitor.alert.Alert;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,8 @@ class ViewTest {
     }
 
     private static View after(View before, long second, List<Alert> alerts) {
-        Snapshot snapshot = new Snapshot(Instant.ofEpochSecond(second), Duration.ZERO, List.of(), List.of(), List.of());
-        return before.after(snapshot, List.of(), alerts, HealthReport.NONE, Histories.NONE);
+        HealthSample healthSample =
+                new HealthSample(Instant.ofEpochSecond(second), Duration.ZERO, List.of(), List.of(), List.of());
+        return before.after(healthSample, List.of(), alerts, HealthReport.NONE, Histories.NONE);
     }
 }

@@ -14,8 +14,8 @@ import io.outboxcdc.relay.hold.HoldChecks;
 import io.outboxcdc.relay.hold.HoldLimitException;
 import io.outboxcdc.relay.hold.Holds;
 import io.outboxcdc.relay.publish.EventRecords;
-import io.outboxcdc.relay.publish.Publication;
 import io.outboxcdc.relay.publish.Refusals;
+import io.outboxcdc.relay.publish.ShardPublisher;
 import io.outboxcdc.relay.serve.RelayMetric;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
@@ -60,7 +60,7 @@ final class ShardSession implements AutoCloseable {
     private final Connection connection;
     private final ShardRows rows;
     private final EventRecords records;
-    private final Publication publication;
+    private final ShardPublisher publisher;
     private final IdleLock idleLock;
     private final boolean holding;
     private final Holds holds;
@@ -72,7 +72,7 @@ final class ShardSession implements AutoCloseable {
             BlockedAggregates blocked,
             Connection connection,
             OutboxLayout layout,
-            Publication publication,
+            ShardPublisher publisher,
             long marked)
             throws SQLException {
         this.context = context;
@@ -82,7 +82,7 @@ final class ShardSession implements AutoCloseable {
         this.rows = new ShardRows(connection, shard, layout);
         this.records = RelayContext.records(
                 context.configuration(), layout, context.configuration().router());
-        this.publication = publication;
+        this.publisher = publisher;
         this.idleLock = new IdleLock(connection, context.table(), shard);
         Statements sql = new Statements(connection, context.table());
         OptionalInt holdLimit = context.configuration().holdLimit();
@@ -128,24 +128,25 @@ final class ShardSession implements AutoCloseable {
         context.topics().problem(position, 0).ifPresent(problem -> {
             throw new KafkaException("Cannot publish without " + position + ": " + problem);
         });
-        Publication publication = new Publication(configuration.kafka(), configuration.name(), lease.shard(), position);
+        ShardPublisher publisher =
+                new ShardPublisher(configuration.kafka(), configuration.name(), lease.shard(), position);
         try {
             OptionalLong marked = ShardTable.batch(connection, context.table(), lease);
             if (marked.isEmpty()) {
-                publication.close();
+                publisher.close();
                 connection.close();
                 return Optional.empty();
             }
             ShardSession session =
-                    new ShardSession(context, lease, blocked, connection, layout, publication, marked.getAsLong());
+                    new ShardSession(context, lease, blocked, connection, layout, publisher, marked.getAsLong());
             session.idleLock.setIdleTimeout(idleTimeout(configuration));
-            Optional<BatchNote> last = publication.lastNote();
+            Optional<BatchNote> last = publisher.lastNote();
             if (last.isPresent()) {
                 context.counts().add(RelayMetric.RECOVERED, session.progress.recover(last.get()));
             }
             return Optional.of(session);
         } catch (SQLException | RuntimeException e) {
-            publication.close();
+            publisher.close();
             throw e;
         }
     }
@@ -218,7 +219,7 @@ final class ShardSession implements AutoCloseable {
                 }
                 continue;
             }
-            Map<Integer, Exception> refused = publication.publish(part.records(), note);
+            Map<Integer, Exception> refused = publisher.publish(part.records(), note);
             if (refused.isEmpty()) {
                 progress.mark(note);
                 count(part);
@@ -281,7 +282,7 @@ final class ShardSession implements AutoCloseable {
     @Override
     public void close() throws SQLException {
         try {
-            publication.close();
+            publisher.close();
         } finally {
             connection.close();
         }

@@ -11,9 +11,9 @@ import io.outboxcdc.health.internal.alert.Severity;
 import io.outboxcdc.health.internal.metric.KafkaHistory;
 import io.outboxcdc.health.internal.metric.Measurements;
 import io.outboxcdc.health.internal.sample.Evaluator;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.Sampler;
 import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.state.OpenWriter;
 import io.outboxcdc.health.internal.state.OutboxWrites;
 import io.outboxcdc.health.internal.state.PublicationFacts;
@@ -93,11 +93,11 @@ final class Engine {
         if (!areRulesDue(sample.second(), slot)) {
             return new Result(slot, firing);
         }
-        Snapshot snapshot = new Snapshot(
+        HealthSample healthSample = new HealthSample(
                 now, Duration.ZERO, List.of(evaluator.status("db", reading, server -> List.of())), slots, List.of());
         List<Alert> raised = alerts.evaluate(
                 now,
-                Measurements.of(snapshot, new Measurements.Extras(new KafkaHistory())),
+                Measurements.of(healthSample, new Measurements.Extras(new KafkaHistory())),
                 (rule, labels, over) -> "");
         firing = raised.stream()
                 .filter(alert -> alert.resolved().isEmpty())

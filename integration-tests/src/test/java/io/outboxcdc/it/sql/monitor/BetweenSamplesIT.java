@@ -2,8 +2,8 @@ package io.outboxcdc.it.sql.monitor;
 
 import io.outboxcdc.admin.internal.state.Gap;
 import io.outboxcdc.health.internal.read.DatabaseTarget;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.Sampler;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.sample.Sources;
 import io.outboxcdc.health.internal.state.Mismatch.Skipped;
 import io.outboxcdc.health.internal.state.ServerFacts;
@@ -114,8 +114,9 @@ class BetweenSamplesIT {
         }
     }
 
-    private static long decoded(Snapshot snapshot) {
-        return snapshot.slots()
+    private static long decoded(HealthSample healthSample) {
+        return healthSample
+                .slots()
                 .get(0)
                 .observation()
                 .slot()
@@ -124,8 +125,8 @@ class BetweenSamplesIT {
                 .orElse(0L);
     }
 
-    private static Optional<Gap> gap(Snapshot snapshot) {
-        return snapshot.slots().get(0).observation().mismatch().gap();
+    private static Optional<Gap> gap(HealthSample healthSample) {
+        return healthSample.slots().get(0).observation().mismatch().gap();
     }
 
     private static void apply(TestServer server) throws Exception {
@@ -159,8 +160,10 @@ class BetweenSamplesIT {
             }
             standby.run("SELECT pg_promote()");
             return whileWatched(standby, Optional.of(before), sampler -> {
-                Snapshot promoted = await().atMost(Duration.ofMinutes(3))
-                        .until(sampler::sample, snapshot -> timeline(snapshot).equals(Optional.of(2)));
+                HealthSample promoted = await().atMost(Duration.ofMinutes(3))
+                        .until(
+                                sampler::sample,
+                                healthSample -> timeline(healthSample).equals(Optional.of(2)));
                 writeAndConfirm(standby);
                 writeAndConfirm(standby);
 
@@ -188,12 +191,12 @@ class BetweenSamplesIT {
         }
     }
 
-    private static Optional<Integer> timeline(Snapshot snapshot) {
-        return snapshot.databases().get(0).reading().value().map(ServerFacts::timeline);
+    private static Optional<Integer> timeline(HealthSample healthSample) {
+        return healthSample.databases().get(0).reading().value().map(ServerFacts::timeline);
     }
 
-    private static Optional<Skipped> skipped(Snapshot snapshot) {
-        return snapshot.slots().get(0).observation().mismatch().skipped();
+    private static Optional<Skipped> skipped(HealthSample healthSample) {
+        return healthSample.slots().get(0).observation().mismatch().skipped();
     }
 
     private static void writeAndConfirm(TestServer server) throws SQLException {

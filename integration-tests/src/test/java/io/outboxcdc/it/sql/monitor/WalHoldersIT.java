@@ -3,8 +3,8 @@ package io.outboxcdc.it.sql.monitor;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.health.internal.read.DatabaseTarget;
 import io.outboxcdc.health.internal.read.PostgresReader;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.Sampler;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.sample.Sources;
 import io.outboxcdc.health.internal.state.ServerFacts.Holder;
 import io.outboxcdc.health.internal.state.Thresholds;
@@ -63,11 +63,11 @@ class WalHoldersIT {
         database.run("SELECT pg_create_logical_replication_slot('forgotten', 'pgoutput')");
         DatabaseTarget target = target(database);
         try (Sources sources = new Sources(List.of(target), List.of())) {
-            Snapshot snapshot = new Sampler(
+            HealthSample healthSample = new Sampler(
                             Clock.systemUTC(), sources, List.of(target), Thresholds.USUAL, Duration.ofSeconds(5))
                     .sample();
 
-            assertThat(snapshot.otherHolders(snapshot.databases().get(0)))
+            assertThat(healthSample.otherHolders(healthSample.databases().get(0)))
                     .extracting(Holder::name)
                     .contains("forgotten")
                     .doesNotContain("outbox");

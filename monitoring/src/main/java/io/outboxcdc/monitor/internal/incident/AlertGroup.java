@@ -30,9 +30,9 @@ public record AlertGroup(
         return concern == other && (subject.equals(scope) || affected.contains(scope));
     }
 
-    AlertGroup with(List<Member> firing, Topology topology) {
-        Stream<Scope> waiting =
-                affected.stream().filter(scope -> concern == Fault.Concern.DELIVERY && topology.awaitsDelivery(scope));
+    AlertGroup with(List<Member> firing, SlotDependencies dependencies) {
+        Stream<Scope> waiting = affected.stream()
+                .filter(scope -> concern == Fault.Concern.DELIVERY && dependencies.awaitsDelivery(scope));
         return new AlertGroup(
                 id,
                 subject,

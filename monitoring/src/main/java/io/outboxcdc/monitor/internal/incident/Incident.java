@@ -33,13 +33,13 @@ public record Incident(
 
     private static final int LEADS_KEPT = 10;
 
-    static Incident of(AlertGroup group, Topology topology, Instant now) {
+    static Incident of(AlertGroup group, SlotDependencies dependencies, Instant now) {
         Instant since = group.alerts().stream()
                 .map(Alert::since)
                 .min(Instant::compareTo)
                 .orElse(now);
         return new Incident(group, FaultHistory.NONE, Notification.none(group, since), Optional.empty(), List.of())
-                .after(group, topology, now);
+                .after(group, dependencies, now);
     }
 
     public String id() {
@@ -55,9 +55,9 @@ public record Incident(
         return latest.severity();
     }
 
-    Incident after(AlertGroup next, Topology topology, Instant now) {
+    Incident after(AlertGroup next, SlotDependencies dependencies, Instant now) {
         FaultHistory seen = history.after(next, now);
-        IncidentText text = new IncidentText(next, topology);
+        IncidentText text = new IncidentText(next, dependencies);
         if (next.affected().isEmpty()) {
             return resolve(next, text.resolved(Duration.between(latest.since(), now), seen), now);
         }

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Writes the text of an incident's notifications. */
-record IncidentText(AlertGroup group, Topology topology) {
+record IncidentText(AlertGroup group, SlotDependencies dependencies) {
 
     /** How many alerts or pipelines a text describes. An outage can affect hundreds. */
     private static final int DESCRIBED = 3;
@@ -50,12 +50,14 @@ record IncidentText(AlertGroup group, Topology topology) {
         sentences.add("The incident (" + concern + ") ended after " + Words.duration(lasted.abs()) + ".");
         if (group.concern() != Fault.Concern.DELIVERY) {
             // Its subject may have another incident, and this must not read as the end of that one.
-            boolean stopped = topology.slotsOf(group.subject()).anyMatch(slot -> slot.flow() == Topology.Flow.STOPPED);
+            boolean stopped = dependencies
+                    .slotsOf(group.subject())
+                    .anyMatch(slot -> slot.flow() == SlotDependencies.Flow.STOPPED);
             return sentences.get(0) + (stopped ? " Delivery is still stopped." : "");
         }
         boolean ofSlot =
                 group.subject().type() == Scope.Type.PIPELINE || group.subject().type() == Scope.Type.SLOT;
-        if (ofSlot && topology.slotsOf(group.subject()).findAny().isEmpty()) {
+        if (ofSlot && dependencies.slotsOf(group.subject()).findAny().isEmpty()) {
             sentences.add("The slot was dropped, or is no longer watched.");
         } else if (history.losses().isEmpty()) {
             sentences.add("The monitor saw no sign of missing events.");
@@ -65,8 +67,9 @@ record IncidentText(AlertGroup group, Topology topology) {
     }
 
     private String afterLoss(Scope scope) {
-        return topology.slotsOf(scope)
-                .map(Topology.Slot::expected)
+        return dependencies
+                .slotsOf(scope)
+                .map(SlotDependencies.Slot::expected)
                 .filter(slot -> slot.servesOutbox() && slot.connector().isPresent())
                 .findFirst()
                 .map(
@@ -78,8 +81,8 @@ record IncidentText(AlertGroup group, Topology topology) {
     }
 
     private Optional<String> effect() {
-        List<String> stopped = slots().filter(slot ->
-                        slot.flow() == Topology.Flow.STOPPED && slot.expected().servesOutbox())
+        List<String> stopped = slots().filter(slot -> slot.flow() == SlotDependencies.Flow.STOPPED
+                        && slot.expected().servesOutbox())
                 .map(slot -> slot.expected().key())
                 .toList();
         if (stopped.isEmpty()) {
@@ -96,7 +99,7 @@ record IncidentText(AlertGroup group, Topology topology) {
                 .map(Alert::forecast);
     }
 
-    private Stream<Topology.Slot> slots() {
-        return group.affected().stream().flatMap(topology::slotsOf);
+    private Stream<SlotDependencies.Slot> slots() {
+        return group.affected().stream().flatMap(dependencies::slotsOf);
     }
 }

@@ -20,7 +20,8 @@ public final class Incidents {
     private Incidents() {}
 
     /** A pure function from the previous sample's incidents to the open ones, and those that this sample resolved. */
-    public static List<Incident> after(List<Incident> previous, List<Alert> alerts, Topology topology, Instant now) {
+    public static List<Incident> after(
+            List<Incident> previous, List<Alert> alerts, SlotDependencies dependencies, Instant now) {
         Map<String, Incident> open = new HashMap<>();
         List<AlertGroup> groups = new ArrayList<>();
         for (Incident incident : previous) {
@@ -29,10 +30,10 @@ public final class Incidents {
                 groups.add(incident.group());
             }
         }
-        return regroup(groups, alerts, topology, now).stream()
+        return regroup(groups, alerts, dependencies, now).stream()
                 .map(group -> Optional.ofNullable(open.get(group.id()))
-                        .map(incident -> incident.after(group, topology, now))
-                        .orElseGet(() -> Incident.of(group, topology, now)))
+                        .map(incident -> incident.after(group, dependencies, now))
+                        .orElseGet(() -> Incident.of(group, dependencies, now)))
                 .toList();
     }
 
@@ -42,15 +43,15 @@ public final class Incidents {
     }
 
     private static List<AlertGroup> regroup(
-            List<AlertGroup> previous, List<Alert> alerts, Topology topology, Instant now) {
+            List<AlertGroup> previous, List<Alert> alerts, SlotDependencies dependencies, Instant now) {
         // An alert keeps its scope, because an outage can hide which pipeline a slot or a connector belongs to.
         Map<String, Scope> scopes = new HashMap<>();
         previous.forEach(group ->
                 group.members().forEach(member -> scopes.put(member.alert().key(), member.scope())));
         List<Member> firing = alerts.stream()
                 .filter(alert -> alert.resolved().isEmpty())
-                .map(alert ->
-                        new Member(alert, scopes.computeIfAbsent(alert.key(), key -> topology.scopeOf(alert.labels()))))
+                .map(alert -> new Member(
+                        alert, scopes.computeIfAbsent(alert.key(), key -> dependencies.scopeOf(alert.labels()))))
                 .sorted(Comparator.comparing((Member member) -> member.fault().isSecondary())
                         .thenComparing(Member.CAUSE_FIRST))
                 .toList();
@@ -58,7 +59,7 @@ public final class Incidents {
         List<AlertGroup> groups = new ArrayList<>(previous);
         Map<String, List<Member>> members = new HashMap<>();
         for (Member member : firing) {
-            Scope subject = subjectOf(member, groups, topology, now);
+            Scope subject = subjectOf(member, groups, dependencies, now);
             Optional<AlertGroup> existing = find(groups, member, subject);
             AlertGroup group = existing.orElseGet(() -> AlertGroup.open(subject, member, now));
             if (existing.isEmpty()) {
@@ -67,17 +68,18 @@ public final class Incidents {
             members.computeIfAbsent(group.id(), id -> new ArrayList<>()).add(member);
         }
         return groups.stream()
-                .map(group -> group.with(members.getOrDefault(group.id(), List.of()), topology))
+                .map(group -> group.with(members.getOrDefault(group.id(), List.of()), dependencies))
                 .toList();
     }
 
     /** An outage absorbs the symptoms that begin with it. A pipeline that failed earlier, or worked long after, has another cause. */
-    private static Scope subjectOf(Member member, List<AlertGroup> groups, Topology topology, Instant now) {
+    private static Scope subjectOf(Member member, List<AlertGroup> groups, SlotDependencies dependencies, Instant now) {
         if (!member.fault().isSecondary()
                 || find(groups, member, member.scope()).isPresent()) {
             return member.scope();
         }
-        return topology.outageOf(member.scope())
+        return dependencies
+                .outageOf(member.scope())
                 .filter(source -> find(groups, member, source)
                         .map(group -> isRecent(group.opened(), now))
                         .orElse(true))

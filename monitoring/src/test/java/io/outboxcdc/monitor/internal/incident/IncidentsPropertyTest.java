@@ -44,7 +44,7 @@ class IncidentsPropertyTest {
         Timeline timeline = new Timeline();
         for (int step = 0; step < 60; step++) {
             timeline.kafkaDown = random.nextInt(3) == 0;
-            timeline.flow = List.of(Topology.Flow.values()).get(random.nextInt(3));
+            timeline.flow = List.of(SlotDependencies.Flow.values()).get(random.nextInt(3));
             AlertRule rule = rules.get(random.nextInt(rules.size()));
             String pipeline = List.of("a", "b", "unwatched").get(random.nextInt(3));
             if (random.nextBoolean()) {

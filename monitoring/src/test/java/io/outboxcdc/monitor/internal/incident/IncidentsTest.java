@@ -66,7 +66,7 @@ class IncidentsTest {
 
     @Test
     void aPauseThatLosesTheSlotResolvesOnlyWhenEventsFlow() {
-        timeline.flow = Topology.Flow.STOPPED;
+        timeline.flow = SlotDependencies.Flow.STOPPED;
         timeline.fire(45, "a", SLOT_LOST_IN_HOURS)
                 .fire(15, "a", STALLED_DOWNSTREAM)
                 .fire(30, "a", SLOT_LOST_SOON)
@@ -121,7 +121,7 @@ class IncidentsTest {
 
     @Test
     void anotherSlotsIncidentStaysOpenWhileItsClientIsStopped() {
-        timeline.flow = Topology.Flow.STOPPED;
+        timeline.flow = SlotDependencies.Flow.STOPPED;
         timeline.fire(0, "etl", SLOT_LOST_SOON).end(70, "etl", SLOT_LOST_SOON).fire(25, "etl", AlertRule.SLOT_INACTIVE);
 
         assertThat(timeline.repairAll().told()).containsExactly("PAGE SLOT_LOST_SOON", "RESOLVED");
@@ -129,11 +129,12 @@ class IncidentsTest {
 
     @ParameterizedTest
     @EnumSource
-    void theEndOfAnotherConcernSaysWhetherDeliveryIsStopped(Topology.Flow flow) {
+    void theEndOfAnotherConcernSaysWhetherDeliveryIsStopped(SlotDependencies.Flow flow) {
         timeline.flow = flow;
         timeline.fire(0, "a", AlertRule.RECOVERY_SERVICE_GONE).end(60, "a", AlertRule.RECOVERY_SERVICE_GONE);
 
-        assertThat(timeline.received.get(1).message().contains("stopped")).isEqualTo(flow == Topology.Flow.STOPPED);
+        assertThat(timeline.received.get(1).message().contains("stopped"))
+                .isEqualTo(flow == SlotDependencies.Flow.STOPPED);
     }
 
     @Test
@@ -180,7 +181,7 @@ class IncidentsTest {
 
     private Timeline kafkaOutage() {
         timeline.kafkaDown = true;
-        timeline.flow = Topology.Flow.STOPPED;
+        timeline.flow = SlotDependencies.Flow.STOPPED;
         return timeline.fire(60, "a", HEARTBEAT_OLD)
                 .fire(30, "b", STALLED_DOWNSTREAM)
                 .fire(30, "a", KAFKA_UNREADABLE);

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.monitor.alert.Alert;
-import io.outboxcdc.monitor.alert.Delivery;
+import io.outboxcdc.monitor.alert.NotificationQueue;
 import io.outboxcdc.monitor.internal.delivery.Destination;
 
 import java.io.IOException;
@@ -27,14 +27,14 @@ final class Timeline implements Destination<Notification> {
     final List<Notification> received = new ArrayList<>();
     final Map<String, Alert> firing = new LinkedHashMap<>();
     List<Incident> incidents = List.of();
-    Topology.Flow flow = Topology.Flow.FLOWING;
+    SlotDependencies.Flow flow = SlotDependencies.Flow.FLOWING;
     boolean kafkaDown;
     boolean refusing;
 
     private Instant now = Instant.parse("2026-03-01T12:00:00Z");
-    private Delivery<Notification> delivery = new Delivery<>(this, () -> now);
+    private NotificationQueue<Notification> queue = new NotificationQueue<>(this, () -> now);
 
-    record Saved(List<Incident> incidents, Delivery.Saved<Notification> delivery) {}
+    record Saved(List<Incident> incidents, NotificationQueue.Saved<Notification> queue) {}
 
     /** Waits, then takes a sample in which these alerts have begun. */
     Timeline fire(int seconds, String pipeline, AlertRule... rules) {
@@ -51,7 +51,7 @@ final class Timeline implements Destination<Notification> {
 
     Timeline repairAll() {
         firing.clear();
-        flow = Topology.Flow.FLOWING;
+        flow = SlotDependencies.Flow.FLOWING;
         kafkaDown = false;
         refusing = false;
         return pass(60);
@@ -59,26 +59,26 @@ final class Timeline implements Destination<Notification> {
 
     Timeline pass(int seconds) {
         now = now.plusSeconds(seconds);
-        Topology.Slot other =
-                new Topology.Slot(ExpectedSlot.discovered("main", "etl"), flow, Optional.empty(), Optional.empty());
+        SlotDependencies.Slot other = new SlotDependencies.Slot(
+                ExpectedSlot.discovered("main", "etl"), flow, Optional.empty(), Optional.empty());
         incidents = Incidents.after(
                 incidents,
                 List.copyOf(firing.values()),
-                new Topology(List.of(slot("a"), slot("b"), other), Set.of()),
+                new SlotDependencies(List.of(slot("a"), slot("b"), other), Set.of()),
                 now);
-        delivery.take(incidents.stream().map(Incident::latest).toList());
+        queue.take(incidents.stream().map(Incident::latest).toList());
         boolean more = true;
         while (more) {
-            more = delivery.sendNext();
+            more = queue.sendNext();
         }
         return this;
     }
 
     void restart() throws IOException {
-        Saved saved = JSON.readValue(JSON.writeValueAsBytes(new Saved(incidents, delivery.save())), Saved.class);
+        Saved saved = JSON.readValue(JSON.writeValueAsBytes(new Saved(incidents, queue.save())), Saved.class);
         incidents = saved.incidents();
-        delivery = new Delivery<>(this, () -> now);
-        delivery.restore(saved.delivery());
+        queue = new NotificationQueue<>(this, () -> now);
+        queue.restore(saved.queue());
     }
 
     /** The urgency of each notification, and the rule that caused it. */
@@ -110,7 +110,7 @@ final class Timeline implements Destination<Notification> {
         return new Alert(rule, labels, "", "", now, Optional.empty());
     }
 
-    private Topology.Slot slot(String name) {
+    private SlotDependencies.Slot slot(String name) {
         ExpectedSlot slot = new ExpectedSlot(
                 "main",
                 name,
@@ -120,7 +120,7 @@ final class Timeline implements Destination<Notification> {
                 false,
                 Optional.empty(),
                 Set.of());
-        return new Topology.Slot(
+        return new SlotDependencies.Slot(
                 slot,
                 flow,
                 Optional.of(new Scope(Scope.Type.CLUSTER, "main")).filter(any -> kafkaDown),

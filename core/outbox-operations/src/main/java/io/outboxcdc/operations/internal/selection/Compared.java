@@ -6,12 +6,12 @@ import java.util.Optional;
 
 /** An outbox that has been compared with Kafka. Its methods need auto-commit mode. Not thread-safe. */
 public final class Compared {
-    private final Incident incident;
+    private final RowSearch search;
     private final List<String> topics;
     private final long deletedFromList;
 
-    Compared(Incident incident, List<String> topics, long deletedFromList) {
-        this.incident = incident;
+    Compared(RowSearch search, List<String> topics, long deletedFromList) {
+        this.search = search;
         this.topics = topics;
         this.deletedFromList = deletedFromList;
     }
@@ -28,14 +28,12 @@ public final class Compared {
 
     /** Reads what the connector has delivered since. Returns false if the comparison must be repeated, because Kafka lost records. */
     public boolean readNewRecords() throws SQLException, InterruptedException {
-        return incident.readNewRecords();
+        return search.readNewRecords();
     }
 
     /** Reads what Kafka has removed from the topics, if the policy depends on that. */
     public MissingEvents missingEvents(AbsencePolicy policy) throws SQLException, InterruptedException {
         return new MissingEvents(
-                incident.scope(),
-                Optional.of(incident),
-                incident.absenceEvidence().under(policy));
+                search.scope(), Optional.of(search), search.absenceEvidence().under(policy));
     }
 }

@@ -11,12 +11,12 @@ import java.util.Optional;
 /** Selects the rows that a slot has not delivered. Unless stated, a method runs in the caller's transaction. Not thread-safe. */
 public final class MissingEvents {
     private final SelectionScope scope;
-    private final Optional<Incident> incident;
+    private final Optional<RowSearch> search;
     private final RemovedRecords removed;
 
-    MissingEvents(SelectionScope scope, Optional<Incident> incident, RemovedRecords removed) {
+    MissingEvents(SelectionScope scope, Optional<RowSearch> search, RemovedRecords removed) {
         this.scope = scope;
-        this.incident = incident;
+        this.search = search;
         this.removed = removed;
     }
 
@@ -26,7 +26,7 @@ public final class MissingEvents {
 
     /** Selects among the rows as the comparison saw them. They can be listed, but not reinserted. */
     public Selected selectCompared() throws SQLException {
-        Incident found = incident.orElseThrow();
+        RowSearch found = search.orElseThrow();
         Optional<Selected> kept = found.kept();
         return kept.isPresent() ? kept.get() : selectAndAccount(found.affected().rows());
     }
@@ -38,7 +38,7 @@ public final class MissingEvents {
     public void keep(Selected selected) throws SQLException {
         if (!scope.outbox().pipeline().holdsAggregates() && !HeldRows.of(scope).exist()) {
             scope.connection().commit();
-            incident.orElseThrow().keep(selected);
+            search.orElseThrow().keep(selected);
         }
     }
 
@@ -51,7 +51,7 @@ public final class MissingEvents {
     /** Adds the rows that may be missing. */
     public void queueCandidates(ReplayQueue queue) throws SQLException {
         queue.select(order -> scope.includes(order)
-                + incident.map(each -> " AND " + each.affected().condition(order.table()))
+                + search.map(each -> " AND " + each.affected().condition(order.table()))
                         .orElse(""));
         queue.analyze();
     }
@@ -63,26 +63,26 @@ public final class MissingEvents {
 
     /** Reads the rows that were committed since the comparison, in one snapshot. Call it once the slot exists. */
     public NewRows readNewRows() throws SQLException {
-        Incident found = incident.orElseThrow();
+        RowSearch found = search.orElseThrow();
         return new NewRows(this, found, found.selectNewRows());
     }
 
     /** Makes the rows that were committed since the comparison candidates. Call it in auto-commit mode, once the slot exists. */
     public void addNewRows() throws SQLException, InterruptedException {
-        if (incident.isPresent()) {
-            incident.get().addNewRows();
+        if (search.isPresent()) {
+            search.get().addNewRows();
         }
     }
 
     /** An empty set for the rows that a slot holds, which lasts until the transaction ends. */
     public SlotRows slotRows() throws SQLException {
-        return new SlotRows(scope, incident.filter(Incident::mayHaveReusedIds).isPresent());
+        return new SlotRows(scope, search.filter(RowSearch::mayHaveReusedIds).isPresent());
     }
 
     /** Includes the queued rows in the verification, since writers may have added them during a reinsertion. */
     public void noteReplayed(ReplayQueue queue) throws SQLException {
-        if (incident.isPresent()) {
-            incident.get().affected().add("SELECT id FROM " + queue.table());
+        if (search.isPresent()) {
+            search.get().affected().add("SELECT id FROM " + queue.table());
         }
     }
 
@@ -92,7 +92,7 @@ public final class MissingEvents {
      */
     public long countDeleted() throws SQLException {
         DeletedRows deleted = new DeletedRows(scope);
-        if (incident.isEmpty() || deleted.of(incident.get().affected().rows()) == 0) {
+        if (search.isEmpty() || deleted.of(search.get().affected().rows()) == 0) {
             return 0;
         }
         scope.connection().setAutoCommit(false);
@@ -104,14 +104,14 @@ public final class MissingEvents {
     }
 
     private Selected selectAndAccount(ReplayQueue queue) throws SQLException {
-        return reduce(queue, incident.isPresent() ? incident.get().skippedBesides(queue) : Map.of());
+        return reduce(queue, search.isPresent() ? search.get().skippedBesides(queue) : Map.of());
     }
 
     private Selected reduce(ReplayQueue queue, Map<SkipReason, Long> unqueued) throws SQLException {
         scope.requireOwnRows();
-        if (incident.isPresent()) {
-            incident.get().progress().say("selecting the missing events among " + Words.count(queue.size(), "row"));
-            incident.get().accountForVerified(queue);
+        if (search.isPresent()) {
+            search.get().progress().say("selecting the missing events among " + Words.count(queue.size(), "row"));
+            search.get().accountForVerified(queue);
         }
         return new QueueReduction(scope, queue, unqueued).run(removed);
     }

@@ -8,12 +8,12 @@ import java.sql.SQLException;
 /** The rows that were committed after the comparison. */
 public final class NewRows {
     private final MissingEvents missing;
-    private final Incident incident;
+    private final RowSearch search;
     private final ReplayQueue rows;
 
-    NewRows(MissingEvents missing, Incident incident, ReplayQueue rows) {
+    NewRows(MissingEvents missing, RowSearch search, ReplayQueue rows) {
         this.missing = missing;
-        this.incident = incident;
+        this.search = search;
         this.rows = rows;
     }
 
@@ -28,7 +28,7 @@ public final class NewRows {
         rows.analyze();
         connection.setAutoCommit(true);
         // An updated row looks new, but Kafka may have its event.
-        incident.compareNewRows();
+        search.compareNewRows();
         connection.setAutoCommit(false);
         return missing.select(rows);
     }

@@ -16,13 +16,13 @@ import java.util.Optional;
  * and {@linkplain #verify verifies} their delivery. A session has one selection at a time. Not thread-safe.
  */
 public final class Selection {
-    private final Incident incident;
+    private final RowSearch search;
     private final PriorEvidence prior;
 
     /** Needs a connection in auto-commit mode, as do the other methods. */
     public Selection(SelectionScope scope, RecoveryKafka kafka, PriorEvidence prior)
             throws SQLException, InterruptedException {
-        this.incident = new Incident(scope, kafka, prior);
+        this.search = new RowSearch(scope, kafka, prior);
         this.prior = prior;
     }
 
@@ -34,19 +34,19 @@ public final class Selection {
 
     /** Reads Kafka, and the outbox unless that has been done. {@code passed} excuses the records that Kafka has removed. */
     public Compared compare(Optional<PassedEvidence> passed) throws SQLException, InterruptedException {
-        incident.relyOn(passed.isPresent() ? PassedRange.of(incident.scope(), passed.get()) : Optional.empty());
-        List<String> topics = incident.compare();
-        return new Compared(incident, topics, new DeletedRows(incident.scope()).ofList(prior));
+        search.relyOn(passed.isPresent() ? PassedRange.of(search.scope(), passed.get()) : Optional.empty());
+        List<String> topics = search.compare();
+        return new Compared(search, topics, new DeletedRows(search.scope()).ofList(prior));
     }
 
     /** The usable checkpoints. The comparison starts from the last one. */
     public Checkpoints checkpoints() {
-        return incident.checkpoints();
+        return search.checkpoints();
     }
 
     /** Whether {@link #verifyAffected} is less work than {@link #verify}. */
     public boolean savesWork() {
-        return incident.savesWork();
+        return search.savesWork();
     }
 
     /** Compares all rows with Kafka. */
@@ -57,13 +57,13 @@ public final class Selection {
     /** Compares only the rows whose delivery the selection has not established. */
     public VerifyResult verifyAffected(VerifyOptions options, FindingSink findings)
             throws SQLException, InterruptedException {
-        Optional<Focus> rest = incident.rest();
+        Optional<Focus> rest = search.rest();
         return rest.isPresent()
-                ? verification(options, findings).runOnRest(incident.scope().connection(), rest.get())
+                ? verification(options, findings).runOnRest(search.scope().connection(), rest.get())
                 : verify(options, findings);
     }
 
     private Verification verification(VerifyOptions options, FindingSink findings) {
-        return new Verification(options, incident.progress(), findings, !incident.trustsCheckpoints());
+        return new Verification(options, search.progress(), findings, !search.trustsCheckpoints());
     }
 }

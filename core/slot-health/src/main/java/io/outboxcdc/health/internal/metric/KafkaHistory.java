@@ -1,8 +1,8 @@
 package io.outboxcdc.health.internal.metric;
 
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.state.KafkaFacts;
 
 import java.time.Duration;
@@ -39,8 +39,8 @@ public final class KafkaHistory {
      * Adds a sample. Until a heartbeat is seen, the heartbeat age counts from the first sample. The age stays 0 unless heartbeats
      * are known to be enabled.
      */
-    public void take(Snapshot snapshot) {
-        for (SlotStatus slot : snapshot.slots()) {
+    public void take(HealthSample healthSample) {
+        for (SlotStatus slot : healthSample.slots()) {
             if (slot.observation().kafka().isEmpty()) {
                 continue;
             }
@@ -56,7 +56,7 @@ public final class KafkaHistory {
                     .ifPresent(interval -> intervals.put(key, interval));
             boolean none = "0".equals(intervals.getOrDefault(key, "0"))
                     || slot.observation().recovery().isPresent();
-            (none ? Optional.of(snapshot.time()) : facts.flatMap(KafkaFacts::newestHeartbeat))
+            (none ? Optional.of(healthSample.time()) : facts.flatMap(KafkaFacts::newestHeartbeat))
                     .ifPresentOrElse(
                             seen -> heartbeats.put(
                                     key,
@@ -64,7 +64,7 @@ public final class KafkaHistory {
                                             .idleUntil()
                                             .filter(until -> hasHeartbeatQuery(slot) && until.isAfter(seen))
                                             .orElse(seen)),
-                            () -> heartbeats.putIfAbsent(key, snapshot.time()));
+                            () -> heartbeats.putIfAbsent(key, healthSample.time()));
             facts.ifPresent(seen -> latest.put(key, seen));
         }
     }

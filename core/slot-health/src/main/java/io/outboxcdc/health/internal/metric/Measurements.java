@@ -7,11 +7,11 @@ import io.outboxcdc.admin.internal.state.GroupLag;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.health.internal.sample.HealthSample;
+import io.outboxcdc.health.internal.sample.HealthSample.ClusterStatus;
+import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
 import io.outboxcdc.health.internal.sample.SlotStatus;
 import io.outboxcdc.health.internal.sample.SlotStatus.Measures;
-import io.outboxcdc.health.internal.sample.Snapshot;
-import io.outboxcdc.health.internal.sample.Snapshot.ClusterStatus;
-import io.outboxcdc.health.internal.sample.Snapshot.DatabaseStatus;
 import io.outboxcdc.health.internal.state.Failover;
 import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.Mismatch.Skipped;
@@ -39,7 +39,7 @@ public final class Measurements {
     private static final double INFINITE = Double.POSITIVE_INFINITY;
     private static final double MILLIS = 1000;
 
-    private final Snapshot snapshot;
+    private final HealthSample healthSample;
     private final Extras extras;
     private final List<Measurement> all = new ArrayList<>();
 
@@ -56,16 +56,16 @@ public final class Measurements {
         }
     }
 
-    private Measurements(Snapshot snapshot, Extras extras) {
-        this.snapshot = snapshot;
+    private Measurements(HealthSample healthSample, Extras extras) {
+        this.healthSample = healthSample;
         this.extras = extras;
     }
 
-    public static List<Measurement> of(Snapshot snapshot, Extras extras) {
-        Measurements measurements = new Measurements(snapshot, extras);
-        snapshot.slots().forEach(measurements::slot);
-        snapshot.databases().forEach(measurements::database);
-        snapshot.clusters().forEach(measurements::cluster);
+    public static List<Measurement> of(HealthSample healthSample, Extras extras) {
+        Measurements measurements = new Measurements(healthSample, extras);
+        healthSample.slots().forEach(measurements::slot);
+        healthSample.databases().forEach(measurements::database);
+        healthSample.clusters().forEach(measurements::cluster);
         measurements.monitor();
         return List.copyOf(measurements.all);
     }
@@ -83,7 +83,7 @@ public final class Measurements {
         Observation sample = status.observation();
         Optional<SlotFacts> facts = measures.facts();
         Optional<Walsender> walsender = facts.flatMap(SlotFacts::walsender);
-        Optional<ServerFacts> server = snapshot.lastKnown(status.expected());
+        Optional<ServerFacts> server = healthSample.lastKnown(status.expected());
         flag(Metric.PRESENT, facts.isPresent());
         flag(Metric.DISCOVERED, status.expected().isDiscovered());
         flag(Metric.ACTIVE, facts.map(SlotFacts::active).orElse(false));
@@ -161,7 +161,7 @@ public final class Measurements {
         Optional<Progress> progress = audit.flatMap(AuditFacts::progress);
         add(Metric.AUDIT_AGE_SECONDS, progress.map(Progress::ageSeconds).orElse(INFINITE));
         boolean follows = Shard.of(status.expected().slot())
-                .follows(snapshot.slotsOf(status.expected().database()).stream()
+                .follows(healthSample.slotsOf(status.expected().database()).stream()
                         .map(other -> other.expected().slot()));
         Optional<AuditFacts> own = audit.filter(any -> !follows);
         flag(
@@ -178,13 +178,13 @@ public final class Measurements {
             return;
         }
         String key = status.expected().key();
-        add(Metric.HEARTBEAT_AGE_SECONDS, extras.watch().heartbeatAge(key, snapshot.time()));
+        add(Metric.HEARTBEAT_AGE_SECONDS, extras.watch().heartbeatAge(key, healthSample.time()));
         Duration interval = status.observation().cadence().heartbeat();
         add(
                 Metric.HEARTBEAT_OVERDUE_SECONDS,
-                extras.watch().heartbeatAge(key, snapshot.time().minus(interval)));
+                extras.watch().heartbeatAge(key, healthSample.time().minus(interval)));
         add(Metric.DEAD_LETTERS, extras.watch().deadLetters(key));
-        add(Metric.DEAD_LETTERS_RECENTLY, extras.watch().deadLettersRecently(key, snapshot.time()));
+        add(Metric.DEAD_LETTERS_RECENTLY, extras.watch().deadLettersRecently(key, healthSample.time()));
     }
 
     private void database(DatabaseStatus status) {
@@ -194,7 +194,7 @@ public final class Measurements {
         flag(Metric.DATABASE_UP, status.reading().value().isPresent());
         add(Metric.WAL_BYTES, wal.map(ServerFacts.Wal::bytes));
         add(Metric.WAL_HELD_BYTES, known.map(ServerFacts::heldBytes));
-        List<Holder> others = snapshot.otherHolders(status);
+        List<Holder> others = healthSample.otherHolders(status);
         long heldByOthers = others.isEmpty() ? 0 : others.get(0).retainedBytes();
         add(Metric.WAL_HELD_BY_OTHERS_BYTES, heldByOthers);
         add(Metric.WAL_HELD_BY_OTHERS_RATIO, ratio(heldByOthers, known));
@@ -270,8 +270,8 @@ public final class Measurements {
                 .actions()
                 .forEach((outcome, count) -> add(Metric.ACTIONS, List.of(outcome.action(), outcome.result()), count));
         add(Metric.SAMPLES, List.of(), extras.samples());
-        add(Metric.LAST_SAMPLE_TIMESTAMP_SECONDS, List.of(), snapshot.time().toEpochMilli() / MILLIS);
-        add(Metric.SAMPLE_DURATION_SECONDS, List.of(), snapshot.duration().toMillis() / MILLIS);
+        add(Metric.LAST_SAMPLE_TIMESTAMP_SECONDS, List.of(), healthSample.time().toEpochMilli() / MILLIS);
+        add(Metric.SAMPLE_DURATION_SECONDS, List.of(), healthSample.duration().toMillis() / MILLIS);
     }
 
     private static double oldest(Optional<ServerFacts> server, Predicate<OpenWriter> which) {

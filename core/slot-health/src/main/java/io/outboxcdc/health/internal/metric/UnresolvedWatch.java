@@ -5,8 +5,8 @@ import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.health.internal.read.DatabaseTarget;
 import io.outboxcdc.health.internal.read.UnresolvedCounts;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.state.Backlog;
 
 import java.util.ArrayList;
@@ -43,12 +43,12 @@ public final class UnresolvedWatch implements AutoCloseable {
     }
 
     /** Returns the latest counts, and starts to read the next ones. */
-    public List<Measurement> measure(Snapshot snapshot) {
+    public List<Measurement> measure(HealthSample healthSample) {
         List<Measurement> all = new ArrayList<>();
-        for (Snapshot.DatabaseStatus database : snapshot.databases()) {
+        for (HealthSample.DatabaseStatus database : healthSample.databases()) {
             String name = database.name();
             UnresolvedCounts counts = Objects.requireNonNull(byDatabase.get(name));
-            counts.watch(snapshot.slotsOf(name).stream()
+            counts.watch(healthSample.slotsOf(name).stream()
                     .map(SlotStatus::expected)
                     .filter(ExpectedSlot::servesOutbox)
                     .toList());

@@ -11,7 +11,7 @@ import io.outboxcdc.admin.internal.state.GroupLag;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.health.internal.read.KafkaReader;
 import io.outboxcdc.health.internal.read.KafkaSettings;
-import io.outboxcdc.health.internal.sample.Snapshot.ClusterStatus;
+import io.outboxcdc.health.internal.sample.HealthSample.ClusterStatus;
 import io.outboxcdc.health.internal.state.KafkaFacts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

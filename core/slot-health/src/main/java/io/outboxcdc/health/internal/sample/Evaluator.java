@@ -100,11 +100,11 @@ public final class Evaluator {
     }
 
     /** The database's status after {@link #evaluate}. */
-    public Snapshot.DatabaseStatus status(
+    public HealthSample.DatabaseStatus status(
             String database, Reading<ServerFacts> reading, Function<ServerFacts, List<String>> preflight) {
         ServerTrack track = server(database);
         Optional<ServerFacts> known = track.lastKnown();
-        return new Snapshot.DatabaseStatus(
+        return new HealthSample.DatabaseStatus(
                 database,
                 reading,
                 known,

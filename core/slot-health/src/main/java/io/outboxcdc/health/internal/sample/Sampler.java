@@ -12,8 +12,8 @@ import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.health.internal.read.DatabaseTarget;
-import io.outboxcdc.health.internal.sample.Snapshot.ClusterStatus;
-import io.outboxcdc.health.internal.sample.Snapshot.DatabaseStatus;
+import io.outboxcdc.health.internal.sample.HealthSample.ClusterStatus;
+import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.Preflight;
 import io.outboxcdc.health.internal.state.PublicationFacts;
@@ -89,7 +89,7 @@ public final class Sampler {
     }
 
     /** Reads all sources in the order that {@link Observation} requires, and evaluates them. */
-    public Snapshot sample() {
+    public HealthSample sample() {
         Instant begin = clock.instant();
         Map<String, Reading<ServerFacts>> facts = sources.readDatabases();
         Map<String, ClusterStatus> clusters = sources.readClusters(positions(facts));
@@ -116,7 +116,7 @@ public final class Sampler {
                     server -> preflight(
                             server, own.stream().map(SlotStatus::observation).toList())));
         });
-        return new Snapshot(now, Duration.between(begin, now), databases, statuses, List.copyOf(clusters.values()));
+        return new HealthSample(now, Duration.between(begin, now), databases, statuses, List.copyOf(clusters.values()));
     }
 
     private void select(Map<String, Reading<ServerFacts>> facts) {

@@ -9,7 +9,7 @@ import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.health.internal.read.DatabaseTarget;
 import io.outboxcdc.health.internal.read.PostgresReader;
-import io.outboxcdc.health.internal.sample.Snapshot.ClusterStatus;
+import io.outboxcdc.health.internal.sample.HealthSample.ClusterStatus;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.service.Daemons;
 

@@ -6,8 +6,8 @@ import io.outboxcdc.health.internal.alert.Severity;
 import io.outboxcdc.health.internal.alert.Subject;
 import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.state.Observation;
 
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ public record AlertCondition(String name, Health health, String summary, Map<Str
 
     /** The conditions of a sample, worst first. {@code firing} tests a rule and its labels against the monitor's alerts. */
     public static List<AlertCondition> of(
-            Snapshot snapshot,
+            HealthSample healthSample,
             List<Measurement> measurements,
             Set<String> disabled,
             BiPredicate<AlertRule, Map<String, String>> firing) {
@@ -67,7 +67,7 @@ public record AlertCondition(String name, Health health, String summary, Map<Str
                 Map<String, String> labels = subject.labels();
                 if (subject.meets(rule.condition(), index)
                         && (!NEED_HISTORY.contains(rule) || firing.test(rule, labels))
-                        && applies(rule, labels, snapshot)) {
+                        && applies(rule, labels, healthSample)) {
                     Health health = rule.severity() == Severity.PAGE ? Health.FAILING : Health.DEGRADED;
                     found.add(new AlertCondition(
                             rule.alertName(),
@@ -81,9 +81,9 @@ public record AlertCondition(String name, Health health, String summary, Map<Str
         return found;
     }
 
-    private static boolean applies(AlertRule rule, Map<String, String> labels, Snapshot snapshot) {
+    private static boolean applies(AlertRule rule, Map<String, String> labels, HealthSample healthSample) {
         Stream<Observation> samples =
-                snapshot.slotsOf(labels.get("database")).stream().map(SlotStatus::observation);
+                healthSample.slotsOf(labels.get("database")).stream().map(SlotStatus::observation);
         if (rule == AlertRule.RELAY_VERY_LATE) {
             // A relay's alert counts only if the relay publishes this pipeline. Otherwise it belongs to another
             // service.

@@ -3,8 +3,8 @@ package io.outboxcdc.health.internal.verdict;
 import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.GroupLag;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.state.Backlog;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.ServerFacts;
@@ -26,9 +26,10 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
 
     public static final HealthReport NONE = new HealthReport(Map.of(), List.of());
 
-    public static HealthReport of(Snapshot snapshot, Map<String, Backlog> backlogs, List<AlertCondition> alerts) {
+    public static HealthReport of(
+            HealthSample healthSample, Map<String, Backlog> backlogs, List<AlertCondition> alerts) {
         Map<String, List<Stage>> pipelines = new LinkedHashMap<>();
-        for (SlotStatus slot : snapshot.slots()) {
+        for (SlotStatus slot : healthSample.slots()) {
             String key = slot.expected().key();
             if (!slot.expected().servesOutbox()) {
                 pipelines.put(key, source(slot));
@@ -37,8 +38,8 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
             Backlog backlog = Objects.requireNonNull(backlogs.get(key));
             List<GroupLag> lags = slot.expected()
                     .connector()
-                    .flatMap(connector -> snapshot.cluster(connector.cluster()))
-                    .map(Snapshot.ClusterStatus::lags)
+                    .flatMap(connector -> healthSample.cluster(connector.cluster()))
+                    .map(HealthSample.ClusterStatus::lags)
                     .orElse(List.of());
             List<Stage> stages = new ArrayList<>(source(slot));
             stages.add(Stage.topics(slot.observation(), backlog.deadLetters()).withHeld(backlog.held()));
@@ -46,8 +47,8 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
             stages.add(AuditStage.of(slot.observation()));
             pipelines.put(key, stages);
         }
-        for (Snapshot.DatabaseStatus database : snapshot.databases()) {
-            List<SlotStatus> slots = snapshot.slotsOf(database.name());
+        for (HealthSample.DatabaseStatus database : healthSample.databases()) {
+            List<SlotStatus> slots = healthSample.slotsOf(database.name());
             boolean relayOnly = slots.stream().noneMatch(slot -> slot.expected().servesOutbox())
                     && database.lastKnown().flatMap(ServerFacts::relay).isPresent();
             if (slots.isEmpty() || relayOnly) {

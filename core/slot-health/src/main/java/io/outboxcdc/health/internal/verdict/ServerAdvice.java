@@ -1,8 +1,8 @@
 package io.outboxcdc.health.internal.verdict;
 
 import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.health.internal.sample.Snapshot;
-import io.outboxcdc.health.internal.sample.Snapshot.DatabaseStatus;
+import io.outboxcdc.health.internal.sample.HealthSample;
+import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
 import io.outboxcdc.health.internal.state.EscalationPolicy;
 import io.outboxcdc.health.internal.state.Remedy;
 import io.outboxcdc.health.internal.state.Retention;
@@ -21,15 +21,15 @@ public final class ServerAdvice {
     private ServerAdvice() {}
 
     /** The faults with their remedies, then the notices. */
-    public static List<String> of(Snapshot snapshot, Duration writerAge) {
+    public static List<String> of(HealthSample healthSample, Duration writerAge) {
         Set<String> advice = new LinkedHashSet<>();
-        for (DatabaseStatus database : snapshot.databases()) {
+        for (DatabaseStatus database : healthSample.databases()) {
             database.reading().value().ifPresent(server -> {
                 WalCleanup.unblock(server)
-                        .filter(remedy -> snapshot.slots().stream()
+                        .filter(remedy -> healthSample.slots().stream()
                                 .noneMatch(slot -> slot.finding().next().contains(remedy)))
                         .ifPresent(advice::add);
-                for (Holder holder : snapshot.otherHolders(database)) {
+                for (Holder holder : healthSample.otherHolders(database)) {
                     Retention retention = database.retention(holder);
                     if (retention.isCostly()) {
                         WalHolder.of(List.of(holder), server, writerAge)
@@ -42,7 +42,7 @@ public final class ServerAdvice {
                         .ifPresent(advice::add);
             });
         }
-        advice.addAll(snapshot.notices());
+        advice.addAll(healthSample.notices());
         return List.copyOf(advice);
     }
 }

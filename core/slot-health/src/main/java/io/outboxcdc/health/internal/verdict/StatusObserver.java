@@ -13,9 +13,9 @@ import io.outboxcdc.health.internal.metric.KafkaHistory;
 import io.outboxcdc.health.internal.metric.Measurements;
 import io.outboxcdc.health.internal.read.DatabaseTarget;
 import io.outboxcdc.health.internal.read.UnresolvedCounts;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.Sampler;
 import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.sample.Sources;
 import io.outboxcdc.health.internal.state.Backlog;
 import io.outboxcdc.health.internal.state.InsertCount;
@@ -127,13 +127,13 @@ public final class StatusObserver implements AutoCloseable {
     /** Takes a sample, and returns a status if one is due. Slots have {@code wait} from the start to catch up, except in an outage. */
     public Optional<Status> sample(Duration wait) {
         sources.database(StatusRequest.DATABASE).expireTableStatistics();
-        Snapshot snapshot = sampler.sample();
-        kafka.take(snapshot);
-        defaultWait = SHORTEST_WAIT.plus(snapshot.slots().stream()
+        HealthSample healthSample = sampler.sample();
+        kafka.take(healthSample);
+        defaultWait = SHORTEST_WAIT.plus(healthSample.slots().stream()
                 .map(slot -> slot.observation().cadence().confirmationDelay())
                 .max(Comparator.naturalOrder())
                 .orElseThrow());
-        Observation first = snapshot.slots().get(0).observation();
+        Observation first = healthSample.slots().get(0).observation();
         first.server().value().ifPresent(server -> counts.refresh(server.publications()));
         Optional<InsertCount> inserts = first.outbox().flatMap(OutboxFacts::inserts);
         // The first sample may not know all tables yet.
@@ -141,8 +141,8 @@ public final class StatusObserver implements AutoCloseable {
             baseline = inserts;
         }
         boolean outage = isOutage(first);
-        boolean decided = snapshot.slots().stream().allMatch(StatusObserver::isDecided)
-                || snapshot.time().isAfter(started.plus(wait));
+        boolean decided = healthSample.slots().stream().allMatch(StatusObserver::isDecided)
+                || healthSample.time().isAfter(started.plus(wait));
         if (!outage && (samples < SAMPLES_PER_STATUS || failures > 0 || !decided)) {
             return Optional.empty();
         }
@@ -155,14 +155,17 @@ public final class StatusObserver implements AutoCloseable {
         Map<String, Backlog> backlogs = new HashMap<>(counts.backlogs());
         backlogs.replaceAll((shard, own) -> backlog);
         List<AlertCondition> alerts = AlertCondition.of(
-                snapshot, Measurements.of(snapshot, new Measurements.Extras(kafka)), Set.of(), (rule, labels) -> false);
+                healthSample,
+                Measurements.of(healthSample, new Measurements.Extras(kafka)),
+                Set.of(),
+                (rule, labels) -> false);
         return Optional.of(new Status(
-                HealthReport.of(snapshot, backlogs, alerts),
-                snapshot.slots(),
+                HealthReport.of(healthSample, backlogs, alerts),
+                healthSample.slots(),
                 backlog,
                 inserts.flatMap(now -> baseline.flatMap(now::perSecondSince)),
-                warnings(snapshot),
-                ServerAdvice.of(snapshot, Thresholds.USUAL.writerAge())));
+                warnings(healthSample),
+                ServerAdvice.of(healthSample, Thresholds.USUAL.writerAge())));
     }
 
     @Override
@@ -171,14 +174,15 @@ public final class StatusObserver implements AutoCloseable {
         sources.close();
     }
 
-    private List<Finding> warnings(Snapshot snapshot) {
-        Stream<Finding> own = snapshot.slots().stream()
+    private List<Finding> warnings(HealthSample healthSample) {
+        Stream<Finding> own = healthSample.slots().stream()
                 .flatMap(slot -> sampler.findings(slot.observation()).stream())
                 .filter(finding -> finding.severity() != Finding.Level.INFO && WARNINGS.contains(finding.code()))
                 .distinct();
-        List<String> slots =
-                snapshot.slots().stream().map(slot -> slot.expected().slot()).toList();
-        boolean readable = snapshot.databases().get(0).reading().value().isPresent();
+        List<String> slots = healthSample.slots().stream()
+                .map(slot -> slot.expected().slot())
+                .toList();
+        boolean readable = healthSample.databases().get(0).reading().value().isPresent();
         List<Finding> unused = readable ? InactiveSlots.findings(address, slots, InactiveSlot::retainsWal) : List.of();
         return Stream.concat(own, unused.stream()).toList();
     }

@@ -1,8 +1,8 @@
 package io.outboxcdc.health.internal.metric;
 
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.SlotStatus;
 import io.outboxcdc.health.internal.sample.SlotStatus.Measures;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.state.SampleBuilder;
 import io.outboxcdc.health.internal.state.SlotState;
 import io.outboxcdc.health.internal.state.StateFinding;
@@ -32,8 +32,8 @@ class KafkaHistoryTest {
     @Test
     void disabledHeartbeatsAreNotExpectedWhileConnectIsUnavailable() {
         KafkaHistory watch = new KafkaHistory();
-        watch.take(snapshot(NOW, healthy().kafkaUp(0).config(Map.of())));
-        watch.take(snapshot(LATER, healthy().kafkaUp(0).connectDown("refused")));
+        watch.take(healthSample(NOW, healthy().kafkaUp(0).config(Map.of())));
+        watch.take(healthSample(LATER, healthy().kafkaUp(0).connectDown("refused")));
 
         assertThat(watch.heartbeatAge("shop/outbox", LATER)).isZero();
     }
@@ -53,13 +53,13 @@ class KafkaHistoryTest {
     @Test
     void theHeartbeatAgeSurvivesARestartWhileKafkaIsUnavailable() {
         KafkaHistory killed = new KafkaHistory();
-        killed.take(snapshot(NOW, beating().kafkaUp(0)));
-        killed.take(snapshot(LATER, beating().kafkaDown()));
+        killed.take(healthSample(NOW, beating().kafkaUp(0)));
+        killed.take(healthSample(LATER, beating().kafkaDown()));
 
         KafkaHistory next = new KafkaHistory();
         Instant restarted = LATER.plusSeconds(3600);
         next.restore(killed.save(), Duration.between(LATER, restarted));
-        next.take(snapshot(restarted, beating().kafkaDown()));
+        next.take(healthSample(restarted, beating().kafkaDown()));
 
         assertThat(next.heartbeatAge("shop/outbox", restarted))
                 .as("without the time in which no monitor ran")
@@ -69,11 +69,11 @@ class KafkaHistoryTest {
     @Test
     void disabledHeartbeatsAreRememberedAcrossARestartWhileConnectIsUnavailable() {
         KafkaHistory killed = new KafkaHistory();
-        killed.take(snapshot(NOW, healthy().kafkaUp(0).config(Map.of())));
+        killed.take(healthSample(NOW, healthy().kafkaUp(0).config(Map.of())));
 
         KafkaHistory next = new KafkaHistory();
         next.restore(killed.save(), Duration.ZERO);
-        next.take(snapshot(LATER, healthy().kafkaUp(0).connectDown("refused")));
+        next.take(healthSample(LATER, healthy().kafkaUp(0).connectDown("refused")));
 
         assertThat(next.heartbeatAge("shop/outbox", LATER)).isZero();
     }
@@ -87,10 +87,10 @@ class KafkaHistoryTest {
     void deadLettersFromBeforeTheFirstSampleAreRecentForTenMinutes() {
         KafkaHistory watch = new KafkaHistory();
         Instant restarted = NOW.plusSeconds(480);
-        watch.take(snapshot(restarted, healthy().kafkaUp(3)));
+        watch.take(healthSample(restarted, healthy().kafkaUp(3)));
         assertThat(watch.deadLettersRecently("shop/outbox", restarted)).isEqualTo(3);
 
-        watch.take(snapshot(LATER, healthy().kafkaUp(3)));
+        watch.take(healthSample(LATER, healthy().kafkaUp(3)));
         assertThat(watch.deadLettersRecently("shop/outbox", LATER)).isZero();
         assertThat(watch.deadLetters("shop/outbox")).isEqualTo(3);
     }
@@ -98,13 +98,13 @@ class KafkaHistoryTest {
     private static double ageLater(SampleBuilder sample) {
         KafkaHistory watch = new KafkaHistory();
         for (Instant time : List.of(NOW, LATER)) {
-            watch.take(snapshot(time, sample));
+            watch.take(healthSample(time, sample));
         }
         return watch.heartbeatAge("shop/outbox", LATER);
     }
 
-    private static Snapshot snapshot(Instant time, SampleBuilder sample) {
+    private static HealthSample healthSample(Instant time, SampleBuilder sample) {
         SlotStatus slot = new SlotStatus(new StateFinding(SlotState.OK, "", ""), time, sample.build(), Measures.NONE);
-        return new Snapshot(time, Duration.ZERO, List.of(), List.of(slot), List.of());
+        return new HealthSample(time, Duration.ZERO, List.of(), List.of(slot), List.of());
     }
 }

@@ -2,11 +2,11 @@ package io.outboxcdc.health.internal.metric;
 
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.health.internal.sample.HealthSample;
+import io.outboxcdc.health.internal.sample.HealthSample.ClusterStatus;
+import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
 import io.outboxcdc.health.internal.sample.SlotStatus;
 import io.outboxcdc.health.internal.sample.SlotStatus.Measures;
-import io.outboxcdc.health.internal.sample.Snapshot;
-import io.outboxcdc.health.internal.sample.Snapshot.ClusterStatus;
-import io.outboxcdc.health.internal.sample.Snapshot.DatabaseStatus;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.SampleBuilder;
 import io.outboxcdc.health.internal.state.SlotState;
@@ -38,7 +38,7 @@ class MeasurementsTest {
 
         assertThat(measured(
                         Metric.PUBLICATION_INTACT,
-                        new Snapshot(NOW, Duration.ZERO, List.of(database), List.of(slot), List.of())))
+                        new HealthSample(NOW, Duration.ZERO, List.of(database), List.of(slot), List.of())))
                 .isZero();
     }
 
@@ -56,7 +56,7 @@ class MeasurementsTest {
 
         assertThat(measured(
                         Metric.CONNECTOR_FAILED_TASKS,
-                        new Snapshot(NOW, Duration.ZERO, List.of(), List.of(), List.of(cluster))))
+                        new HealthSample(NOW, Duration.ZERO, List.of(), List.of(), List.of(cluster))))
                 .isEqualTo(1);
     }
 
@@ -75,12 +75,12 @@ class MeasurementsTest {
         SlotStatus slot = new SlotStatus(new StateFinding(SlotState.OK, "", ""), NOW, sample, Measures.NONE);
         return measured(
                 Metric.WAL_HELD_BY_OTHERS_BYTES,
-                new Snapshot(NOW, Duration.ZERO, List.of(database), List.of(slot), List.of()));
+                new HealthSample(NOW, Duration.ZERO, List.of(database), List.of(slot), List.of()));
     }
 
-    private static double measured(Metric metric, Snapshot snapshot) {
+    private static double measured(Metric metric, HealthSample healthSample) {
         ActionCounts none = new ActionCounts(Map.of(), Map.of(), Map.of());
-        return Measurements.of(snapshot, new Measurements.Extras(1, none, new KafkaHistory(), Map.of())).stream()
+        return Measurements.of(healthSample, new Measurements.Extras(1, none, new KafkaHistory(), Map.of())).stream()
                 .filter(found -> found.metric() == metric)
                 .findFirst()
                 .orElseThrow()

@@ -82,7 +82,7 @@ class SamplerTest {
     /** A Prometheus rule cannot fire on a metric that is absent. */
     @Test
     void aMissingConnectorIsKnownToHaveNothingInKafka() {
-        Snapshot.ClusterStatus cluster = new Snapshot.ClusterStatus(
+        HealthSample.ClusterStatus cluster = new HealthSample.ClusterStatus(
                 "main",
                 Reading.known(Map.of()),
                 Map.of(),

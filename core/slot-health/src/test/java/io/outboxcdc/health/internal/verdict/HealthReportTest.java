@@ -5,8 +5,8 @@ import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.health.internal.metric.KafkaHistory;
 import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.metric.Measurements;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.state.Backlog;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.SampleBuilder;
@@ -79,10 +79,10 @@ class HealthReportTest {
     }
 
     private static HealthReport report(Observation sample, String... disabled) {
-        Snapshot snapshot = new Snapshot(
+        HealthSample healthSample = new HealthSample(
                 sample.now(),
                 Duration.ZERO,
-                List.of(new Snapshot.DatabaseStatus(
+                List.of(new HealthSample.DatabaseStatus(
                         "shop",
                         sample.server(),
                         sample.server().value(),
@@ -95,12 +95,12 @@ class HealthReportTest {
                         sample,
                         SlotStatus.Measures.NONE)),
                 List.of());
-        List<Measurement> measured = Measurements.of(snapshot, new Measurements.Extras(new KafkaHistory()));
+        List<Measurement> measured = Measurements.of(healthSample, new Measurements.Extras(new KafkaHistory()));
         return HealthReport.of(
-                snapshot,
+                healthSample,
                 Map.of(
                         sample.expected().key(),
                         new Backlog(Optional.empty(), Reading.known(0L), Reading.known(HeldCount.NONE))),
-                AlertCondition.of(snapshot, measured, Set.of(disabled), (rule, labels) -> true));
+                AlertCondition.of(healthSample, measured, Set.of(disabled), (rule, labels) -> true));
     }
 }

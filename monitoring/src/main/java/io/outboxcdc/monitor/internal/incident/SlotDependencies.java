@@ -2,8 +2,8 @@ package io.outboxcdc.monitor.internal.incident;
 
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
+import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.Snapshot;
 import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.SlotState;
@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What incidents need to know of a sample: which slots form a pipeline, what they depend on, and whether events flow. */
-public record Topology(List<Slot> slots, Set<String> unreadableDatabases) {
+public record SlotDependencies(List<Slot> slots, Set<String> unreadableDatabases) {
 
     enum Flow {
         STOPPED,
@@ -33,18 +33,18 @@ public record Topology(List<Slot> slots, Set<String> unreadableDatabases) {
         }
     }
 
-    public static Topology of(Snapshot snapshot) {
-        return new Topology(
-                snapshot.slots().stream()
+    public static SlotDependencies of(HealthSample healthSample) {
+        return new SlotDependencies(
+                healthSample.slots().stream()
                         .map(slot -> new Slot(
                                 slot.expected(),
                                 flow(slot),
                                 outage(slot.observation()),
                                 slot.measures().forecast().first()))
                         .toList(),
-                snapshot.databases().stream()
+                healthSample.databases().stream()
                         .filter(database -> database.reading().value().isEmpty())
-                        .map(Snapshot.DatabaseStatus::name)
+                        .map(HealthSample.DatabaseStatus::name)
                         .collect(Collectors.toSet()));
     }
 

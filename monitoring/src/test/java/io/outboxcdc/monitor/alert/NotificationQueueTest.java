@@ -27,7 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** On a real HTTP server, which refuses when a test tells it to. */
-class DeliveryTest {
+class NotificationQueueTest {
 
     private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -67,12 +67,12 @@ class DeliveryTest {
 
     @Test
     void anAlertAndItsResolutionAreEachSentOnce() {
-        Delivery<Alert> delivery = webhook();
+        NotificationQueue<Alert> queue = webhook();
 
-        deliver(delivery, NOW, List.of(alert(AlertRule.SLOT_MISSING)));
-        deliver(delivery, NOW.plusSeconds(5), List.of(alert(AlertRule.SLOT_MISSING)));
-        deliver(delivery, NOW.plusSeconds(10), List.of(ended(AlertRule.SLOT_MISSING)));
-        deliver(delivery, NOW.plusSeconds(15), List.of());
+        deliver(queue, NOW, List.of(alert(AlertRule.SLOT_MISSING)));
+        deliver(queue, NOW.plusSeconds(5), List.of(alert(AlertRule.SLOT_MISSING)));
+        deliver(queue, NOW.plusSeconds(10), List.of(ended(AlertRule.SLOT_MISSING)));
+        deliver(queue, NOW.plusSeconds(15), List.of());
 
         assertThat(received).hasSize(2);
         assertThat(received.get(0).path("alerts").get(0).path("status").asText())
@@ -86,11 +86,11 @@ class DeliveryTest {
     /** For example, Kafka is available again, but the connector has been stopped meanwhile. */
     @Test
     void anAlertIsResentWhenItsReasonChanges() {
-        Delivery<Alert> delivery = webhook();
+        NotificationQueue<Alert> queue = webhook();
 
         for (String reason : List.of("no Kafka", "no Kafka", "connector stopped", "connector stopped")) {
             deliver(
-                    delivery,
+                    queue,
                     NOW,
                     List.of(new Alert(
                             AlertRule.SLOT_INACTIVE,
@@ -118,44 +118,44 @@ class DeliveryTest {
 
     @Test
     void aFailedDeliveryIsRetriedUntilItSucceedsOnce() {
-        Delivery<Alert> delivery = webhook();
+        NotificationQueue<Alert> queue = webhook();
         answer = 503;
-        assertThat(deliver(delivery, NOW, List.of(alert(AlertRule.SLOT_LOST)))).isFalse();
+        assertThat(deliver(queue, NOW, List.of(alert(AlertRule.SLOT_LOST)))).isFalse();
         answer = 200;
 
-        deliver(delivery, NOW.plusSeconds(1), List.of(alert(AlertRule.SLOT_LOST)));
+        deliver(queue, NOW.plusSeconds(1), List.of(alert(AlertRule.SLOT_LOST)));
         assertThat(received).isEmpty();
-        deliver(delivery, NOW.plusSeconds(6), List.of(alert(AlertRule.SLOT_LOST)));
-        deliver(delivery, NOW.plusSeconds(12), List.of(alert(AlertRule.SLOT_LOST)));
+        deliver(queue, NOW.plusSeconds(6), List.of(alert(AlertRule.SLOT_LOST)));
+        deliver(queue, NOW.plusSeconds(12), List.of(alert(AlertRule.SLOT_LOST)));
 
         assertThat(received).hasSize(1);
     }
 
     @Test
     void anEndThatWasNotTakenIsNotForgotten() {
-        Delivery<Alert> delivery = webhook();
-        deliver(delivery, NOW, List.of(alert(AlertRule.SLOT_LOST)));
+        NotificationQueue<Alert> queue = webhook();
+        deliver(queue, NOW, List.of(alert(AlertRule.SLOT_LOST)));
         answer = 503;
-        deliver(delivery, NOW.plusSeconds(10), List.of(ended(AlertRule.SLOT_LOST)));
+        deliver(queue, NOW.plusSeconds(10), List.of(ended(AlertRule.SLOT_LOST)));
         answer = 200;
 
-        deliver(delivery, NOW.plusSeconds(20), List.of());
+        deliver(queue, NOW.plusSeconds(20), List.of());
 
         assertThat(received).hasSize(2);
     }
 
     @Test
     void anAlertThatResolvedBeforeDeliveryIsSentOnceWithItsResolution() {
-        Delivery<Alert> delivery = webhook();
+        NotificationQueue<Alert> queue = webhook();
         answer = 503;
-        deliver(delivery, NOW, List.of(alert(AlertRule.SLOT_LOST)));
-        deliver(delivery, NOW.plusSeconds(1), List.of(alert(AlertRule.SLOT_LOST), alert(AlertRule.LAG_HIGH)));
-        deliver(delivery, NOW.plusSeconds(2), List.of(ended(AlertRule.SLOT_LOST), ended(AlertRule.LAG_HIGH)));
-        deliver(delivery, NOW.plusSeconds(3), List.of());
+        deliver(queue, NOW, List.of(alert(AlertRule.SLOT_LOST)));
+        deliver(queue, NOW.plusSeconds(1), List.of(alert(AlertRule.SLOT_LOST), alert(AlertRule.LAG_HIGH)));
+        deliver(queue, NOW.plusSeconds(2), List.of(ended(AlertRule.SLOT_LOST), ended(AlertRule.LAG_HIGH)));
+        deliver(queue, NOW.plusSeconds(3), List.of());
         answer = 200;
 
-        deliver(delivery, NOW.plusSeconds(10), List.of());
-        deliver(delivery, NOW.plusSeconds(100), List.of());
+        deliver(queue, NOW.plusSeconds(10), List.of());
+        deliver(queue, NOW.plusSeconds(100), List.of());
 
         assertThat(received)
                 .singleElement()
@@ -167,17 +167,17 @@ class DeliveryTest {
                                 "firing OutboxLagHigh",
                                 "resolved OutboxSlotLost",
                                 "resolved OutboxLagHigh"));
-        assertThat(delivery.save()).isEqualTo(Delivery.Saved.none());
+        assertThat(queue.save()).isEqualTo(NotificationQueue.Saved.none());
     }
 
     @Test
     void undeliveredAlertsSurviveARestart() {
-        Delivery<Alert> before = webhook();
+        NotificationQueue<Alert> before = webhook();
         answer = 503;
         deliver(before, NOW, List.of(alert(AlertRule.SLOT_LOST)));
         deliver(before, NOW.plusSeconds(1), List.of(ended(AlertRule.SLOT_LOST)));
         answer = 200;
-        Delivery<Alert> after = webhook();
+        NotificationQueue<Alert> after = webhook();
         after.restore(before.save());
 
         deliver(after, NOW.plusSeconds(2), List.of());
@@ -187,28 +187,29 @@ class DeliveryTest {
 
     @Test
     void aNewAlertWaitsHalfAMinuteAtMostHoweverLongNothingWasTaken() {
-        Delivery<Alert> delivery = webhook();
+        NotificationQueue<Alert> queue = webhook();
         answer = 503;
         int second = 0;
         for (; second < 3600; second++) {
-            deliver(delivery, NOW.plusSeconds(second), List.of(alert(AlertRule.LAG_HIGH)));
+            deliver(queue, NOW.plusSeconds(second), List.of(alert(AlertRule.LAG_HIGH)));
         }
         answer = 200;
 
-        deliver(delivery, NOW.plusSeconds(second + 30), List.of(alert(AlertRule.SLOT_LOST)));
+        deliver(queue, NOW.plusSeconds(second + 30), List.of(alert(AlertRule.SLOT_LOST)));
 
         assertThat(received).hasSize(1);
     }
 
     @Test
     void aMessageThatIsRefusedForGoodDoesNotHoldUpThoseAboutOtherDatabases() {
-        Delivery<Alert> delivery = webhook();
+        NotificationQueue<Alert> queue = webhook();
         refused = "poison";
-        List<Alert> alerts =
-                Stream.of("a", "poison", "b", "z").map(DeliveryTest::unreadable).toList();
+        List<Alert> alerts = Stream.of("a", "poison", "b", "z")
+                .map(NotificationQueueTest::unreadable)
+                .toList();
 
         for (int minute = 0; minute < 5; minute++) {
-            deliver(delivery, NOW.plusSeconds(60L * minute), alerts);
+            deliver(queue, NOW.plusSeconds(60L * minute), alerts);
         }
 
         assertThat(received)
@@ -227,9 +228,9 @@ class DeliveryTest {
 
     @Test
     void aRestartResendsNothing() {
-        Delivery<Alert> before = webhook();
+        NotificationQueue<Alert> before = webhook();
         deliver(before, NOW, List.of(alert(AlertRule.SLOT_LOST)));
-        Delivery<Alert> after = webhook();
+        NotificationQueue<Alert> after = webhook();
         after.restore(before.save());
 
         deliver(after, NOW.plusSeconds(60), List.of(alert(AlertRule.SLOT_LOST)));
@@ -240,13 +241,13 @@ class DeliveryTest {
 
     @Test
     void aFiringAlertIsResentToAlertmanager() {
-        Delivery<Alert> delivery = new Delivery<>(
+        NotificationQueue<Alert> queue = new NotificationQueue<>(
                 new AlertmanagerReceiver(url(), "runbook.md", Clock.fixed(NOW, ZoneOffset.UTC)), () -> time);
 
-        deliver(delivery, NOW, List.of(alert(AlertRule.SLOT_LOST)));
-        deliver(delivery, NOW.plusSeconds(5), List.of(alert(AlertRule.SLOT_LOST)));
-        deliver(delivery, NOW.plusSeconds(61), List.of(alert(AlertRule.SLOT_LOST)));
-        deliver(delivery, NOW.plusSeconds(66), List.of(ended(AlertRule.SLOT_LOST)));
+        deliver(queue, NOW, List.of(alert(AlertRule.SLOT_LOST)));
+        deliver(queue, NOW.plusSeconds(5), List.of(alert(AlertRule.SLOT_LOST)));
+        deliver(queue, NOW.plusSeconds(61), List.of(alert(AlertRule.SLOT_LOST)));
+        deliver(queue, NOW.plusSeconds(66), List.of(ended(AlertRule.SLOT_LOST)));
 
         assertThat(received).hasSize(3);
         JsonNode first = received.get(0).get(0);
@@ -259,11 +260,11 @@ class DeliveryTest {
     /** Else it would end, in the middle of a disaster, what it does not hear of. */
     @Test
     void anAlertIsResentToAlertmanagerAfterTheClockIsSetBack() {
-        Delivery<Alert> delivery = new Delivery<>(
+        NotificationQueue<Alert> queue = new NotificationQueue<>(
                 new AlertmanagerReceiver(url(), "runbook.md", Clock.fixed(NOW, ZoneOffset.UTC)), () -> time);
-        deliver(delivery, NOW, List.of(alert(AlertRule.SLOT_LOST)));
+        deliver(queue, NOW, List.of(alert(AlertRule.SLOT_LOST)));
 
-        deliver(delivery, NOW.minusSeconds(3600), List.of(alert(AlertRule.SLOT_LOST)));
+        deliver(queue, NOW.minusSeconds(3600), List.of(alert(AlertRule.SLOT_LOST)));
 
         assertThat(received).hasSize(2);
     }
@@ -281,15 +282,15 @@ class DeliveryTest {
     /** It tells nobody of an alert that is over when it hears of it. */
     @Test
     void alertmanagerTakesALateAlertForOneThatLastsAMomentLonger() {
-        Delivery<Alert> delivery = new Delivery<>(
+        NotificationQueue<Alert> queue = new NotificationQueue<>(
                 new AlertmanagerReceiver(url(), "runbook.md", Clock.fixed(NOW.plusSeconds(600), ZoneOffset.UTC)),
                 () -> time);
         answer = 503;
-        deliver(delivery, NOW, List.of(alert(AlertRule.SLOT_LOST)));
-        deliver(delivery, NOW.plusSeconds(1), List.of(ended(AlertRule.SLOT_LOST)));
+        deliver(queue, NOW, List.of(alert(AlertRule.SLOT_LOST)));
+        deliver(queue, NOW.plusSeconds(1), List.of(ended(AlertRule.SLOT_LOST)));
         answer = 200;
 
-        deliver(delivery, NOW.plusSeconds(600), List.of());
+        deliver(queue, NOW.plusSeconds(600), List.of());
 
         assertThat(received.get(0)).singleElement().satisfies(one -> {
             assertThat(one.path("endsAt").asText()).isEqualTo("2026-03-01T12:12:00Z");
@@ -297,16 +298,16 @@ class DeliveryTest {
         });
     }
 
-    private Delivery<Alert> webhook() {
-        return new Delivery<>(new WebhookReceiver(url(), "runbook.md"), () -> time);
+    private NotificationQueue<Alert> webhook() {
+        return new NotificationQueue<>(new WebhookReceiver(url(), "runbook.md"), () -> time);
     }
 
     /** Whether anything was taken. */
-    private boolean deliver(Delivery<Alert> delivery, Instant at, List<Alert> alerts) {
+    private boolean deliver(NotificationQueue<Alert> queue, Instant at, List<Alert> alerts) {
         time = at;
-        delivery.take(alerts);
+        queue.take(alerts);
         boolean taken = false;
-        while (delivery.sendNext()) {
+        while (queue.sendNext()) {
             taken = true;
         }
         return taken;

@@ -29,7 +29,7 @@ import java.util.Set;
  * Finds the rows that an incident affects, so that the other steps of a recovery reach them by id. It scans the outbox twice: for the
  * plan, and for newer rows once a slot captures all further ones. Each fallback to an earlier checkpoint adds a scan. Not thread-safe.
  */
-final class Incident {
+final class RowSearch {
 
     private final SelectionScope scope;
     private final Connection connection;
@@ -54,7 +54,8 @@ final class Incident {
     private boolean scanned;
     private Optional<Selected> kept = Optional.empty();
 
-    Incident(SelectionScope scope, RecoveryKafka kafka, PriorEvidence prior) throws SQLException, InterruptedException {
+    RowSearch(SelectionScope scope, RecoveryKafka kafka, PriorEvidence prior)
+            throws SQLException, InterruptedException {
         this.scope = scope;
         this.connection = scope.connection();
         this.outbox = scope.outbox();

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  * One owner's Kafka session for a shard. Creating it fences all earlier sessions, so the last {@link BatchNote} cannot
  * change until {@link #publish} is called. Not thread-safe.
  */
-public final class Publication implements AutoCloseable {
+public final class ShardPublisher implements AutoCloseable {
 
     private final ShardProducer producer;
     private final TopicPartition position;
@@ -35,7 +35,7 @@ public final class Publication implements AutoCloseable {
      * @param position the existing topic whose committed offsets carry the notes
      * @throws KafkaException if Kafka is unavailable or denies access
      */
-    public Publication(ClientSettings settings, String name, int shard, String position) {
+    public ShardPublisher(ClientSettings settings, String name, int shard, String position) {
         String id = name + "-relay-" + shard;
         this.position = new TopicPartition(position, 0);
         this.producer = new ShardProducer(

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 
 /** One sample of all sources. */
-public record Snapshot(
+public record HealthSample(
         Instant time,
         Duration duration,
         List<DatabaseStatus> databases,
@@ -27,7 +27,8 @@ public record Snapshot(
         List<ClusterStatus> clusters) {
 
     /** Before the first sample. */
-    public static final Snapshot NONE = new Snapshot(Instant.EPOCH, Duration.ZERO, List.of(), List.of(), List.of());
+    public static final HealthSample NONE =
+            new HealthSample(Instant.EPOCH, Duration.ZERO, List.of(), List.of(), List.of());
 
     /** One database. {@code lastKnown} is its last successful sample, and {@code retentions} omits its watched slots. */
     public record DatabaseStatus(

@@ -27,9 +27,9 @@ import java.util.stream.Stream;
  * one message per group. A failed message is retried even if the alert has resolved, and both sent and pending alerts survive a
  * restart. Thread-safe, because samples arrive during a send.
  */
-public final class Delivery<T extends Deliverable<T>> {
+public final class NotificationQueue<T extends Deliverable<T>> {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
+    private static final Logger LOG = LoggerFactory.getLogger(NotificationQueue.class);
 
     /** The maximum backoff. It is short, because it also delays new alerts. */
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
@@ -69,7 +69,7 @@ public final class Delivery<T extends Deliverable<T>> {
     }
 
     /** Tracks notifications for this receiver. */
-    public Delivery(Destination<T> receiver, InstantSource clock) {
+    public NotificationQueue(Destination<T> receiver, InstantSource clock) {
         this.receiver = receiver;
         this.clock = clock;
     }
