@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class CompatibilityTest {
 
     /** No page offers these packages to users, so a new public signature in them would be frozen for nothing. */
-    private static final Pattern CLOSED_PACKAGES = Pattern.compile("java io\\.outboxcdc\\.(admin|service|stack)\\..*");
+    private static final Pattern CLOSED_PACKAGES = Pattern.compile("java (admin|service|stack)\\..*");
 
     private static Set<String> released;
     private static Set<String> current;
