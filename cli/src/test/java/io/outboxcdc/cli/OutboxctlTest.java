@@ -13,7 +13,9 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -108,6 +110,20 @@ class OutboxctlTest {
                         .filter(line -> line.matches("  \\w.*"))
                         .map(line -> line.strip().split(" ", 2)[0]))
                 .containsExactly("completion", "help");
+    }
+
+    @Test
+    void theHelpOfAGroupNamesEachCommandThatChangesSomething() {
+        CommandLine root = Outboxctl.commandLine(Map.of(), new Interruption());
+
+        for (String group : List.of("slot", "deadletters", "audit")) {
+            CommandLine command = Objects.requireNonNull(root.getSubcommands().get(group));
+            assertThat(command.getSubcommands().keySet())
+                    .filteredOn(name -> !name.equals("show"))
+                    .allSatisfy(name -> assertThat(
+                                    command.getCommandSpec().usageMessage().description()[0])
+                            .containsIgnoringCase(name));
+        }
     }
 
     private static Stream<CommandLine> leaves(CommandLine command) {

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "slot",
         description = {
-            "Manages a replication slot.",
+            "Recovers a lost replication slot and replays its missing events. Also advances, drops or recreates a slot.",
             "advance, drop and recreate need a stopped connector, and are dry runs until --confirm repeats the slot's name."
         },
         synopsisSubcommandLabel = "COMMAND",

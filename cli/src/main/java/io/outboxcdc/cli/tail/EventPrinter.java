@@ -30,14 +30,16 @@ final class EventPrinter {
     private final LiveTable table;
     private final boolean json;
     private final boolean payloads;
+    private final boolean headers;
     private final boolean history;
 
     /** With {@code history}, records written before the command started are expected, and are printed without a latency. */
-    EventPrinter(PrintWriter out, boolean json, boolean payloads, boolean history) {
+    EventPrinter(PrintWriter out, boolean json, boolean payloads, boolean headers, boolean history) {
         this.out = out;
         this.table = new LiveTable(out, LocalDate.now(zone));
         this.json = json;
         this.payloads = payloads;
+        this.headers = headers;
         this.history = history;
     }
 
@@ -51,11 +53,18 @@ final class EventPrinter {
             out.println(line);
         } else {
             table.print(LocalDateTime.ofInstant(event.recordTime(), zone), event, latency(event));
+            if (headers) {
+                RecordView.of(record).headers().forEach((name, value) -> printDetail("header " + name, value));
+            }
             payload.properties()
-                    .forEach(member -> out.println("    " + member.getKey() + ": "
-                            + TerminalText.line(member.getValue().asText())));
+                    .forEach(member ->
+                            printDetail(member.getKey(), member.getValue().asText()));
         }
         out.flush();
+    }
+
+    private void printDetail(String label, String value) {
+        out.println("    " + TerminalText.line(label + ": " + value));
     }
 
     private ObjectNode payload(byte @Nullable [] value) {

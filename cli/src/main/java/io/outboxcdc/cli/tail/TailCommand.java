@@ -83,6 +83,9 @@ public final class TailCommand implements Callable<Integer> {
             description = "Show payloads; binary ones as Base64.")
     private boolean payloads;
 
+    @Option(names = "--headers", description = "Show each event's headers. JSON output always has them.")
+    private boolean headers;
+
     TailCommand(Interruption interruption) {
         this.interruption = interruption;
     }
@@ -100,15 +103,11 @@ public final class TailCommand implements Callable<Integer> {
         Pipeline model = OutboxTables.of(connector).pipeline();
         EventTopics wanted = filter.narrow(topics.topics(connector), model);
         Optional<Instant> start = Optional.ofNullable(since == null && (fromBeginning || exit) ? Instant.EPOCH : since);
-        EventPrinter printer = new EventPrinter(output.out(), output.isJson(), payloads, start.isPresent());
+        EventPrinter printer = new EventPrinter(output.out(), output.isJson(), payloads, headers, start.isPresent());
         try (TopicFollower follower = TopicFollower.matching(client, wanted::contains, start)) {
             interruption.endsInOrder();
-            output.err()
-                    .printf(
-                            "Reading %s of %s at %s. Press Ctrl-C to stop.%n",
-                            start.isPresent() ? "events" : "new events (--from-beginning: all)",
-                            wanted,
-                            client.getProperty(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG));
+            String brokers = client.getProperty(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG);
+            output.err().println(announcement(wanted, brokers));
             interruption.breakingOff(() -> follow(follower, printer, wanted, typeHeader(model)));
         } catch (InterruptException e) {
             Thread.interrupted();
@@ -117,6 +116,14 @@ public final class TailCommand implements Callable<Integer> {
             throw new CommandFailure(KafkaClients.failure(client, e), e);
         }
         return 0;
+    }
+
+    String announcement(EventTopics wanted, String brokers) {
+        boolean history = since != null || fromBeginning || exit;
+        boolean endsByItself = exit || events != Long.MAX_VALUE;
+        return "Reading " + (history ? "events" : "new events") + " from " + wanted + " at " + brokers + "."
+                + (history ? "" : " Add --from-beginning for earlier ones.")
+                + (endsByItself ? "" : " Press Ctrl-C to stop.");
     }
 
     private void follow(TopicFollower follower, EventPrinter printer, EventTopics wanted, String typeHeader) {

@@ -92,12 +92,25 @@ public record EventTopics(Pattern events, Set<String> deadLetters, Origin origin
         return deadLetters.contains(record.topic()) || record.headers().lastHeader(HeaderText.ERROR_REASON) != null;
     }
 
+    /** The topics for a message, with {@code *} for any text. */
     @Override
     public String toString() {
-        return Stream.concat(Stream.of(events.pattern()), deadLetters.stream())
+        if (events.pattern().equals(NOT_INTERNAL.pattern())) {
+            return "any topic";
+        }
+        return Stream.concat(eventNames(), deadLetters.stream().sorted())
                 .filter(name -> !name.isEmpty())
                 .distinct()
                 .collect(Collectors.joining(" and "));
+    }
+
+    /** A user's own expression stays as it was typed, unless it is only a list of names. */
+    private Stream<String> eventNames() {
+        List<String> names = Stream.of(events.pattern().split("\\|", -1))
+                .map(part -> part.replaceAll("(?<!\\\\)\\.[*+]", "*").replace("\\.", "."))
+                .toList();
+        String regex = names.stream().map(Destination::regex).collect(Collectors.joining("|"));
+        return regex.equals(events.pattern().replace(".+", ".*")) ? names.stream() : Stream.of(events.pattern());
     }
 
     /** The pattern without its {@code \Q...\E} quoting, which is hard to read in messages. */
