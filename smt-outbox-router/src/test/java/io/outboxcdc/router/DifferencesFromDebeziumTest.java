@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Holds {@code docs/how-to/switch-from-the-stock-router.md} to what both routers do: each row of its tables about rows,
+ * Holds {@code docs/reference/differences.md} to what both routers do: each row of its tables about rows,
  * documents and records is a case here, by the text of its first column.
  */
 class DifferencesFromDebeziumTest {
@@ -354,7 +354,7 @@ class DifferencesFromDebeziumTest {
 
     @Test
     void theCasesAreTheRowsOfThePage() throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "how-to", "switch-from-the-stock-router.md"));
+        String page = Files.readString(Path.of("..", "docs", "reference", "differences.md"));
         String tables = page.substring(page.indexOf("## Rows"), page.indexOf("## Options"));
         rows();
         documents();

@@ -31,8 +31,7 @@ class ConnectorPagesTest {
 
     @Test
     void theSwitchGuideNamesEveryShippedRouterOption() throws IOException {
-        String text = Files.readString(HOME.resolve("docs/how-to/switch-from-the-stock-router.md"));
-        String page = text.substring(0, text.indexOf("## Differences from Debezium"));
+        String page = Files.readString(HOME.resolve("docs/how-to/switch-from-the-stock-router.md"));
 
         assertThat(page).contains("\"transforms.outbox.type\": \"io.outboxcdc.router.OutboxRouter\"");
         settings("outbox-connector.json").keySet().stream()
