@@ -27,6 +27,7 @@
 
   <modules>
     <module>core/outbox-sql</module>
+    <module>dev/test-evidence</module>
     <module>dev/property-seed</module>
     <module>smt-outbox-router</module>
     <module>outbox-client</module>
@@ -136,6 +137,8 @@
     <it.excluded.groups>benchmark | docker | faults | ((ci | full) &amp; !smoke)</it.excluded.groups>
     <!-- Tests provoke errors on purpose. Their logs go to target/*-reports/*-output.txt. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <!-- A test that takes longer fails with a dump of its threads. The long profiles raise it. -->
+    <test.timeout.seconds>900</test.timeout.seconds>
     <!-- Only the profiles that build the example install the libraries. -->
     <it.install.phase>none</it.install.phase>
     <it.postgres19.phase>none</it.postgres19.phase>
@@ -273,6 +276,11 @@
       <dependency>
         <groupId>io.outboxcdc</groupId>
         <artifactId>polling-relay</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.outboxcdc</groupId>
+        <artifactId>test-evidence</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -724,6 +732,10 @@
             <skipTests>${skipTests}</skipTests>
             <!-- So that -Dit.test can name a class of one module. -->
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+            <systemPropertyVariables>
+              <junit.jupiter.execution.timeout.default>${test.timeout.seconds}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+            </systemPropertyVariables>
           </configuration>
           <executions>
             <execution>
@@ -782,6 +794,10 @@
           <version>3.6.1</version>
           <configuration>
             <excludedGroups>${it.excluded.groups}</excludedGroups>
+            <systemPropertyVariables>
+              <junit.jupiter.execution.timeout.default>${test.timeout.seconds}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -1065,6 +1081,7 @@
         <it.excluded.groups>benchmark | docker | (faults &amp; !also-faults &amp; !ci)</it.excluded.groups>
         <it.postgres19.phase>pre-integration-test</it.postgres19.phase>
         <postgres.versions>14,15,16,17,18,19</postgres.versions>
+        <test.timeout.seconds>3600</test.timeout.seconds>
       </properties>
     </profile>
     <!-- The next two profiles set skipITs. A module that has tests with their tag overrides it, and runs only those. -->
@@ -1074,6 +1091,7 @@
         <it.few.stacks>false</it.few.stacks>
         <it.postgres19.phase>pre-integration-test</it.postgres19.phase>
         <skipITs>true</skipITs>
+        <test.timeout.seconds>21600</test.timeout.seconds>
       </properties>
     </profile>
     <profile>
@@ -1081,6 +1099,7 @@
       <properties>
         <it.install.phase>pre-integration-test</it.install.phase>
         <skipITs>true</skipITs>
+        <test.timeout.seconds>3600</test.timeout.seconds>
       </properties>
       <build>
         <pluginManagement>
@@ -1118,6 +1137,12 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>benchmarks</id>
+      <properties>
+        <test.timeout.seconds>21600</test.timeout.seconds>
+      </properties>
     </profile>
     <profile>
       <!-- Defines the static checks and the SBOMs, so that -Dquick removes them from any tier. -->

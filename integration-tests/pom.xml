@@ -235,6 +235,12 @@
       <artifactId>spring-jdbc</artifactId>
       <scope>test</scope>
     </dependency>
+
+    <dependency>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>test-evidence</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

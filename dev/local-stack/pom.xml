@@ -117,6 +117,11 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>test-evidence</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

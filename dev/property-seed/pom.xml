@@ -15,6 +15,12 @@
 
   <dependencies>
     <dependency>
+      <!-- Jupiter's timeout does not cover property tests. -->
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>test-evidence</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>net.jqwik</groupId>
       <artifactId>jqwik</artifactId>
     </dependency>

@@ -156,6 +156,11 @@
       <artifactId>r2dbc-postgresql</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>test-evidence</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -21,9 +21,16 @@
     <commons-lang3.version>3.20.0</commons-lang3.version>
     <it.excluded.groups>benchmark | faults</it.excluded.groups>
     <spring-modulith.version>1.4.13</spring-modulith.version>
+    <test.timeout.seconds>3600</test.timeout.seconds>
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>test-evidence</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.outboxcdc</groupId>
       <artifactId>outbox-spring-boot-test</artifactId>
@@ -163,6 +170,10 @@
           <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <excludedGroups>${it.excluded.groups}</excludedGroups>
+          <systemPropertyVariables>
+            <junit.jupiter.execution.timeout.default>${test.timeout.seconds}</junit.jupiter.execution.timeout.default>
+            <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

@@ -1,5 +1,6 @@
 package io.outboxcdc.stack;
 
+import io.outboxcdc.stack.internal.LogLinks;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
@@ -121,7 +122,7 @@ final class ChildProcess implements StackProcess {
         ProcessBuilder builder = new ProcessBuilder(part.command().get())
                 .directory(part.folder().toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(part.log().toFile()));
+                .redirectOutput(LogLinks.appendTo(part.log()));
         builder.environment().putAll(part.environment());
         Process started = guardian.launch(builder, part.killSignal());
         process = started;
