@@ -82,7 +82,7 @@ final class StatusReport {
                                 || !slot.finding().next().isEmpty())
                 ? Words.sentence(slot.finding().cause()) + " " + selectionHint(sample)
                         + slot.finding().next()
-                : pausedHint(sample);
+                : "";
         status.health().alerts().stream()
                 .map(alert -> "  %-10s %-14s %s: %s".formatted("Alert", alert.health(), alert.name(), alert.summary()))
                 .distinct()
@@ -120,11 +120,6 @@ final class StatusReport {
             output.say(cause);
         }
         return output.finish("unknown", pipeline.stages().get(0).health() == Health.UNKNOWN ? 1 : 4);
-    }
-
-    /** A paused connector's slot is OK until something is written. */
-    private static String pausedHint(Observation sample) {
-        return sample.isConnector("PAUSED") ? "Find out why the connector was paused, then run outboxctl resume." : "";
     }
 
     private static String line(Stage stage) {

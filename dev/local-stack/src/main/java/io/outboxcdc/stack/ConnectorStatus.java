@@ -1,6 +1,8 @@
 package io.outboxcdc.stack;
 
 import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.connect.ReportedState;
+import io.outboxcdc.admin.internal.connect.RunState;
 
 import java.util.List;
 import java.util.stream.Collectors;
@@ -23,15 +25,12 @@ public record ConnectorStatus(String name, String state, String worker, String t
 
     /** Whether the connector is {@code RUNNING} and has at least one task, and all its tasks are running too. */
     public boolean isRunning() {
-        return state.equals("RUNNING")
-                && !tasks.isEmpty()
-                && tasks.stream().allMatch(task -> task.state().equals("RUNNING"));
+        return reported().isRunning();
     }
 
     /** Whether the connector or one of its tasks is {@code FAILED}. Connect does not restart either by itself. */
     public boolean hasFailed() {
-        return state.equals("FAILED")
-                || tasks.stream().anyMatch(task -> task.state().equals("FAILED"));
+        return reported().hasFailed();
     }
 
     /**
@@ -56,8 +55,12 @@ public record ConnectorStatus(String name, String state, String worker, String t
                         .collect(Collectors.joining());
     }
 
+    private ReportedState reported() {
+        return ReportedState.of(state, tasks.stream().map(Task::state).toList());
+    }
+
     private static String failure(String subject, String state, String trace) {
-        if (!state.equals("FAILED")) {
+        if (RunState.of(state) != RunState.FAILED) {
             return "";
         }
         String cause = TaskFailure.of(trace).map(TaskFailure::cause).orElse("no stack trace was given");

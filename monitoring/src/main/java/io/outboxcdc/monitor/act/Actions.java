@@ -2,6 +2,7 @@ package io.outboxcdc.monitor.act;
 
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.ConnectRestException;
+import io.outboxcdc.admin.internal.connect.RunState;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
@@ -111,7 +112,7 @@ public final class Actions {
         RestartPlan plan = plan(connector);
         slot.observation().server().value().ifPresent(server -> plan.seenDatabase(server.started()));
         slot.observation().walsender().ifPresent(reader -> plan.seenReader(reader.pid(), facts.database()));
-        boolean failed = facts.state().equals("FAILED") || !facts.failedTasks().isEmpty();
+        boolean failed = facts.reported().hasFailed();
         Instant standstill = slot.observation().memory().progressed();
         boolean dead = silentTasks.seemsDead(now, slot, facts)
                 && RestartRules.databaseAnswers(slot)
@@ -174,7 +175,7 @@ public final class Actions {
     private void stop(SlotStatus status, ConnectorRef connector, ConnectorFacts facts) {
         SlotState state = status.finding().state();
         boolean gone = state == SlotState.MISSING || state == SlotState.LOST;
-        if (!settings.stop() || !gone || facts.state().equals("STOPPED")) {
+        if (!settings.stop() || !gone || facts.reported().connector() == RunState.STOPPED) {
             return;
         }
         ExpectedSlot expected = status.expected();

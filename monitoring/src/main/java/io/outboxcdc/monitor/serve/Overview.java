@@ -56,7 +56,7 @@ record Overview(View view) {
                 .isPresent();
 
         boolean paused = slot.filter(found -> Stage.slot(found.finding()).health() != Health.FAILING)
-                .filter(found -> found.observation().isConnector("PAUSED", "STOPPED"))
+                .filter(found -> found.observation().reported().isHalted())
                 .isPresent();
         String command = switch (alert.rule()) {
             case DEAD_LETTERS, DEAD_LETTERS_MANY, DEAD_LETTERS_UNRESOLVED -> "outboxctl deadletters list";

@@ -1,6 +1,7 @@
 package io.outboxcdc.admin.connect;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.admin.internal.connect.RunState;
 import io.outboxcdc.admin.model.Shard;
 
 import java.net.URI;
@@ -177,7 +178,7 @@ public final class ConnectClient {
             List<JsonNode> tasks = get(path(name) + "/status")
                     .path("tasks")
                     .valueStream()
-                    .filter(task -> !onlyFailed || task.path("state").asText().equals("FAILED"))
+                    .filter(task -> !onlyFailed || RunState.of(task) == RunState.FAILED)
                     .toList();
             if (tasks.isEmpty()) {
                 throw e;

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.Poll;
+import io.outboxcdc.admin.internal.connect.ReportedState;
+import io.outboxcdc.admin.internal.connect.RunState;
 import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
@@ -13,7 +15,6 @@ import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.OperationException;
-import io.outboxcdc.operations.ReportedState;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
@@ -66,9 +67,10 @@ public record ConnectorControl(
     /** Waits until the connector and its tasks are paused. A failed task stays failed. */
     public void pause(String name) {
         connect.pause(name);
-        BooleanSupplier paused = () -> connect.status(name).stream()
-                .flatMap(status -> status.findValuesAsText("state").stream())
-                .allMatch(Set.of("PAUSED", "FAILED")::contains);
+        BooleanSupplier paused = () -> connect.status(name)
+                .map(ReportedState::of)
+                .map(ReportedState::hasPaused)
+                .orElse(true);
         require(Poll.until(paused, LIMIT), name, "paused");
     }
 
@@ -86,25 +88,30 @@ public record ConnectorControl(
     /** Stops and resumes the connector, because after Connect's own restart request the old task's state passes for the new one's. */
     public void restart(String name) {
         // Only an assigned connector can recreate its task, whatever the task's state.
-        JsonNode connector = ReportedState.readSettled(
-                () -> connect.connectors().path(name),
-                found -> new ReportedState(reportedState(found).connector(), List.of()));
-        if (reportedState(connector).mayHideStop()) {
+        ReportedState state = ReportedState.readSettled(
+                () -> reportedState(connect.connectors().path(name)),
+                found -> new ReportedState(found.connector(), List.of()));
+        if (state.mayHideStop()) {
             throw new OperationException("Connector " + name + " is unchanged: " + ReportedState.NO_WORKER);
         }
-        if (reportedState(connector).connector().equals("UNASSIGNED")) {
-            throw new OperationException(
-                    "Connector " + name + " is unchanged: it has no worker. " + ConnectorFacts.AWAIT_WORKER);
+        if (state.connector() == RunState.UNASSIGNED) {
+            throw new OperationException("Connector " + name + " is unchanged: it has no worker. "
+                    + ConnectorFacts.AWAIT_WORKER
+                    + (state.taskRuns()
+                            ? " Its task may still deliver. " + ConnectorFacts.restartAloneAdvice(name)
+                            : ""));
         }
-        String state = summary(name, connector).state();
-        if (state.equals("PAUSED") || state.equals("STOPPED")) {
+        if (state.isHalted()) {
             throw new OperationException(CommandHints.ofConnector(name)
-                    .complete("Connector " + name + " is " + state + ". Find out why, then run outboxctl resume."));
+                    .complete("Connector " + name + " is " + state.connector()
+                            + ". Find out why, then run outboxctl resume."));
         }
         Pipeline running = Pipeline.of(connect.config(name).orElse(Map.of()));
-        new StopReview(name, running, !state.equals("FAILED")).droppedSlot().ifPresent(finding -> {
-            throw new OperationException("Connector " + name + " is unchanged: " + finding);
-        });
+        new StopReview(name, running, state.taskRuns() || !state.hasFailed())
+                .droppedSlot()
+                .ifPresent(finding -> {
+                    throw new OperationException("Connector " + name + " is unchanged: " + finding);
+                });
         refuseIfSkipping(name);
         try (ResumeGuard guard = new ResumeGuard(connect, name, false)) {
             guard.stop();
@@ -147,10 +154,7 @@ public record ConnectorControl(
     }
 
     private Summary summary(String name, JsonNode connector) {
-        JsonNode status = connector.path("status");
-        String state = status.findValuesAsText("state").contains("FAILED")
-                ? "FAILED"
-                : status.at("/connector/state").asText();
+        String state = reportedState(connector).summary().name();
         Pipeline pipeline = pipeline(connector);
         String slot = pipeline.readsBinlog() ? "" : pipeline.slot().orElse("?");
         Summary withoutWal = new Summary(name, state, slot, null, null);

@@ -8,11 +8,11 @@ import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.connect.ReportedState;
 import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.OperationException;
-import io.outboxcdc.operations.ReportedState;
 import io.outboxcdc.operations.audit.RoutingChange;
 import io.outboxcdc.operations.schema.SchemaCheck;
 import io.outboxcdc.operations.slot.SlotConnector;
@@ -278,7 +278,7 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
 
     private ReportedState ownState(Map<String, ConnectorFacts> all) {
         ConnectorFacts own = all.get(name());
-        return own == null ? ReportedState.ABSENT : ReportedState.of(own);
+        return own == null ? ReportedState.ABSENT : own.reported();
     }
 
     private Optional<ConnectorFacts> existing() {

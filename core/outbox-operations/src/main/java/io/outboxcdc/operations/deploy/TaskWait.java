@@ -6,6 +6,7 @@ import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.connect.Poll;
 import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.connect.ReportedState;
 import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.operations.OperationException;
@@ -13,7 +14,6 @@ import io.outboxcdc.operations.OperationException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -72,8 +72,7 @@ record TaskWait(ConnectClient connect, String name, Duration limit) {
     void untilRunning() {
         if (!Poll.until(this::isRunning, limit)) {
             throw new OperationException(
-                    "Connector %s is not running after %d s. States of the connector and its tasks: %s."
-                            .formatted(name, limit.toSeconds(), states()));
+                    "Connector %s is not running after %d s: %s.".formatted(name, limit.toSeconds(), state()));
         }
     }
 
@@ -86,12 +85,12 @@ record TaskWait(ConnectClient connect, String name, Duration limit) {
     }
 
     private boolean isRunning() {
-        List<String> states = states();
-        if (states.contains("FAILED")) {
+        ReportedState state = state();
+        if (state.hasFailed()) {
             throw new OperationException(CommandHints.ofConnector(name)
                     .complete("Connector " + name + " has failed" + cause() + ". For the fix, run outboxctl doctor."));
         }
-        return states.size() > 1 && states.stream().allMatch("RUNNING"::equals);
+        return state.isRunning();
     }
 
     private String cause() {
@@ -103,9 +102,7 @@ record TaskWait(ConnectClient connect, String name, Duration limit) {
                 .orElse("");
     }
 
-    private List<String> states() {
-        return connect.status(name)
-                .map(status -> status.findValuesAsText("state"))
-                .orElse(List.of());
+    private ReportedState state() {
+        return connect.status(name).map(ReportedState::of).orElse(ReportedState.ABSENT);
     }
 }

@@ -7,6 +7,7 @@ import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.connect.ReportedState;
 import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
@@ -210,7 +211,7 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
         // Starting a connector whose offset or publication is wrong would skip events.
         String last = "Fix any other errors first, then ";
         String restart = last + hints.complete("run outboxctl restart.");
-        if (Set.of("PAUSED", "STOPPED").contains(connector.state())) {
+        if (connector.reported().isHalted()) {
             return Optional.of(Finding.error(
                     "CONNECTOR_" + connector.state(),
                     object,
@@ -226,12 +227,18 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
                     .orElse("");
             return Optional.of(Finding.error("TASK_FAILED", object, "the task has failed: " + cause, fix + restart));
         }
-        return connector.saysRunning()
-                ? Optional.empty()
-                : Optional.of(Finding.error(
-                        "TASK_NOT_RUNNING",
-                        object,
-                        object + " is " + connector.state() + " and has no running task",
-                        connector.awaitsWorker() ? ConnectorFacts.AWAIT_WORKER : restart));
+        ReportedState state = connector.reported();
+        if (state.isRunning()) {
+            return Optional.empty();
+        }
+        String fix = state.awaitsWorker() ? ConnectorFacts.AWAIT_WORKER : restart;
+        return Optional.of(Finding.error(
+                "TASK_NOT_RUNNING",
+                object,
+                object + " is " + state.connector()
+                        + (state.taskRuns() ? ", although its task reports RUNNING" : " and has no running task"),
+                state.awaitsWorker() && state.taskRuns()
+                        ? fix + " " + ConnectorFacts.restartAloneAdvice(connector.name())
+                        : fix));
     }
 }

@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.slot;
 
+import io.outboxcdc.admin.internal.connect.ReportedState;
 import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.operations.ReportedState;
 import io.outboxcdc.operations.delivery.ReusedIds;
 import io.outboxcdc.operations.internal.selection.SkipReason;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;

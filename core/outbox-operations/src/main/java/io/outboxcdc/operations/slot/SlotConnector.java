@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.connect.ReportedState;
 import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.internal.read.ConnectorOffsets;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
@@ -12,7 +13,6 @@ import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.PostgresOnly;
-import io.outboxcdc.operations.ReportedState;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.sql.internal.task.ListPosition;
 import io.outboxcdc.sql.internal.task.OffsetKey;
@@ -22,7 +22,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -49,13 +48,14 @@ public record SlotConnector(String name, URI url, ConnectClient client, Supplier
     Status status() {
         JsonNode status =
                 ReportedState.readSettled(() -> client.status(name).orElseThrow(this::missing), ReportedState::of);
-        if (ReportedState.of(status).mayHideStop()) {
+        ReportedState state = ReportedState.of(status);
+        if (state.mayHideStop()) {
             return new Status(ConnectorStatus.UNASSIGNED, false, "");
         }
-        if (Set.of("STOPPED", "PAUSED").contains(status.at("/connector/state").asText())) {
+        if (state.isHalted()) {
             return new Status(ConnectorStatus.STOPPED, false, "");
         }
-        if (status.findValuesAsText("state").contains("FAILED")) {
+        if (state.hasFailed()) {
             return new Status(
                     ConnectorStatus.FAILED,
                     false,
@@ -64,8 +64,7 @@ public record SlotConnector(String name, URI url, ConnectClient client, Supplier
                             .distinct()
                             .collect(Collectors.joining("; ")));
         }
-        return new Status(
-                ConnectorStatus.RUNNING, status.at("/tasks/0/state").asText().equals("RUNNING"), "");
+        return new Status(ConnectorStatus.RUNNING, state.taskRuns(), "");
     }
 
     /** Whether the offset was stored by a task that checks continuity, and does not let the slot lead. */
@@ -127,7 +126,7 @@ public record SlotConnector(String name, URI url, ConnectClient client, Supplier
 
     /** The connector's current state and offset. */
     public SlotContext.Connector read() {
-        ConnectorFacts found = ReportedState.readSettled(this::facts, ReportedState::of);
+        ConnectorFacts found = ReportedState.readSettled(this::facts, ConnectorFacts::reported);
         PostgresOnly.require(Pipeline.of(found.config()));
         return SlotContext.Connector.of(found);
     }

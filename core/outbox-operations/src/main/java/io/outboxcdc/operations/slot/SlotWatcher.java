@@ -1,11 +1,11 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.catalog.ReplicationSlot;
+import io.outboxcdc.admin.internal.connect.ReportedState;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.operations.ProgressLog;
-import io.outboxcdc.operations.ReportedState;
 import io.outboxcdc.operations.replay.WalEstimate;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.sql.internal.Backoff;

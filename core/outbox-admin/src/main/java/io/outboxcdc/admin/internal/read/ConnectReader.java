@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.connect.RunState;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Reading;
@@ -110,13 +111,13 @@ public final class ConnectReader {
         for (JsonNode task : status.path("tasks")) {
             tasks.add(new ConnectorFacts.Task(
                     task.path("id").asInt(),
-                    task.path("state").asText("UNASSIGNED"),
+                    RunState.of(task).name(),
                     TaskFailure.of(task.path("trace").asText(""))));
         }
         return new ConnectorFacts(
                 name,
                 status.path("connector").path("version").asText(""),
-                status.path("connector").path("state").asText("UNASSIGNED"),
+                RunState.of(status.path("connector")).name(),
                 tasks,
                 config(name, json),
                 offset);

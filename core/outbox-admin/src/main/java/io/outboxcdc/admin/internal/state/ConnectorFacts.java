@@ -1,7 +1,10 @@
 package io.outboxcdc.admin.internal.state;
 
 import io.outboxcdc.admin.check.Facts;
+import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.connect.ReportedState;
+import io.outboxcdc.admin.internal.connect.RunState;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.sql.internal.task.Safeguard;
@@ -26,7 +29,7 @@ public record ConnectorFacts(
         Map<String, String> config,
         Reading<Optional<StoredOffset>> offset) {
 
-    /** The advice for a connector that {@linkplain #awaitsWorker awaits a worker}. */
+    /** The advice for a connector that {@linkplain ReportedState#awaitsWorker awaits a worker}. */
     public static final String AWAIT_WORKER =
             "After a worker has left its group, as it does in a Kafka outage, Connect delays the assignment by up to"
                     + " scheduled.rebalance.max.delay.ms (5 minutes by default). Check that the workers run, and wait: a restart of the connector does not help."
@@ -82,17 +85,19 @@ public record ConnectorFacts(
                 lacksKeepalives());
     }
 
-    /** Whether the connector and at least one task are RUNNING. */
-    public boolean saysRunning() {
-        return state.equals("RUNNING")
-                && tasks.stream().anyMatch(task -> task.state().equals("RUNNING"));
+    public ReportedState reported() {
+        return ReportedState.of(state, tasks.stream().map(Task::state).toList());
     }
 
-    /** Whether Connect has yet to assign it or its task to a worker. A worker that has left can leave its task's status RUNNING. */
-    public boolean awaitsWorker() {
-        return failedTasks().isEmpty()
-                && (state.equals("UNASSIGNED")
-                        || tasks.stream().anyMatch(task -> task.state().equals("UNASSIGNED")));
+    /** Whether the connector and its tasks are RUNNING. */
+    public boolean saysRunning() {
+        return reported().isRunning();
+    }
+
+    /** The advice for a connector whose task runs without it, and reads the slot. */
+    public static String restartAloneAdvice(String name) {
+        return "If this lasts, read the worker's log: a config provider may have failed during a reload. Fix the cause, then restart"
+                + " the connector without its task: POST " + ConnectClient.path(name) + "/restart.";
     }
 
     /** Whether it confirms WAL only when an event is written. */
@@ -127,7 +132,9 @@ public record ConnectorFacts(
     }
 
     public List<Task> failedTasks() {
-        return tasks.stream().filter(task -> task.state().equals("FAILED")).toList();
+        return tasks.stream()
+                .filter(task -> RunState.of(task.state()) == RunState.FAILED)
+                .toList();
     }
 
     public Optional<TaskFailure> firstFailure() {

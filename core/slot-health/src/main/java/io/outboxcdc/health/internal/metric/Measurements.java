@@ -1,5 +1,6 @@
 package io.outboxcdc.health.internal.metric;
 
+import io.outboxcdc.admin.internal.connect.RunState;
 import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.AuditFacts.Progress;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
@@ -243,7 +244,9 @@ public final class Measurements {
                     Optional.ofNullable(status.lastKnown().get(name));
             flag(
                     Metric.CONNECTOR_RUNNING,
-                    connector.map(found -> found.state().equals("RUNNING")).orElse(false));
+                    connector
+                            .map(found -> found.reported().connector() == RunState.RUNNING)
+                            .orElse(false));
             add(
                     Metric.CONNECTOR_FAILED_TASKS,
                     connector.map(found -> found.failedTasks().size()));
@@ -252,7 +255,7 @@ public final class Measurements {
             add(
                     Metric.CONNECTOR_RUNNING_TASKS,
                     tasks.stream()
-                            .filter(task -> task.state().equals("RUNNING"))
+                            .filter(task -> RunState.of(task.state()) == RunState.RUNNING)
                             .count());
             String key = status.name() + "/" + name;
             add(Metric.CONNECTOR_RESTARTS, counts.restarts().getOrDefault(key, 0L));

@@ -1,5 +1,6 @@
 package io.outboxcdc.health.internal.sample;
 
+import io.outboxcdc.admin.internal.connect.ReportedState;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.Observation;
@@ -73,16 +74,18 @@ public record SlotStatus(StateFinding finding, Instant since, Observation observ
                         own.spilledRecently));
     }
 
-    /** Whether a task should be reading the slot. That includes a failed task, unless another fault has its own page. */
+    /**
+     * Whether a task should be reading the slot. That includes a failed task, unless another fault has its own page, and a slot that
+     * flows although the connector has no running task.
+     */
     public boolean lacksReader() {
-        boolean failed = observation
-                .connectorFacts()
-                .filter(facts -> facts.state().equals("FAILED")
-                        || (facts.state().equals("RUNNING")
-                                && !facts.failedTasks().isEmpty()))
-                .isPresent();
+        ReportedState state = observation.reported();
+        boolean failed = state.hasFailed() && finding.state().impact() == SlotState.Impact.STALLED;
+        boolean readByAnother = observation.connectorFacts().isPresent()
+                && !state.taskRuns()
+                && finding.state().flows();
         return observation.mismatch().readerMissing()
-                || (failed && finding.state().impact() == SlotState.Impact.STALLED && !observation.isKafkaDown());
+                || ((failed || readByAnother) && !state.isHalted() && !observation.isKafkaDown());
     }
 
     public double standstillSeconds() {

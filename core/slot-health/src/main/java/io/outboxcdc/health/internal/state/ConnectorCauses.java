@@ -1,5 +1,6 @@
 package io.outboxcdc.health.internal.state;
 
+import io.outboxcdc.admin.internal.connect.ReportedState;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
@@ -18,7 +19,9 @@ final class ConnectorCauses {
     static String whyInactive(Observation sample) {
         if (sample.isSlotReleased()) {
             return "the connector has disconnected until it can deliver again: "
-                    + (sample.isConnector("PAUSED") ? "it is PAUSED" : whyNothingIsConfirmed(sample));
+                    + (sample.reported().isHalted()
+                            ? "it is " + sample.reported().connector()
+                            : whyNothingIsConfirmed(sample));
         }
         if (sample.connector().isEmpty()) {
             return "the slot is inactive: no client is connected";
@@ -28,7 +31,7 @@ final class ConnectorCauses {
         }
         String name = name(sample);
 
-        if (sample.isKafkaDown() && !sample.isConnector("STOPPED", "PAUSED")) {
+        if (sample.isKafkaDown() && !sample.reported().isHalted()) {
             return "the slot is inactive, since no connector runs without Kafka: "
                     + sample.kafkaFailure().orElse("");
         }
@@ -49,13 +52,13 @@ final class ConnectorCauses {
 
     static String howToStart(Observation sample) {
         String start = "Get the connector running; until then the server keeps all WAL for it.";
-        if (sample.isConnector("STOPPED", "PAUSED")) {
+        if (sample.reported().isHalted()) {
             return start + " Find out why it was stopped or paused, then run outboxctl resume.";
         }
         if (sample.pointsToKafka()) {
             return "Check the Kafka brokers first, then get the connector running; until then the server keeps all WAL for it.";
         }
-        if (sample.connectorFacts().filter(ConnectorFacts::awaitsWorker).isPresent()) {
+        if (sample.reported().awaitsWorker()) {
             return ConnectorFacts.AWAIT_WORKER;
         }
         boolean deleted = sample.connector()
@@ -68,8 +71,25 @@ final class ConnectorCauses {
                 : start;
     }
 
+    /** Adds to the finding of a slot that flows why Connect does not report its connector as running, and the remedy. */
+    static StateFinding withStatus(StateFinding finding, Observation sample) {
+        ReportedState state = sample.reported();
+        Optional<ConnectorFacts> connector = sample.connectorFacts();
+        if (connector.isEmpty() || !finding.state().flows() || state.isRunning() || state.isHalted()) {
+            return finding;
+        }
+        String cause = state.taskRuns()
+                ? "connector " + name(sample) + " is " + state.connector() + ", although its task runs"
+                : why(name(sample), connector.get());
+        String next = state.taskRuns()
+                ? ConnectorFacts.restartAloneAdvice(connector.get().name())
+                : "Check whether another client reads the slot. " + howToStart(sample);
+        return new StateFinding(
+                finding.state(), finding.cause() + "; but " + cause, (next + " " + finding.next()).strip());
+    }
+
     private static String why(String name, ConnectorFacts connector) {
-        if (connector.state().equals("STOPPED") || connector.state().equals("PAUSED")) {
+        if (connector.reported().isHalted()) {
             return "connector " + name + " is " + connector.state();
         }
         if (!connector.failedTasks().isEmpty()) {
@@ -80,7 +100,7 @@ final class ConnectorCauses {
                                     .orElse(""))
                     .collect(Collectors.joining("; "));
         }
-        if (connector.state().equals("FAILED")) {
+        if (connector.reported().hasFailed()) {
             return "connector " + name + " has FAILED";
         }
         if (connector.saysRunning()) {

@@ -1,6 +1,5 @@
 package io.outboxcdc.health.internal.state;
 
-import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 
 import java.time.Duration;
@@ -55,7 +54,7 @@ public final class DeliveryLag {
     static boolean isStreaming(Observation sample) {
         return sample.isSlotActive()
                 && !sample.isKafkaDown()
-                && sample.connectorFacts().map(ConnectorFacts::saysRunning).orElse(true);
+                && (sample.connectorFacts().isEmpty() || sample.reported().taskRuns());
     }
 
     /**

@@ -72,7 +72,7 @@ public final class IdleDetector {
         }
         // A registered slot whose connector is unknown is taken to have the shipped heartbeats.
         return sample.connectorFacts()
-                .map(facts -> facts.saysRunning() && facts.lacksHeartbeats())
+                .map(facts -> facts.reported().taskRuns() && facts.lacksHeartbeats())
                 .orElseGet(() -> sample.registration().isEmpty()
                         || sample.publication()
                                 .filter(facts -> facts.pipeline().configured())

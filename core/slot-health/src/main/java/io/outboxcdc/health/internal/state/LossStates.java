@@ -77,7 +77,7 @@ final class LossStates {
     private static Optional<StateFinding> willSkip(Observation sample) {
         return sample.mismatch()
                 .skipped()
-                .filter(found -> sample.isConnector("STOPPED"))
+                .filter(found -> sample.isConnectorStopped())
                 .flatMap(found -> StateFinding.of(
                         SlotState.OFFSET_AHEAD,
                         found.describe(),

@@ -1,5 +1,6 @@
 package io.outboxcdc.health.internal.state;
 
+import io.outboxcdc.admin.internal.connect.RunState;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Gap;
 import io.outboxcdc.admin.internal.state.Lsn;
@@ -92,7 +93,7 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
      */
     private static Optional<Skipped> skipped(Observation sample, Mismatch before, Optional<Ahead> ahead) {
         return before.skipped
-                .filter(found -> found.isRecent(sample.now()) || sample.isConnector("STOPPED"))
+                .filter(found -> found.isRecent(sample.now()) || sample.isConnectorStopped())
                 .filter(found -> !isRegisteredSince(sample, found.from()))
                 .filter(found -> !sample.isOffsetKnown()
                         || sample.offsetPosition()
@@ -116,7 +117,7 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
                         .flatMap(SlotRegistration::delivered)
                         .map(offset::isAfter)
                         .orElse(true))
-                .filter(offset -> sample.isConnector("STOPPED"))
+                .filter(offset -> sample.isConnectorStopped())
                 .map(offset -> new Skipped(slot.get(), offset, sample.now(), Optional.of(true)));
     }
 
@@ -172,7 +173,7 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
      */
     private static boolean isReaderMissing(Observation sample, Mismatch before) {
         Optional<ConnectorFacts> connector = sample.connectorFacts();
-        if (connector.isPresent() && !connector.get().state().equals("RUNNING")) {
+        if (connector.isPresent() && sample.reported().connector() != RunState.RUNNING) {
             return false;
         }
         Optional<Boolean> read = sample.slot().map(SlotFacts::hasClient);
@@ -181,14 +182,14 @@ public record Mismatch(Optional<Gap> gap, Optional<Ahead> ahead, boolean readerM
             return stillMissing;
         }
         boolean noTaskRuns =
-                !connector.get().saysRunning() && connector.get().failedTasks().isEmpty();
+                !sample.reported().isRunning() && !sample.reported().hasFailed();
         boolean unread = sample.server().value().isPresent() ? !read.orElse(true) : stillMissing;
         return noTaskRuns || (connector.get().saysRunning() && unread);
     }
 
     /** The gap to alert on. One that a running recovery is about to close is held back, and reappears if the recovery dies. */
     public static Optional<Gap> unattendedGap(Observation sample) {
-        boolean recovering = sample.isConnector("STOPPED")
+        boolean recovering = sample.isConnectorStopped()
                 && sample.registration()
                         .filter(known -> known.replayPending() && known.recovering())
                         .isPresent();

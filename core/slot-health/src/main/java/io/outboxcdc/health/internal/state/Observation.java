@@ -4,6 +4,8 @@ import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.connect.ReportedState;
+import io.outboxcdc.admin.internal.connect.RunState;
 import io.outboxcdc.admin.internal.state.Cadence;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
@@ -16,7 +18,6 @@ import io.outboxcdc.admin.internal.state.StoredOffset;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -114,12 +115,13 @@ public record Observation(
         return connector.flatMap(Reading::value).flatMap(found -> found);
     }
 
-    /** Whether the connector is known to be in one of these states. */
-    public boolean isConnector(String... states) {
-        return connectorFacts()
-                .map(ConnectorFacts::state)
-                .filter(List.of(states)::contains)
-                .isPresent();
+    /** What Connect reports; {@link ReportedState#ABSENT} if the connector was not read. */
+    public ReportedState reported() {
+        return connectorFacts().map(ConnectorFacts::reported).orElse(ReportedState.ABSENT);
+    }
+
+    public boolean isConnectorStopped() {
+        return reported().connector() == RunState.STOPPED;
     }
 
     public Optional<StoredOffset> storedOffset() {

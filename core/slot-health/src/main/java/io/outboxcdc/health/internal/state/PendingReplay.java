@@ -32,7 +32,7 @@ public record PendingReplay(Lsn registered, Optional<Lsn> movedTo) {
 
     private static Optional<PendingReplay> since(Lsn registered, Observation sample) {
         Mismatch mismatch = sample.mismatch();
-        boolean skips = mismatch.skipped().isPresent() && !sample.isConnector("STOPPED");
+        boolean skips = mismatch.skipped().isPresent() && !sample.isConnectorStopped();
         boolean gone = sample.slot().map(SlotFacts::isLost).orElse(true);
         boolean publicationRecreated = sample.memory()
                 .publicationMadeAnew()

@@ -1,6 +1,5 @@
 package io.outboxcdc.health.internal.state;
 
-import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.state.ServerFacts.StandbySlot;
 import io.outboxcdc.health.internal.state.SlotFacts.Walsender;
@@ -15,7 +14,7 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
     private static final double DEFAULT_SENDER_TIMEOUT_SECONDS = 60;
 
     private static final double MILLIS = 1000;
-    private static final String RESUME = "Find out why it was paused, then run outboxctl resume.";
+    private static final String RESUME = "Find out why it was paused or stopped, then run outboxctl resume.";
     private static final String AWAIT_DECODING = "Wait, and do not restart the connector: decoding would start over.";
 
     /** A recovery's progress is read from the stored offset, which is not requested at every sample. */
@@ -75,11 +74,9 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
 
     Optional<StateFinding> isStalled() {
         long unconfirmed = slot.unconfirmedBytes(server.flushed());
-        if (unconfirmed > 0
-                && sample.isConnector("PAUSED")
-                && sample.otherSlot().isEmpty()) {
-            String why = "connector " + ConnectorCauses.name(sample)
-                    + " is PAUSED: it delivers nothing, and its slot retains WAL";
+        if (sample.reported().isHalted() && sample.otherSlot().isEmpty()) {
+            String why = "connector " + ConnectorCauses.name(sample) + " is "
+                    + sample.reported().connector() + ": it delivers nothing, and its slot retains WAL";
             return Optional.of(new StateFinding(SlotState.STALLED_DOWNSTREAM, why, RESUME, why));
         }
         if (unconfirmed == 0 || !sample.isStalledFor(thresholds.stalledAfter())) {
@@ -106,7 +103,7 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
             return StateFinding.of(
                     SlotState.BACKPRESSURE,
                     ConnectorCauses.whyInactive(sample),
-                    sample.isConnector("PAUSED") ? RESUME : "It reconnects by itself. If this persists, read its log.");
+                    sample.reported().isHalted() ? RESUME : "It reconnects by itself. If this persists, read its log.");
         }
         long unsent = slot.walsender().map(Walsender::unsentBytes).orElse(0L);
         if (sample.memory().writeWaits() < 2 || unsent < thresholds.unsentBytes()) {
@@ -173,9 +170,7 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
     /** The slot does not advance while the task publishes a recovery's events. */
     Optional<StateFinding> isRecovering() {
         return sample.recovery()
-                .filter(any -> sample.connectorFacts()
-                        .filter(ConnectorFacts::saysRunning)
-                        .isPresent())
+                .filter(any -> sample.reported().taskRuns())
                 .filter(any -> !sample.isKafkaDown() && !sample.isStalledFor(RECOVERY_STALLED_AFTER))
                 .map(progress -> new StateFinding(
                         SlotState.CATCHING_UP,

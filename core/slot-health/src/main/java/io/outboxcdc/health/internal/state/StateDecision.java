@@ -14,7 +14,7 @@ public record StateDecision(Thresholds thresholds) {
                     + " If the primary is idle, make one:\nSELECT pg_current_xact_id();";
 
     public StateFinding of(Observation sample) {
-        StateFinding finding = withRetention(decide(sample), sample);
+        StateFinding finding = ConnectorCauses.withStatus(withRetention(decide(sample), sample), sample);
         if (!sample.expected().servesOutbox() && finding.state() != SlotState.OK) {
             return PlainStates.adapt(finding, sample);
         }
@@ -145,7 +145,7 @@ public record StateDecision(Thresholds thresholds) {
             return Optional.of(new StateFinding(SlotState.INACTIVE, why, ConnectorCauses.slotNameAdvice(sample), why));
         }
         Optional<SlotRegistration> pending = sample.registration().filter(SlotRegistration::replayPending);
-        if (pending.isPresent() && sample.isConnector("STOPPED")) {
+        if (pending.isPresent() && sample.isConnectorStopped()) {
             // Resuming first could deliver new events ahead of the missing ones.
             String next = pending.get().recovering()
                     ? "Wait for the running recovery, and leave the connector stopped."

@@ -1,5 +1,7 @@
 package io.outboxcdc.health.internal.verdict;
 
+import io.outboxcdc.admin.internal.connect.ReportedState;
+import io.outboxcdc.admin.internal.connect.RunState;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.GroupLag;
 import io.outboxcdc.admin.internal.state.HeldCount;
@@ -93,14 +95,18 @@ public record Stage(String name, Health health, String detail) {
                     unreachable.orElse("does not exist"));
         }
         ConnectorFacts connector = facts.get();
-        if (!connector.saysRunning()) {
+        ReportedState state = connector.reported();
+        if (!state.isRunning() && state.taskRuns() && !stalled) {
+            return new Stage("Connector", DEGRADED, state.connector() + ", although its task runs");
+        }
+        if (!state.isRunning()) {
             return new Stage(
                     "Connector",
                     FAILING,
                     connector
                             .firstFailure()
                             .map(failure -> "task FAILED: " + failure.cause())
-                            .orElse(connector.state().equals("RUNNING") ? "no running task" : connector.state()));
+                            .orElse(state.connector() == RunState.RUNNING ? "no running task" : connector.state()));
         }
         if (!stalled && sample.recovery().isPresent()) {
             return new Stage(

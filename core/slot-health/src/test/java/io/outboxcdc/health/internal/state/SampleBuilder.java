@@ -332,7 +332,7 @@ public final class SampleBuilder {
         return this;
     }
 
-    /** The connector and its task say so. */
+    /** The connector and its task say so. Empty text stands for no task. */
     public SampleBuilder connector(String state, String task) {
         connectorState = state;
         taskState = task;
@@ -680,7 +680,7 @@ public final class SampleBuilder {
                 "outbox",
                 "3.7.0.Final",
                 connectorState,
-                List.of(new ConnectorFacts.Task(0, taskState, failure)),
+                taskState.isEmpty() ? List.of() : List.of(new ConnectorFacts.Task(0, taskState, failure)),
                 settings,
                 offsetUnreadable ? Reading.unknown("request timed out") : Reading.known(offset))));
     }

@@ -316,8 +316,6 @@ class StateDecisionTest {
                         healthy().offsetAgainstHead(0).config(Map.of("slot.name", "${env:SLOT}"))),
                 Arguments.of("a reader that answers rarely", healthy().replyAge(20)),
                 Arguments.of(
-                        "a paused connector with nothing to deliver", healthy().connector("PAUSED", "PAUSED")),
-                Arguments.of(
                         "nothing to confirm for long",
                         healthy().standstill(LONG).unconfirmed(0)),
                 Arguments.of("a short pause", healthy().unconfirmed(MB).standstill(Duration.ofSeconds(5))),

@@ -78,7 +78,7 @@ class HealthReportTest {
         return report(builder.build(), disabled);
     }
 
-    private static HealthReport report(Observation sample, String... disabled) {
+    static HealthReport report(Observation sample, String... disabled) {
         HealthSample healthSample = new HealthSample(
                 sample.now(),
                 Duration.ZERO,
