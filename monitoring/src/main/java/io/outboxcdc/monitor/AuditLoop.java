@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.model.Pipeline;
@@ -11,6 +12,7 @@ import io.outboxcdc.operations.audit.Audit;
 import io.outboxcdc.operations.verify.KafkaTopicLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 import java.sql.SQLException;
 import java.time.Duration;
@@ -29,24 +31,18 @@ record AuditLoop(
 
     private static final Logger LOG = LoggerFactory.getLogger("slot-monitor.audit");
     private static final Duration MAX_EXTENDED_PAUSE = Duration.ofMinutes(1);
+    private static final String NEEDS =
+            "it needs a deployed connector, and kafka.bootstrap.servers for its Connect cluster";
 
     void run() {
         String name = shards.get(0).key();
         Audit audit = new Audit(database.address(), shards.get(0).slot(), Audit.SMALL_TABLE_BYTES);
-        String reported = "";
+        AuditLog log = new AuditLog(name, this::log);
+        long begin = System.nanoTime();
         try {
             while (true) {
                 long started = System.nanoTime();
-                String failure = attempt(audit);
-                if (Thread.currentThread().isInterrupted()) {
-                    return;
-                }
-                if (failure.isEmpty() && !reported.isEmpty()) {
-                    LOG.info("The audit of {} has resumed.", name);
-                } else if (!failure.equals(reported)) {
-                    LOG.warn("Cannot audit {}: {}", name, failure);
-                }
-                reported = failure;
+                attempt(audit, log, Duration.ofNanos(started - begin));
                 // Slow rounds, such as scans of a table without an index, must not keep the database busy.
                 long took = Duration.ofNanos(System.nanoTime() - started).toMillis();
                 Thread.sleep(Math.max(interval.toMillis(), Math.min(took, MAX_EXTENDED_PAUSE.toMillis())));
@@ -56,33 +52,54 @@ record AuditLoop(
         }
     }
 
-    /** Returns why the round failed, or empty text. Shards share their routing, so the configuration of any shard will do. */
-    private String attempt(Audit audit) throws InterruptedException {
+    /** Closing the monitor interrupts a round, which is no failure. */
+    private void log(Level level, String message) {
+        if (Thread.currentThread().isInterrupted()) {
+            return;
+        }
+        if (level == Level.WARN) {
+            LOG.warn(message);
+        } else {
+            LOG.info(message);
+        }
+    }
+
+    /** Shards share their routing, so the configuration of any shard will do. */
+    private void attempt(Audit audit, AuditLog log, Duration uptime) throws InterruptedException {
+        if (configuration.clusters().stream()
+                .allMatch(cluster -> cluster.kafka().isEmpty())) {
+            log.failed(NEEDS);
+            return;
+        }
         try {
             for (ExpectedSlot shard : shards) {
                 Optional<ConnectTarget> cluster = configuration.clusterWithKafka(shard);
                 Optional<Pipeline> pipeline = cluster.flatMap(found -> found.deployed(shard));
                 if (pipeline.isPresent()) {
-                    Optional<Set<String>> filters = AcceptedFilter.of(
-                            shard,
-                            healthSample
-                                    .get()
-                                    .lastKnown(shard)
-                                    .map(server -> server.publications().get(shard.slot())));
-                    if (filters.isEmpty()) {
-                        // Without the filter, the rows that it excludes would be reported missing.
-                        return "";
-                    }
-                    audit.round(
-                            pipeline.get(),
-                            filters.get()::contains,
-                            () -> new KafkaTopicLog(cluster.orElseThrow().kafka(), pipeline.get()));
-                    return "";
+                    round(audit, shard, pipeline.get(), cluster.orElseThrow());
+                    log.succeeded();
+                    return;
                 }
             }
-            return "it needs a deployed connector, and kafka.bootstrap.servers for its Connect cluster";
+            log.lacksConnector(NEEDS, uptime);
+        } catch (ConnectRestException e) {
+            log.lacksConnector(Audit.describe(e), uptime);
         } catch (SQLException | RuntimeException e) {
-            return Audit.describe(e);
+            log.failed(Audit.describe(e));
+        }
+    }
+
+    private void round(Audit audit, ExpectedSlot shard, Pipeline pipeline, ConnectTarget cluster)
+            throws SQLException, InterruptedException {
+        Optional<Set<String>> filters = AcceptedFilter.of(
+                shard,
+                healthSample
+                        .get()
+                        .lastKnown(shard)
+                        .map(server -> server.publications().get(shard.slot())));
+        // Without the filter, the rows that it excludes would be reported missing.
+        if (filters.isPresent()) {
+            audit.round(pipeline, filters.get()::contains, () -> new KafkaTopicLog(cluster.kafka(), pipeline));
         }
     }
 }

@@ -28,7 +28,10 @@ final class KafkaChecks {
                     "Use Apache Kafka Connect 3.7 to 4.4. The worker's log has the cause.");
         }
         facts.kafka().ifPresent(kafka -> {
-            transactions(pipeline, kafka, guarded, out.on("brokers"));
+            if (kafka.transactionVersion() >= 2) {
+                commitRace(pipeline, facts.deployed().isPresent(), guarded, out.on("brokers"));
+            }
+            lostMarkers(pipeline, kafka, out.on("brokers"));
             TopicChecks.run(pipeline, kafka, out);
             List<String> denied = KafkaAcls.topics(pipeline).stream()
                     .filter(kafka.denied()::containsKey)
@@ -58,32 +61,38 @@ final class KafkaChecks {
     }
 
     /**
-     * Checks for transaction defects. They are reported for every connector, because a worker with exactly-once enabled runs all
-     * of them in transactions.
+     * Transaction version 2 has a race in the producer's commit, which the delivery guard avoids by flushing first. It is reported
+     * for every connector, because a worker with exactly-once enabled runs all of them in transactions.
      */
-    private static void transactions(Pipeline pipeline, KafkaCluster kafka, Optional<Boolean> guarded, Findings out) {
-        String atLeastOnce = "workers with exactly.once.source.support=disabled and the at-least-once configuration.";
-        // Version 2 has a race in the producer's commit. The delivery guard avoids it by flushing first.
-        if (kafka.transactionVersion() >= 2 && !guarded.orElse(false)) {
-            // An unknown guard state is normally no risk: there is none before the first offset, and a task that
-            // requires the guard does not run without it.
-            boolean atRisk = guarded.isPresent()
-                    || pipeline.settings()
-                            .text("delivery.guard.required")
-                            .filter("false"::equalsIgnoreCase)
-                            .isPresent();
+    private static void commitRace(Pipeline pipeline, boolean deployed, Optional<Boolean> guarded, Findings out) {
+        boolean optional = pipeline.settings()
+                .text("delivery.guard.required")
+                .filter("false"::equalsIgnoreCase)
+                .isPresent();
+        if (guarded.isEmpty() && !optional) {
+            // Normally no risk: only an offset can confirm the guard, and a task that requires it does not run without
+            // it.
+            if (deployed) {
+                out.info(
+                        "TRANSACTION_VERSION",
+                        "no stored offset confirms the connector's delivery guard yet, which exactly-once needs on these brokers",
+                        "Nothing, unless this note remains after the first offset is stored. Then upgrade the plugin.");
+            }
+        } else if (!guarded.orElse(false)) {
             out.add(
-                    atRisk && pipeline.requiresExactlyOnce() ? Finding.Level.WARNING : Finding.Level.INFO,
+                    pipeline.requiresExactlyOnce() ? Finding.Level.WARNING : Finding.Level.INFO,
                     "TRANSACTION_VERSION",
-                    "the brokers use transaction.version=" + kafka.transactionVersion()
-                            + ": with exactly-once, a race in the producer's commit can hang the task and duplicate events",
+                    "the brokers use transaction.version=2 or later: with exactly-once, a race in the producer's commit can hang the task and duplicate events",
                     guarded.isEmpty()
                             ? "No offset confirms the delivery guard, which prevents it. Run outboxctl doctor once the current plugin streams."
                             : pipeline.readsBinlog()
                                     ? "Workers with exactly.once.source.support=disabled are not affected. Otherwise set that, or transaction.version=1."
                                     : "Use io.outboxcdc.router.OutboxConnector with its delivery guard, transaction.version=1, or "
-                                            + atLeastOnce);
+                                            + "workers with exactly.once.source.support=disabled and the at-least-once configuration.");
         }
+    }
+
+    private static void lostMarkers(Pipeline pipeline, KafkaCluster kafka, Findings out) {
         String fixedRelease = pipeline.settings().text(MarkerDefect.OPTION).orElse("");
         if (kafka.mayLoseTransactionMarkers()
                 && !MarkerDefect.isFixed(kafka.metadataLevel(), fixedRelease)

@@ -177,6 +177,20 @@ class KafkaChecksTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"tasks.max=1, false", "delivery.guard.required=false, true", "connector.class=PostgresConnector, true"})
+    void aFirstDeploymentReportsTheCommitRaceOnlyIfTheTaskCanRunUnguarded(String change, boolean reported) {
+        KafkaCluster kafka =
+                new KafkaCluster(3, metadata, 2, new ConnectorSettings(broker), names, topics, exactlyOnceWorkers);
+
+        List<Finding> found =
+                Checks.run(Shipped.with(change), new Facts("outbox", List.of(), Optional.empty(), Optional.of(kafka)));
+
+        assertThat(found)
+                .filteredOn(finding -> finding.code().equals("TRANSACTION_VERSION"))
+                .hasSize(reported ? 1 : 0);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "30, connector.class=PostgresConnector, false",
         "600, connector.class=PostgresConnector, true",
