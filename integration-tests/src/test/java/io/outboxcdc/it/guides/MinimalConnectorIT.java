@@ -1,11 +1,11 @@
 package io.outboxcdc.it.guides;
 
 import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.LoggedProcess;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.SecuredPipeline;
-import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -48,10 +49,7 @@ class MinimalConnectorIT {
             LocalStack stack = pipeline.stack();
             OutboxTable outbox = new OutboxTable(stack.postgres());
             restartWithDefaults(stack);
-            deploy(stack);
-
-            UUID shown = UUID.fromString(
-                    outbox.text(ReadmeIT.block("INSERT INTO outbox").replace(";", " RETURNING id")));
+            UUID shown = deployAndTail(stack, outbox);
             assertThat(ReadmeIT.asTheReadmeShows(topics.await("outbox.event.invoice", shown, SOON)))
                     .isEqualTo(ReadmeIT.block("topic "));
 
@@ -81,8 +79,15 @@ class MinimalConnectorIT {
 
     /** For tests that only wait for the plugin scan and the offset flush. With {@code -Pfull}, those keep their defaults too. */
     static void restartWithQuickDefaults(LocalStack stack) throws IOException {
-        Map<String, String> quick = Map.of("offset.flush.interval.ms", "5000", "plugin.discovery", "service_load");
-        restartWithDefaults(stack, Boolean.getBoolean("it.real.timers") ? Map.of() : quick);
+        restartWithQuickDefaults(stack, Map.of());
+    }
+
+    static void restartWithQuickDefaults(LocalStack stack, Map<String, String> added) throws IOException {
+        Map<String, String> settings = new HashMap<>(added);
+        if (!Boolean.getBoolean("it.real.timers")) {
+            settings.putAll(Map.of("offset.flush.interval.ms", "5000", "plugin.discovery", "service_load"));
+        }
+        restartWithDefaults(stack, settings);
     }
 
     /** The README's connector, with the stack's database. */
@@ -94,19 +99,22 @@ class MinimalConnectorIT {
         return ConnectorVariant.json(settings);
     }
 
-    private void deploy(LocalStack stack) throws Exception {
+    /** Returns the id of the README's event. */
+    private UUID deployAndTail(LocalStack stack, OutboxTable outbox) throws Exception {
         Path copy = Files.createDirectories(folder.resolve("connector-configs/minimal"));
         Files.writeString(copy.resolve("outbox-connector.json"), readmeJson(stack));
+        Files.createSymbolicLink(folder.resolve("outboxctl"), TestHome.path().resolve("outboxctl"));
+        String script = ReadmeIT.block("curl -sS -X PUT")
+                .replace("http://localhost:8083", stack.connectUrl().toString())
+                .replace("localhost:9092", stack.bootstrapServers());
 
-        String response = Shell.run(
-                "cd \"$FOLDER\"; " + ReadmeIT.block("curl -sS -X PUT"),
-                Map.of(
-                        "FOLDER",
-                        folder.toString(),
-                        "CONNECT_URL",
-                        stack.connectUrl().toString()));
+        try (LoggedProcess shell = LoggedProcess.start(folder, Map.of(), "bash", "-euc", script)) {
+            shell.awaitOutput("Reading events");
+            String id = outbox.text(ReadmeIT.block("INSERT INTO outbox").replace(";", " RETURNING id"));
 
-        assertThat(response).contains("\"name\":\"outbox\"");
+            assertThat(shell.awaitExit(0)).contains("\"name\":\"outbox\"", id, "traceparent", "12.30");
+            return UUID.fromString(id);
+        }
     }
 
     /** Waits for two offset flushes, so that the second interval is complete and has no event. */

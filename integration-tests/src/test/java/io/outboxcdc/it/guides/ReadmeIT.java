@@ -55,8 +55,10 @@ class ReadmeIT {
                 .lines()
                 .filter(line -> line.startsWith("sh "))
                 .collect(Collectors.joining("\n"));
+        assertThat(unpack).endsWith(" /opt/kafka/plugins");
 
-        Shell.run(unpack, Map.of("PLUGIN_PATH", pluginPath.toString()));
+        Shell.run(
+                unpack.replace("/opt/kafka/plugins", "\"$PLUGIN_PATH\""), Map.of("PLUGIN_PATH", pluginPath.toString()));
 
         assertThat(files(pluginPath.resolve("debezium-connector-postgres")))
                 .contains("smt-outbox-router-" + TestHome.projectVersion() + ".jar")
@@ -67,8 +69,9 @@ class ReadmeIT {
     @Test
     @Tag("full")
     void theFirstCommandDeliversEveryEvent() throws Exception {
-        assertThat(Shell.run(block("./outboxctl demo"), Map.of()))
-                .contains("100 events: 0 lost, 0 duplicated, 0 out of order");
+        String demo = block("./outboxctl demo").lines().findFirst().orElseThrow();
+
+        assertThat(Shell.run(demo, Map.of())).contains("100 events: 0 lost, 0 duplicated, 0 out of order");
     }
 
     static String asTheReadmeShows(ConsumerRecord<byte[], byte[]> record) {

@@ -4,18 +4,16 @@ import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.Shell;
-import io.outboxcdc.it.fixture.TestHome;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Runs every command of the tutorial's numbered steps, in order and as written. */
+/** Runs every command of the tutorial, in order and as written. */
 @Tag("ci")
 @RequiresProgram({"psql", "timeout"})
 class TutorialIT {
@@ -24,9 +22,7 @@ class TutorialIT {
 
     @Test
     void eachStepGivesTheResultThatTheTutorialDescribes() throws Exception {
-        String page = Files.readString(TestHome.path().resolve("docs/tutorial/first-event.md"));
-        String numbered = page.substring(0, page.indexOf("## Try the demo on your own systems"));
-        List<String> steps = DocumentedBlocks.in(numbered, "sh");
+        List<String> steps = DocumentedBlocks.of("docs/tutorial/first-event.md", "sh");
         assertThat(steps).hasSize(5).startsWith("./outboxctl up\n");
 
         Outboxctl up = Outboxctl.spawn(Map.of(), "up");
@@ -35,7 +31,10 @@ class TutorialIT {
             String pasted = "set -a\n" + up.output() + "\n";
 
             assertThat(run(pasted + steps.get(1))).contains("COMMIT");
-            assertThat(run(pasted + steps.get(2))).containsPattern("outbox.event.invoice .* 42 +InvoiceSent");
+            assertThat(run(pasted + steps.get(2)))
+                    .containsPattern("outbox.event.invoice .* 42 +InvoiceSent")
+                    .contains("traceparent: 00-4bf92f3577b34da6a3ce929d0e0e4736-", "payload: {\"total\": 12.30}")
+                    .doesNotContain("Ctrl-C", "\\.");
             assertThat(run(pasted + steps.get(3))).contains("Clean");
             assertThat(run(pasted + steps.get(4)))
                     .contains("outbox_aggregate_type_legal", "outbox.dead-letter", "TOPIC_ILLEGAL")

@@ -2,11 +2,14 @@ package io.outboxcdc.it.guides;
 
 import com.sun.net.httpserver.HttpServer;
 import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.DocumentedBlocks;
+import io.outboxcdc.it.fixture.KafkaScripts;
 import io.outboxcdc.it.fixture.LoggedProcess;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.ReservedPorts;
+import io.outboxcdc.it.fixture.SecuredPipeline;
 import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.Topics;
@@ -37,13 +40,15 @@ import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Runs the README's installation in one shell, without a superuser, on a default server and worker. Only ports and the login are replaced. */
+/** Runs the steps of the minimal pipeline without a superuser, on a default server and worker. Only ports and logins are replaced. */
 @Tag("ci")
 @RequiresProgram("curl")
-class ReadmeStepsIT {
+class MinimalPipelineIT {
 
+    private static final String PAGE = "docs/how-to/minimal-pipeline.md";
     private static final String TOPIC = "outbox.event.invoice";
     private static final String WAL_LIMIT = "max_slot_wal_keep_size=10GB";
+    private static final String PASSWORD = "${env:OUTBOX_DB_PASSWORD}";
 
     private final List<String> alerts = new CopyOnWriteArrayList<>();
     private final int monitorPort = ReservedPorts.next();
@@ -81,7 +86,7 @@ class ReadmeStepsIT {
             OutboxTable application = new OutboxTable(
                     new PostgresAddress("localhost", stack.postgres().port(), "shop", "shop_app", "app"));
 
-            try (LoggedProcess shell = followTheReadme(stack)) {
+            try (LoggedProcess shell = followThePage(stack)) {
                 // The slot is also active during its creation, before the application may write.
                 shell.awaitUntil(() -> stack.connect().status("outbox").isPresent() && server.slotIsRead("outbox"));
                 application.execute(ReadmeIT.block("INSERT INTO outbox"));
@@ -89,7 +94,14 @@ class ReadmeStepsIT {
                         .isEqualTo(ReadmeIT.block("topic "));
                 assertThat(server.text("SHOW max_slot_wal_keep_size")).isEqualTo("10GB");
                 Files.createFile(folder.resolve("delivered"));
-                shell.awaitOutput("doctor passed");
+                String summary =
+                        shell.awaitOutput("Errors: \\d+\\. Warnings: \\d+\\.").group();
+                System.out.println(shell.log());
+                assertThat(TestHome.path().resolve(PAGE))
+                        .content()
+                        .as(shell::log)
+                        .contains(summary);
+                shell.awaitOutput("outbox STREAMING");
                 shell.awaitUntil(this::maintenanceHasRun);
                 assertThat(alerts).isEmpty();
 
@@ -127,37 +139,46 @@ class ReadmeStepsIT {
         Path file = stack.workFolder().resolve("postgres/data/postgresql.conf");
         Files.writeString(file, Files.readString(file).replaceAll("(?m)^(track_commit_timestamp|max_\\w+) = .*$", ""));
         Files.writeString(file, WAL_LIMIT, StandardOpenOption.APPEND);
-        assertThat(TestHome.path().resolve("README.md")).content().contains(WAL_LIMIT);
+        assertThat(TestHome.path().resolve(PAGE)).content().contains(WAL_LIMIT, PASSWORD);
         postgres.start();
-        MinimalConnectorIT.restartWithQuickDefaults(stack);
+        MinimalConnectorIT.restartWithQuickDefaults(
+                stack,
+                SecuredPipeline.properties(
+                        DocumentedBlocks.of(PAGE, "properties").get(0)));
     }
 
     /** Works in a folder of links, so that the edited connector file and the monitor's state stay out of the checkout. */
-    private LoggedProcess followTheReadme(LocalStack stack) throws IOException {
-        for (String name : List.of("outboxctl", "monitoring")) {
+    private LoggedProcess followThePage(LocalStack stack) throws IOException, InterruptedException {
+        for (String name : List.of("outboxctl", "slot-monitor")) {
             Files.createSymbolicLink(folder.resolve(name), TestHome.path().resolve(name));
         }
         Map<String, String> connector = ConnectorVariant.settings(ReadmeIT.block("{"));
         connector.put("database.port", String.valueOf(stack.postgres().port()));
+        connector.put("database.password", PASSWORD);
         Path minimal = Files.createDirectories(folder.resolve("connector-configs/minimal"));
         Files.writeString(minimal.resolve("outbox-connector.json"), ConnectorVariant.json(connector));
         String retention = "connector-configs/minimal/slot-monitor.properties";
         Files.copy(TestHome.path().resolve(retention), folder.resolve(retention));
 
+        List<String> steps = DocumentedBlocks.of(PAGE, "sh");
+        assertThat(steps).hasSize(5);
+        KafkaScripts.run(folder, List.of(steps.get(1)), Map.of("KAFKA_BOOTSTRAP_SERVERS", stack.bootstrapServers()));
         String script = String.join(
                 "\n",
-                ReadmeIT.block("export JDBC_URL"),
-                ReadmeIT.block("curl -sS -X PUT"),
-                ReadmeIT.block("PGUSER=outbox_monitor"),
+                steps.get(0),
+                steps.get(2),
+                steps.get(3),
                 "until [ -e delivered ]; do sleep 1; done",
                 // The shell must outlive a failure, or the services would lose their parent and keep running.
-                "./outboxctl doctor && echo doctor passed",
+                steps.get(4).strip() + " || true",
                 "wait");
         Map<String, String> replacements = Map.of(
                 "localhost:5432/",
                 "localhost:" + stack.postgres().port() + "/",
                 "PGUSER=postgres PGPASSWORD=...",
                 "PGUSER=admin PGPASSWORD=admin",
+                "OUTBOX_DB_PASSWORD=change-me",
+                "OUTBOX_DB_PASSWORD=" + stack.cdcPassword(),
                 "http://localhost:8083",
                 stack.connectUrl().toString(),
                 "localhost:9092",
