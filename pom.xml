@@ -64,7 +64,7 @@
     <!-- The previous minor version, for the upgrade test. -->
     <debezium-earlier.version>3.7.1.Final</debezium-earlier.version>
     <kafka.version>4.3.1</kafka.version>
-    <!-- The last minor version without KAFKA-20734: see docs/concepts/design-choices.md#kafka-transactions. -->
+    <!-- The last minor version without KAFKA-20734: see docs/internals/design-choices.md#kafka-transactions. -->
     <kafka-broker.version>4.2.2</kafka-broker.version>
     <slf4j.version>1.7.36</slf4j.version>
     <jackson.version>2.21.8</jackson.version>

@@ -388,7 +388,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Takes minutes, so the usual build omits it. See docs/concepts/design-choices.md#mutation-testing. -->
+      <!-- Takes minutes, so the usual build omits it. See docs/internals/design-choices.md#mutation-testing. -->
       <id>mutation</id>
       <build>
         <plugins>

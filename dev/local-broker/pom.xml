@@ -14,7 +14,7 @@
   <description>The broker of the local stack, in a version of its own, and Kafka's command line tools.</description>
 
   <properties>
-    <!-- The broker's version differs from that of the clients and the worker: see docs/concepts/design-choices.md#kafka-transactions. -->
+    <!-- The broker's version differs from that of the clients and the worker: see docs/internals/design-choices.md#kafka-transactions. -->
     <kafka.version>${kafka-broker.version}</kafka.version>
     <scala.version>2.13.17</scala.version>
   </properties>

@@ -11,7 +11,7 @@ public final class BrokerMain {
 
     /**
      * Transaction version 1 is safe with Debezium's own connector class too
-     * ({@code docs/concepts/design-choices.md#kafka-transactions}). The integration tests select Kafka's default, 2.
+     * ({@code docs/internals/design-choices.md#kafka-transactions}). The integration tests select Kafka's default, 2.
      */
     private static final String TRANSACTIONS =
             "transaction.version=" + System.getenv().getOrDefault("LOCAL_BROKER_TRANSACTION_VERSION", "1");

@@ -12,14 +12,14 @@ import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The classes and methods that the architecture page names exist. */
+/** The classes and methods that the page on the code's path names exist. */
 class ArchitecturePageTest {
 
     private static final Path PLUGIN = Path.of("../smt-outbox-router/src/main/java/io/outboxcdc/router");
     private static final Pattern NAME = Pattern.compile("`((?:[a-z]+\\.)*)([A-Z]\\w+)(?:\\.(\\w+))?`");
 
     static Stream<Arguments> names() throws IOException {
-        String page = Files.readString(Path.of("../docs/concepts/architecture.md"));
+        String page = Files.readString(Path.of("../docs/internals/code-path.md"));
         String section = page.split("## One record in the code\n", 2)[1].split("\n## What the connector writes", 2)[0];
         return NAME.matcher(section)
                 .results()

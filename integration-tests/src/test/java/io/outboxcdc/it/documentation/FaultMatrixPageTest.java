@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Each test that the fault matrix cites exists. */
+/** Each test that the list of fault trials cites exists. */
 class FaultMatrixPageTest {
 
     private static final Pattern WITNESS =
@@ -26,7 +26,8 @@ class FaultMatrixPageTest {
 
     @Test
     void everyCitedTestExists() throws IOException {
-        String page = Files.readString(Path.of("../docs/reference/fault-matrix.md"));
+        String page =
+                Files.readString(Path.of("../docs/internals/measurements.md")).split("## Fault trials\n", 2)[1];
         Map<String, String> tests = testSources();
 
         List<String> unknown = WITNESS.matcher(page)

@@ -38,7 +38,9 @@ record LifecyclePages(Path folder, Map<String, String> environment, LocalStack s
     }
 
     void removePipeline() throws Exception {
-        List<String> steps = steps("remove-a-pipeline");
+        List<String> steps = steps("remove-a-pipeline").stream()
+                .map(LifecyclePages::withOwnName)
+                .toList();
         assertThat(start(steps.get(2)).awaitExit(3))
                 .as("while the connector runs")
                 .contains("slot billing_outbox");
@@ -63,6 +65,13 @@ record LifecyclePages(Path folder, Map<String, String> environment, LocalStack s
                     .extracting(acl -> acl.entry().principal())
                     .containsOnly("User:billing-worker", "User:shipping");
         }
+    }
+
+    /** Applies the removal page's section "With your own name". */
+    private static String withOwnName(String step) {
+        return step.replace("-f sql/", "-f billing/sql/")
+                .replace(" --delete \\", " --command-config admin.properties --delete \\")
+                .replaceAll("\\boutbox\\b", "billing");
     }
 
     private List<String> steps(String page) {

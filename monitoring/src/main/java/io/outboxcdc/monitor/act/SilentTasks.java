@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * Finds dead tasks that Kafka Connect still reports as RUNNING. For the cause, see
- * docs/concepts/design-choices.md#the-monitor-takes-only-safe-actions. Not thread-safe.
+ * docs/internals/design-choices.md#the-monitor-takes-only-safe-actions. Not thread-safe.
  */
 final class SilentTasks {
 

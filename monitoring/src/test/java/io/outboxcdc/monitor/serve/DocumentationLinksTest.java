@@ -47,6 +47,26 @@ class DocumentationLinksTest {
         assertThat(brokenPointers(HOME)).isEmpty();
     }
 
+    /** Installed releases keep printing these links, and their users open them in a checkout or in the monitor. */
+    @Test
+    void everyLinkThatAReleasePrintsResolvesInTheRepositoryAndInTheMonitor() throws IOException {
+        List<String> printed =
+                Files.readAllLines(Path.of("src/test/resources/io/outboxcdc/monitor/serve/printed-links.txt"));
+        List<String> broken = new ArrayList<>();
+        for (String text : printed) {
+            URI link = URI.create(text);
+            boolean served = Manual.at("/" + link.getPath())
+                    .filter(page -> link.getFragment() == null || page.contains("id=\"" + link.getFragment() + "\""))
+                    .isPresent();
+            if (!served || !resolves(HOME.resolve("README.md"), link)) {
+                broken.add(text);
+            }
+        }
+
+        assertThat(printed).contains(Manual.RUNBOOK + "#outboxslotlost");
+        assertThat(broken).isEmpty();
+    }
+
     @Test
     void missingPagesAnchorsAndImagesAreReported(@TempDir Path home) throws IOException {
         Files.writeString(home.resolve("a.md"), "# A `b`\n[ok](#a-b) [x](#c) [x](b.md) ![x](c.png) `[code](d.md)`");

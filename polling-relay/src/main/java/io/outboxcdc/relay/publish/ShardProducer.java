@@ -76,7 +76,7 @@ final class ShardProducer implements AutoCloseable {
                 }
             }
             // Waits before committing, because a commit can overtake its records. See
-            // docs/concepts/design-choices.md#kafka-transactions.
+            // docs/internals/design-choices.md#kafka-transactions.
             awaitAll(sent);
             if (refusals(records, sent).isEmpty()) {
                 producer.sendOffsetsToTransaction(offset, group);

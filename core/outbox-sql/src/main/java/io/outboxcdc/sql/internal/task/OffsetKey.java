@@ -135,7 +135,7 @@ public enum OffsetKey {
             "outbox_list_id",
             Type.TEXT,
             "0.6.0",
-            "The id of the [recovery list](repairs.md#recovery-lists) that precedes the stream."),
+            "The id of the [recovery list](recovery.md#recovery-lists) that precedes the stream."),
     LIST_TABLE("outbox_list_table", Type.NUMBER, "0.6.0", "The OID of the table that has the list."),
     LIST_EVENTS("outbox_list_events", Type.NUMBER, "0.6.0", "The number of rows in the list."),
     LIST_PUBLISHED("outbox_list_published", Type.NUMBER, "0.6.0", "How many listed rows the task has passed."),
