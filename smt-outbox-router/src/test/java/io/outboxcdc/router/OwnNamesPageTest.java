@@ -28,6 +28,14 @@ class OwnNamesPageTest {
     }
 
     @Test
+    void aNameWithoutTheTypeIsTheTopicOfAllEvents() {
+        SourceRecord event = RouterUnderTest.asShipped("route.topic.replacement", "shop.events")
+                .route(aRow());
+
+        assertThat(event.topic()).isEqualTo("shop.events");
+    }
+
+    @Test
     void aListedTypeIsItsOwnTopicAndAnotherIsADeadLetter() throws IOException {
         RouterUnderTest router = example(1);
 
