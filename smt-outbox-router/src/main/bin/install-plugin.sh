@@ -1,73 +1,179 @@
 #!/bin/sh
 # Installs or upgrades the plugin on a Kafka Connect worker, from the jar and the archive beside this script.
 # An installed Debezium keeps its version, because a directory with two versions fails every connector that uses it.
+# The worker may be running. It keeps the release that it has loaded until it restarts.
 set -eu
+# The worker often runs as another user.
+umask 022
 
-if [ $# -ne 1 ] || [ -z "$1" ] || [ "${1#-}" != "$1" ]; then
-  echo "Usage: sh install-plugin.sh PLUGIN_PATH, which is the worker's plugin.path: directories, separated by commas" >&2
+if [ $# -lt 1 ] || [ $# -gt 2 ] || [ -z "$1" ] || [ "${1#-}" != "$1" ]; then
+  cat >&2 <<'USAGE'
+Usage: sh install-plugin.sh PLUGIN_PATH [JAR]
+  PLUGIN_PATH  The worker's plugin.path (directories, separated by commas), or the directory of one Debezium connector.
+  JAR          Another release's smt-outbox-router-VERSION.jar, to install instead of @version@.
+USAGE
   exit 2
 fi
-name=smt-outbox-router-@version@
-artifact=$(dirname "$0")/$name
+artifact=${2:-$(dirname "$0")/smt-outbox-router-@version@.jar}
+artifact=${artifact%.jar}
+name=${artifact##*/}
+replace_debezium=docs/how-to/install-the-plugin.md#replace-debezium
 
 refuse() {
   printf 'install-plugin: %s\nNothing was changed.\n' "$*" >&2
   exit 1
 }
 
-# Prints the jars of Debezium's PostgreSQL connector below a directory, with the directory's links resolved.
-connector_jars() {
-  jars=$(find -L "$1" -name 'debezium-connector-postgres*.jar' -type f) || refuse "cannot search $1."
-  printf '%s\n' "$jars" | while IFS= read -r jar; do
-    [ -z "$jar" ] || printf '%s/%s\n' "$(CDPATH='' cd -P "${jar%/*}" && pwd)" "${jar##*/}"
+# Calls a function with each line that is not empty.
+each_line() {
+  printf '%s\n' "$2" | while IFS= read -r line; do
+    [ -z "$line" ] || "$1" "$line"
   done
 }
 
+resolve_directory() {
+  printf '%s/%s\n' "$(CDPATH='' cd -P "${1%/*}" && pwd)" "${1##*/}"
+}
+
+# Prints the jars of the Debezium connectors that the plugin works with, below a directory.
+connector_jars() {
+  [ -d "$1" ] || refuse "'$1' is not a directory. Create it, or correct the path."
+  jars=$(find -L "$1" -type f \( -name 'debezium-connector-postgres*.jar' \
+    -o -name 'debezium-connector-mysql*.jar' -o -name 'debezium-connector-mariadb*.jar' \)) || refuse "cannot search $1."
+  each_line resolve_directory "$jars"
+}
+
+debezium_version() {
+  printf '%s\n' "${1##*/}" | sed 's/^debezium-connector-[a-z]*-\{0,1\}//; s/\.jar$//'
+}
+
+installed_jars() {
+  find "$1" -name 'smt-outbox-router*.jar'
+}
+
+is_connector_directory() {
+  for jar in "$1"/debezium-*.jar "$1"/lib/debezium-*.jar; do
+    [ ! -f "$jar" ] || return 0
+  done
+  return 1
+}
+
+# Prints the connector's jar if its directory is to get the plugin.
+select_connector() {
+  folder=${1%/*}
+  version=$(debezium_version "$1")
+  if [ "$1" = "$postgres" ]; then
+    case $version in
+      [01].* | 2.[0-6].*) refuse "$folder has Debezium $version, but the plugin needs 2.7 or later. See $replace_debezium." ;;
+      2.* | 3.[01].*) echo "OutboxConnector needs Debezium 3.2 or later, so keep Debezium's connector class." >&2 ;;
+    esac
+  elif [ -z "$(installed_jars "$folder")" ]; then
+    # A worker with PostgreSQL's connector often has all of Debezium's, as in Debezium's image.
+    [ -z "$postgres" ] || return 0
+    case $version in
+      [012].* | 3.[012].*)
+        echo "Skipping $folder: it has Debezium $version, but MySQL and MariaDB need 3.3 or later." >&2
+        return 0
+        ;;
+    esac
+  fi
+  [ -f "$artifact.jar" ] || refuse "$artifact.jar is missing. Keep it beside this script."
+  [ -w "$folder" ] || refuse "$folder is not writable. Run this as its owner."
+  if [ -n "$(installed_jars "$folder")" ]; then
+    ln -sf "$name.jar" "$folder/$name.link" ||
+      refuse "cannot create a symbolic link in $folder. Stop the worker, delete the plugin's jar there, and run this again."
+    rm -f "$folder/$name.link"
+  fi
+  printf '%s\n' "$1"
+}
+
 unpack_archive() {
-  [ -f "$artifact-plugin.tar.gz" ] || refuse "$artifact-plugin.tar.gz is missing. Keep it beside this script."
+  [ -f "$artifact-plugin.tar.gz" ] || refuse "$artifact-plugin.tar.gz is missing. Keep it beside $name.jar."
   folder=$1/debezium-connector-postgres
   [ ! -d "$folder" ] || [ -z "$(ls -A "$folder")" ] ||
     refuse "$folder has files, but not Debezium's connector. Move it out of plugin.path."
   [ -w "$1" ] || refuse "$1 is not writable. Run this as its owner."
-  tar xzf "$artifact-plugin.tar.gz" -C "$1"
+  tar xzf "$artifact-plugin.tar.gz" -C "$1" || {
+    # The next run would take the unpacked part for an installed Debezium.
+    rm -rf "$folder"
+    refuse "cannot unpack $artifact-plugin.tar.gz. Check its checksum, and the free space in $1."
+  }
   echo "Installed $name with its Debezium in $folder."
+  warn_if_private "$folder"
+}
+
+warn_if_private() {
+  [ -n "$(find "$1" -prune -perm -005)" ] ||
+    echo "Only its owner and group can read $1. Unless the worker runs as one of them, run chmod o+rx on it." >&2
+}
+
+# Releases since 0.8.0 list the same classes in the service file that Debezium reads.
+has_current_services() {
+  case ${1##*/} in
+    smt-outbox-router-0.[0-7].*) return 1 ;;
+    smt-outbox-router-[0-9]*) return 0 ;;
+    *) return 1 ;;
+  esac
+}
+
+# At each reconnect, every Debezium connector of a running worker reopens the loaded jar by its path to read that service file.
+# So the path must remain, as a link. A starting worker resolves links first, and therefore finds only the new jar.
+retire_jar() {
+  old=$1
+  [ "$old" != "$folder/$name.jar" ] || return 0
+  if [ -L "$old" ]; then
+    case $(readlink "$old") in
+      smt-outbox-router*.jar | smt-outbox-router*.jar.class) ;;
+      # The worker knows this jar by the link's target.
+      *) rm -f "$old" ;;
+    esac
+    return 0
+  fi
+  if [ "${old%/*}" = "$folder" ] && has_current_services "$old" && has_current_services "$name"; then
+    ln -sf "$name.jar" "$old.part"
+  else
+    # The running worker needs the old content. Connect ignores a .class file beside jars; another suffix fails its scan.
+    cp -p "$old" "$old.class"
+    ln -sf "${old##*/}.class" "$old.part"
+  fi
+  mv -f "$old.part" "$old"
+  echo "A running worker still needs $old. After the restart, you can delete it$([ ! -f "$old.class" ] || echo " and ${old##*/}.class")."
 }
 
 add_jar() {
   folder=${1%/*}
-  version=${1##*/debezium-connector-postgres}
-  version=${version#-}
-  version=${version%.jar}
-  case $version in
-    [01].* | 2.[0-6].*)
-      refuse "$folder has Debezium $version, but the plugin needs 2.7 or later. See docs/how-to/install-the-router.md#replace-debezium."
-      ;;
-    2.* | 3.[01].*) echo "OutboxConnector needs Debezium 3.2 or later, so keep Debezium's connector class." ;;
-  esac
-  [ -f "$artifact.jar" ] || refuse "$artifact.jar is missing. Keep it beside this script."
-  [ -w "$folder" ] || refuse "$folder is not writable. Run this as its owner."
   # A rename leaves the file that a running worker has open intact.
   cp "$artifact.jar" "$folder/$name.part"
   chmod 644 "$folder/$name.part"
   mv -f "$folder/$name.part" "$folder/$name.jar"
-  find "$folder" -name 'smt-outbox-router*.jar' ! -name "$name.jar" -exec rm -f {} +
-  echo "Installed $name beside Debezium $version in $folder."
+  rm -f "$folder/$name.jar.class"
+  echo "Installed $name beside Debezium $(debezium_version "$1") in $folder."
+  each_line retire_jar "$(installed_jars "$folder")"
+  warn_if_private "$folder"
 }
 
-directories=$(printf '%s\n' "$1" | tr , '\n' | sed 's/^[[:space:]]*//; s/[[:space:]]*$//; /^$/d')
-found=$(printf '%s\n' "$directories" | while IFS= read -r directory; do
-  [ -d "$directory" ] || refuse "'$directory' is not a directory. Create it, or correct the path."
-  connector_jars "$directory"
-done)
-found=$(printf '%s\n' "$found" | sort -u)
-
-if [ -z "$found" ]; then
-  unpack_archive "$(printf '%s\n' "$directories" | head -n 1)"
-elif [ "$(printf '%s\n' "$found" | wc -l)" -eq 1 ]; then
-  add_jar "$found"
-else
-  refuse "found several copies of Debezium's PostgreSQL connector:
-$found
-Pass the directory of the one that your connector uses. If they share a directory, see docs/how-to/install-the-router.md#replace-debezium."
+if [ $# -eq 2 ]; then
+  case ${2##*/} in
+    smt-outbox-router-*.jar) [ -f "$2" ] || refuse "'$2' does not exist." ;;
+    *) refuse "'$2' is not named smt-outbox-router-VERSION.jar. Separate several plugin directories with commas." ;;
+  esac
 fi
+directories=$(printf '%s\n' "$1" | tr , '\n' | sed 's/^[[:space:]]*//; s/[[:space:]]*$//; /^$/d')
+[ -n "$directories" ] || refuse "'$1' names no directory."
+first=$(printf '%s\n' "$directories" | head -n 1)
+found=$(each_line connector_jars "$directories")
+found=$(printf '%s\n' "$found" | sort -u)
+postgres=$(printf '%s\n' "$found" | sed -n '\|/debezium-connector-postgres[^/]*$|p')
+[ "$(printf '%s\n' "$postgres" | wc -l)" -eq 1 ] || refuse "found several copies of Debezium's PostgreSQL connector:
+$postgres
+Pass the directory of the one that your connector uses. If they share a directory, see $replace_debezium."
+selected=$(each_line select_connector "$found")
+
+# Unpacking into another connector's directory would mix two versions of Debezium.
+if [ -z "$postgres" ] && ! is_connector_directory "$first"; then
+  unpack_archive "$first"
+elif [ -z "$selected" ]; then
+  refuse "$first has no Debezium connector that the plugin works with. Pass the worker's plugin.path."
+fi
+each_line add_jar "$selected"
 echo "Restart the worker to load it."
