@@ -85,7 +85,7 @@ final class SchemaApplyCommand extends DatabaseCommand {
                 loginSteps.forEach(step -> output.say("Would " + step));
                 return output.finish("dry-run", 0);
             }
-            upgrade.apply(plan);
+            upgrade.apply(plan, logins);
             logins.apply(connection, address);
             loginSteps.forEach(step -> output.say("Done: " + step));
             SchemaReport.print(SchemaPlan.read(connection, plan.names(), Map.of(), Optional.empty()), output);

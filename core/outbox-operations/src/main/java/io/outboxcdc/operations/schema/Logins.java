@@ -94,16 +94,21 @@ public final class Logins {
             }
             throw new OperationException(
                     "The schema is installed, but this login may not manage the pipeline's roles. "
-                            + "To finish, ask an administrator to run this in psql, with the passwords that you exported:\n"
+                            + "To finish, ask an administrator to run this in psql:\n"
                             + String.join("\n", steps),
                     e);
         }
     }
 
-    private List<String> forAdministrator(Connection connection) throws SQLException {
+    /** The remaining steps, as lines for psql. They need the roles of {@code 10_roles.sql}. */
+    List<String> forAdministrator(Connection connection) throws SQLException {
         List<String> lines = new ArrayList<>();
         newWriters(connection).forEach(writer -> lines.add(grantWriter(writer) + ";"));
         missingLogins(connection).forEach(statement -> lines.add(statement + ";"));
+        if (!passwords.isEmpty()) {
+            lines.add(
+                    "-- Enter the passwords that were exported. If they are already set, omit --set-passwords instead.");
+        }
         passwords.keySet().forEach(role -> lines.add("\\password " + role));
         return lines;
     }

@@ -14,6 +14,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -30,6 +32,8 @@ public record SchemaUpgrade(Connection connection, Duration patience, Consumer<S
     private static final AdvisoryLock LOCK = new AdvisoryLock("outbox installation");
 
     private static final Backoff BACKOFF = new Backoff(200, 3_000);
+
+    private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
     private static final Pattern SET_ADVICE =
             Pattern.compile("SET outbox\\.(slot_name|publication_name|replication) = ");
@@ -69,7 +73,8 @@ public record SchemaUpgrade(Connection connection, Duration patience, Consumer<S
         }
     }
 
-    public void apply(SchemaPlan plan) throws SQLException, InterruptedException {
+    /** If a script lacks privileges, the error also lists the statements for the logins, so that an administrator is asked only once. */
+    public void apply(SchemaPlan plan, Logins logins) throws SQLException, InterruptedException {
         plan.requireNoDowngrade();
         SqlScripts scripts = SqlScripts.bundled().named(plan.names());
         for (Map.Entry<String, String> setting : plan.passed().entrySet()) {
@@ -81,22 +86,24 @@ public record SchemaUpgrade(Connection connection, Duration patience, Consumer<S
                     + (script.equals(SchemaReader.SLOT_SCRIPT)
                             ? " (a new slot waits for open write transactions)"
                             : ""));
-            apply(scripts.only(script)).notices().stream()
+            apply(scripts.only(script), logins).notices().stream()
                     .filter(notice -> !notice.endsWith(", skipping"))
                     .flatMap(String::lines)
                     .forEach(line -> progress.accept("  " + line));
         }
     }
 
-    private SqlScripts.Applied apply(SqlScripts script) throws SQLException, InterruptedException {
+    private SqlScripts.Applied apply(SqlScripts script, Logins logins) throws SQLException, InterruptedException {
         try {
             return script.applyTo(connection, patience, line -> progress.accept("  " + line))
                     .get(0);
         } catch (SqlScriptException e) {
-            throw new OperationException(
-                    withFlags(String.valueOf(e.getMessage()))
-                            + "\n-- That script was rolled back. Fix the cause and run this command again.",
-                    e);
+            List<String> lines = new ArrayList<>(List.of(withFlags(String.valueOf(e.getMessage()))));
+            if (e.sqlState().filter(INSUFFICIENT_PRIVILEGE::equals).isPresent()) {
+                lines.addAll(logins.forAdministrator(connection));
+            }
+            lines.add("-- That script was rolled back. Fix the cause and run this command again.");
+            throw new OperationException(String.join("\n", lines), e);
         } catch (SQLTimeoutException e) {
             throw blocked(String.valueOf(e.getMessage()));
         }
