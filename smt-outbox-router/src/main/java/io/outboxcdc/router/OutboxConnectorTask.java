@@ -16,6 +16,7 @@ import io.debezium.schema.DatabaseSchema;
 import io.debezium.spi.snapshot.Snapshotter;
 import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
 import io.outboxcdc.router.internal.connector.continuity.SlotAttachment;
+import io.outboxcdc.router.internal.connector.delivery.ChangedPlugin;
 import io.outboxcdc.router.internal.connector.delivery.DeliveryGuard;
 import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
 import io.outboxcdc.router.internal.connector.delivery.GuardOption;
@@ -35,6 +36,7 @@ import java.lang.invoke.MethodHandles;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.ServiceConfigurationError;
 
 /**
  * The task of {@link OutboxConnector}. Before it reads, it establishes that no event lies between its offset and its slot. It fails
@@ -82,6 +84,8 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
             started = super.start(config);
         } catch (RuntimeException e) {
             throw errors.classify(StreamErrors.retriableIfDisconnected(e, hasConnected));
+        } catch (ServiceConfigurationError e) {
+            throw ChangedPlugin.failure(e).orElseThrow(() -> e);
         }
         stream.get().started(started);
         hasConnected = true;

@@ -44,7 +44,7 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
             Topic topic = exists ? kafka.topics().get(name) : kafka.asCreated(pipeline, name);
             if (!exists && !creates) {
                 ofTopic.add(
-                        name.contains("*") ? Finding.Level.INFO : Finding.Level.WARNING,
+                        ofMissing(pipeline, kafka, name),
                         "TOPIC_MISSING",
                         "neither Connect nor the brokers create topic " + name + ": its first record blocks the task",
                         "Create it, or set topic.creation.default.partitions and topic.creation.default.replication.factor.");
@@ -52,6 +52,17 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
                 new TopicChecks(pipeline, name, topic, exists, ofTopic).check(kafka.brokers());
             }
         }
+    }
+
+    /** Only the heartbeat topic is certain to get a record. A topic that this login may not see can exist nevertheless. */
+    private static Finding.Level ofMissing(Pipeline pipeline, KafkaCluster kafka, String name) {
+        if (name.contains("*")) {
+            return Finding.Level.INFO;
+        }
+        boolean certain = pipeline.sendsHeartbeats()
+                && pipeline.heartbeatTopic().equals(Optional.of(name))
+                && !kafka.denied().containsKey(name);
+        return certain ? Finding.Level.ERROR : Finding.Level.WARNING;
     }
 
     private void check(int brokers) {

@@ -30,6 +30,7 @@ class KafkaChecksTest {
     private int metadata = 29;
     private Optional<Boolean> exactlyOnceWorkers = Optional.empty();
     private Set<String> names = Set.of();
+    private Map<String, String> denied = Map.of();
 
     @ParameterizedTest
     @CsvSource({"29, 0", "30, 1", "33, 1", "34, 0"})
@@ -155,6 +156,28 @@ class KafkaChecksTest {
                 .contains(tuple("TOPIC_MISSING", "new topic outbox.dead-letter"));
     }
 
+    @Test
+    void ofTheTopicsThatNothingCreatesOnlyTheHeartbeatsBlockADeployment() {
+        String heartbeats = "__debezium-heartbeat.outbox";
+        String noCreation = "topic.creation.default.partitions=";
+        assertThat(blockedByMissingTopic(noCreation)).isEmpty();
+        broker.put("auto.create.topics.enable", "false");
+
+        assertThat(blockedByMissingTopic(noCreation)).containsExactly("new topic " + heartbeats);
+        assertThat(blockedByMissingTopic(noCreation, "heartbeat.interval.ms=0")).isEmpty();
+        denied = Map.of(heartbeats, "Grant Describe.");
+        assertThat(blockedByMissingTopic(noCreation)).isEmpty();
+        denied = Map.of();
+        topic(heartbeats, 3, Map.of());
+        assertThat(blockedByMissingTopic(noCreation)).isEmpty();
+    }
+
+    private Stream<String> blockedByMissingTopic(String... changes) {
+        return findings(changes).stream()
+                .filter(finding -> finding.code().equals("TOPIC_MISSING") && finding.blocksDeployment())
+                .map(Finding::object);
+    }
+
     @ParameterizedTest
     @CsvSource({
         "2, true, false, ''",
@@ -228,7 +251,7 @@ class KafkaChecksTest {
 
     private List<Finding> findings(String... changes) {
         KafkaCluster kafka = new KafkaCluster(
-                3, metadata, transactions, new ConnectorSettings(broker), names, topics, exactlyOnceWorkers);
+                3, metadata, transactions, new ConnectorSettings(broker), names, topics, exactlyOnceWorkers, denied);
         Facts.Connector deployed = new Facts.Connector("outbox", "RUNNING", "", Shipped.with(changes), guarded);
         return Checks.run(
                 deployed.pipeline(), new Facts("outbox", List.of(deployed), Optional.empty(), Optional.of(kafka)));

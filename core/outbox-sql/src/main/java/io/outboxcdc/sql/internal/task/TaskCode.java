@@ -23,12 +23,14 @@ public enum TaskCode {
     TOO_MANY_REJECTIONS(Remedy.CORRECT_OUTPUT),
     RECORD_TOO_LARGE_FOR_KAFKA("Raise the limit, or grant DescribeConfigs on the topic."),
     ROW_UNREADABLE(Remedy.UNREADABLE_ROW),
+    PLUGIN_CHANGED("Restart the worker, because a jar was deleted or replaced after it started."),
 
     OUT_OF_MEMORY(Duration.ZERO, Remedy.UNREADABLE_ROW),
     RECORD_REFUSED(Duration.ZERO, "Relax the topic's timestamp or compaction settings."),
     TOPIC_MISSING(
             Duration.ofSeconds(15),
-            "A restart recreates the topic. Then run [`outboxctl slot recover`](recover-a-slot.md) to replay its events."),
+            "Restart the task; without `topic.creation.*` settings, create the topic first."
+                    + " Only if it was deleted with events in it, [recover the slot](recover-a-slot.md) to replay them."),
     TOPIC_STALLED(Duration.ofSeconds(40), "Check the topic's partitions, `min.insync.replicas` and quotas."),
     STREAM_FAILED(Duration.ofSeconds(45), "Fix the SQL error in the message."),
     ROW_NOT_KEPT(Duration.ofSeconds(50), "Let the connector open another database connection."),

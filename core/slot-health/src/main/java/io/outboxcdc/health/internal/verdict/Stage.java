@@ -33,7 +33,7 @@ public record Stage(String name, Health health, String detail) {
     private static final int RELAY_LATE_SECONDS = 60;
     private static final int CONSUMER_STALLED_SECONDS = 300;
     private static final Map<TaskCode, String> TOPIC_FAILURES = Map.of(
-            TaskCode.TOPIC_MISSING, "a topic was deleted",
+            TaskCode.TOPIC_MISSING, "a topic does not exist",
             TaskCode.TOPIC_STALLED, "a topic acknowledges no writes",
             TaskCode.RECORD_REFUSED, "a topic refuses a record",
             TaskCode.RECORD_TOO_LARGE_FOR_KAFKA, "a record exceeds its topic's size limit");

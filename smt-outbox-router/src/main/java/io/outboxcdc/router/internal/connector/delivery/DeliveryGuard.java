@@ -106,7 +106,7 @@ public final class DeliveryGuard {
             Optional<String> offsetsTopic = worker.transactionalOffsetsTopic();
             guard = new DeliveryGuard(worker.producer(), worker.producerConfig(), settings, offsetsTopic, disabled);
             OF_WORKER.add(guard);
-            guard.watch(offsetsTopic, GuardOption.fixedBrokerVersion(settings));
+            guard.watch(offsetsTopic, settings);
             OutputLimits limits = new OutputLimits(
                     // The producer rejects a record that exceeds either of these limits.
                     (int) Math.min(
@@ -224,7 +224,8 @@ public final class DeliveryGuard {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // close() cancels it
-    private void watch(Optional<String> offsetsTopic, String fixedBrokerVersion) {
+    private void watch(Optional<String> offsetsTopic, Map<String, String> settings) {
+        String fixedBrokerVersion = GuardOption.fixedBrokerVersion(settings);
         offsetsTopic.ifPresent(topic -> watchdog.execute(() -> OffsetsCompaction.enable(admin, topic)));
         if (transactional) {
             watchdog.execute(() -> BrokerDefects.warn(admin, fixedBrokerVersion));
@@ -233,7 +234,8 @@ public final class DeliveryGuard {
             watchdog.scheduleWithFixedDelay(
                     producer::releaseIfIdle, RELEASE_MILLIS, RELEASE_MILLIS, TimeUnit.MILLISECONDS);
         }
-        StallDetector detector = new StallDetector(pending, topics -> TopicHealth.read(admin, topics));
+        StallDetector detector =
+                new StallDetector(pending, topics -> TopicHealth.read(admin, topics), HeartbeatTopic.of(settings));
         long interval = StallDetector.INTERVAL.toMillis();
         watchdog.scheduleWithFixedDelay(
                 () -> detector.check().ifPresent(producer::fail), interval, interval, TimeUnit.MILLISECONDS);

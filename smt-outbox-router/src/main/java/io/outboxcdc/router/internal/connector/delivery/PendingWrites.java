@@ -34,6 +34,11 @@ final class PendingWrites {
                 .sum();
     }
 
+    boolean hasAnswered(String topic) {
+        Counter counter = counters.get(topic);
+        return counter != null && counter.finished.get() > 0;
+    }
+
     Set<String> topics() {
         return Set.copyOf(counters.keySet());
     }

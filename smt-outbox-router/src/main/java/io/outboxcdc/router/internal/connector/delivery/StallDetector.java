@@ -31,11 +31,13 @@ final class StallDetector {
 
     private final PendingWrites pending;
     private final Function<Set<String>, TopicHealth> kafka;
+    private final String heartbeatTopic;
     private final Map<String, Integer> missingFor = new TreeMap<>();
     private final Map<String, Integer> unansweredFor = new TreeMap<>();
     private int outageChecks;
 
-    StallDetector(PendingWrites pending, Function<Set<String>, TopicHealth> kafka) {
+    StallDetector(PendingWrites pending, Function<Set<String>, TopicHealth> kafka, String heartbeatTopic) {
+        this.heartbeatTopic = heartbeatTopic;
         this.pending = pending;
         this.kafka = kafka;
     }
@@ -55,8 +57,8 @@ final class StallDetector {
             return Optional.of(new DeliveryException(
                     TaskCode.TOPIC_MISSING,
                     "Cannot write to " + missing + ": the topic does not exist."
-                            + " Restart the task; without topic.creation.* settings, create the topic first."
-                            + " Then run outboxctl slot recover to replay the events that it contained."));
+                            + " Restart the task; without topic.creation.* settings, create the topic first. "
+                            + recoveryAdvice(missing)));
         }
         List<String> unanswered =
                 persisting(unansweredFor, health.available() ? stalled : Set.of(), CHECKS_WHILE_AVAILABLE);
@@ -70,6 +72,18 @@ final class StallDetector {
                                     + " restart the task. Otherwise check the partition count, min.insync.replicas, max.message.bytes and quotas."));
         }
         return Optional.empty();
+    }
+
+    /** A topic that this task has not written may be new, or may have been deleted with the events of an earlier task. */
+    private String recoveryAdvice(List<String> missing) {
+        List<String> forEvents =
+                missing.stream().filter(topic -> !topic.equals(heartbeatTopic)).toList();
+        if (forEvents.isEmpty()) {
+            return "It carries only heartbeats, so no event is lost.";
+        }
+        return forEvents.stream().anyMatch(pending::hasAnswered)
+                ? "Then run outboxctl slot recover to replay the events that it contained."
+                : "A new topic needs nothing else. If it was deleted with events in it, see docs/how-to/recover-a-slot.md.";
     }
 
     private static List<String> persisting(Map<String, Integer> streaks, Collection<String> topics, int checks) {

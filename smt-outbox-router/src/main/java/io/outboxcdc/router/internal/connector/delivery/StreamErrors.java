@@ -135,6 +135,12 @@ public final class StreamErrors {
 
     /** Returns the exception to throw: the given one, a retriable one, or one that fails the task with the cause. */
     public RuntimeException classify(RuntimeException thrown) {
+        Optional<RuntimeException> changed = causes(thrown)
+                .flatMap(cause -> ChangedPlugin.failure(cause).stream())
+                .findFirst();
+        if (changed.isPresent()) {
+            return changed.get();
+        }
         RuntimeException error = retriableIfTypeDropped(thrown);
         SQLException sql = null;
         boolean neverStarted = false;

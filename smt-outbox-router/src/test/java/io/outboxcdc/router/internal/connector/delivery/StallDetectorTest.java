@@ -1,7 +1,10 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -14,7 +17,7 @@ class StallDetectorTest {
 
     private final PendingWrites pending = new PendingWrites();
     private TopicHealth health = new TopicHealth(Set.of(), true);
-    private final StallDetector detector = new StallDetector(pending, topics -> health);
+    private final StallDetector detector = new StallDetector(pending, topics -> health, "heartbeats");
 
     @Test
     void namesTheMissingTopicAndNotThoseThatWaitWithIt() {
@@ -23,6 +26,42 @@ class StallDetectorTest {
         health = new TopicHealth(Set.of("deleted"), true);
 
         assertThat(check(A_MINUTE).orElseThrow()).hasMessageContaining("[deleted]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "heartbeats, false, false, false",
+        "heartbeats, true, false, false",
+        "order, false, false, true",
+        "order, true, true, false",
+        "heartbeats order, true, true, false"
+    })
+    void advisesARecoveryOnlyForAMissingTopicThatHadEvents(
+            String topics, boolean written, boolean recover, boolean mayHaveHadEvents) {
+        Set<String> missing = Set.of(topics.split(" "));
+        if (written) {
+            missing.forEach(topic -> pending.start(topic).finish());
+        }
+        missing.forEach(pending::start);
+        health = new TopicHealth(missing, true);
+
+        String message = String.valueOf(check(A_MINUTE).orElseThrow().getMessage());
+
+        assertThat(message).startsWith("TOPIC_MISSING:");
+        assertThat(message.contains("slot recover")).as(message).isEqualTo(recover);
+        assertThat(message.contains("recover-a-slot.md")).as(message).isEqualTo(mayHaveHadEvents);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "tasks.max, 1, __debezium-heartbeat.shop",
+        "topic.heartbeat.prefix, beats, beats.shop",
+        "topic.delimiter, -, __debezium-heartbeat-shop",
+        "topic.heartbeat.name, beats, beats"
+    })
+    void theHeartbeatTopicFollowsDebeziumsSettings(String setting, String value, String topic) {
+        assertThat(HeartbeatTopic.of(Map.of("topic.prefix", "shop", setting, value)))
+                .isEqualTo(topic);
     }
 
     @Test

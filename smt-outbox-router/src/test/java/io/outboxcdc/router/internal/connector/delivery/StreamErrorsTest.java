@@ -15,11 +15,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.ServiceConfigurationError;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchRuntimeException;
@@ -52,6 +55,27 @@ class StreamErrorsTest {
         assertThat(repeat(state, 6)).isInstanceOf(RetriableException.class);
 
         assertThat(repeat(state, 6)).isInstanceOf(DeliveryException.class);
+    }
+
+    @Test
+    void aDeletedJarFailsTheTaskAlthoughOtherIoErrorsAreRetried() {
+        IOException deleted = new NoSuchFileException("/plugins/router.jar");
+        assertThat(errors.classify(new RetriableException(deleted))).isInstanceOf(RetriableException.class);
+
+        assertThat(errors.classify(new RetriableException(new ServiceConfigurationError("Provider", deleted))))
+                .isInstanceOf(DeliveryException.class)
+                .hasMessageStartingWith("PLUGIN_CHANGED:")
+                .hasMessageContainingAll("/plugins/router.jar", "Restart the worker");
+    }
+
+    @Test
+    void aReplacedJarNeedsARestartAndABrokenExtensionKeepsItsError() {
+        assertThat(errors.classify(new ConnectException(new ServiceConfigurationError("Provider Moved not found"))))
+                .hasMessageStartingWith("PLUGIN_CHANGED:");
+
+        RuntimeException broken = new ConnectException(
+                new ServiceConfigurationError("Provider Own could not be instantiated", new AbstractMethodError()));
+        assertThat(errors.classify(broken)).isSameAs(broken);
     }
 
     @Test

@@ -1,0 +1,135 @@
+package io.outboxcdc.it.guides;
+
+import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.DocumentedBlocks;
+import io.outboxcdc.it.fixture.OutboxRow;
+import io.outboxcdc.it.fixture.OutboxTable;
+import io.outboxcdc.it.fixture.ReleasedBuild;
+import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.it.fixture.Shell;
+import io.outboxcdc.it.fixture.TestHome;
+import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.it.fixture.Topics;
+import io.outboxcdc.stack.ConnectorPlugin;
+import io.outboxcdc.stack.LocalStack;
+import io.outboxcdc.stack.OutboxPipeline;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+import static io.outboxcdc.it.fixture.TestStacks.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Upgrades the plugin and goes back under a running worker, whose plugin directory also serves a stock connector. */
+@Tag("full")
+@RequiresProgram({"git", "tar", "mvn"})
+class LivePluginUpgradeIT {
+    private static final String PAGE = "docs/how-to/install-the-plugin.md";
+    private static final String OWN_TOPIC = "outbox.event.invoice";
+
+    private final List<UUID> stockEvents = new ArrayList<>();
+    private final List<UUID> ownEvents = new ArrayList<>();
+
+    @TempDir
+    private Path home;
+
+    @TempDir
+    private Path plugins;
+
+    @Test
+    void bothConnectorsDeliverAcrossDatabaseRestartsAndOnlyADeletedJarFailsTheTask() throws Exception {
+        Path release = ReleasedBuild.V0_8_0.home();
+        ReleasedBuild.installPlugin(release, plugins);
+        try (OutboxPipeline pipeline = TestStacks.start(
+                        TestHome.options().withWorkerSettings(Map.of("plugin.path", plugins.toString())));
+                Topics topics = new Topics(pipeline.stack())) {
+            LocalStack stack = pipeline.stack();
+            StockConnector stock = StockConnector.start(stack, home);
+            stock.settings().put("retriable.restart.connector.wait.ms", "1000");
+            stack.connect().put("shop", ConnectorVariant.json(stock.settings()));
+            await().atMost(SOON).until(() -> new OutboxTable(stack.postgres()).slotIsRead("debezium"));
+            deliverOneEach(stock, topics);
+
+            run(DocumentedBlocks.of(PAGE, "sh").get(0).replaceFirst("mvn .*\n", ""), Map.of());
+            TestStacks.restartDatabaseCleanly(stack);
+            deliverOneEach(stock, topics);
+            assertThat(routerVersions(stack)).containsExactly("0.8.0");
+
+            restartWorker(stack);
+            deliverOneEach(stock, topics);
+            assertThat(routerVersions(stack)).containsExactly(TestHome.productVersion());
+
+            Path earlier = release.resolve("smt-outbox-router/target/smt-outbox-router-0.8.0.jar");
+            run(
+                    "cd smt-outbox-router/target\n"
+                            + DocumentedBlocks.in(PAGE, "Upgrade the plugin", "sh")
+                                    .get(0),
+                    Map.of("EARLIER_JAR", earlier.toString()));
+            TestStacks.restartDatabaseCleanly(stack);
+            deliverOneEach(stock, topics);
+            assertThat(stack.connectProcess().log()).content().doesNotContain("ServiceConfigurationError");
+
+            Files.delete(plugins.resolve(
+                    "debezium-connector-postgres/smt-outbox-router-" + TestHome.projectVersion() + ".jar"));
+            TestStacks.restartDatabaseCleanly(stack);
+            TaskFailure failure = await().atMost(SOON)
+                    .until(() -> failure(stack), Optional::isPresent)
+                    .orElseThrow();
+            assertThat(failure.cause()).startsWith("PLUGIN_CHANGED:").contains("Restart the worker");
+            assertThat(failure.retriable()).as("restarting the task is useless").isFalse();
+
+            restartWorker(stack);
+            deliverOneEach(stock, topics);
+            assertThat(routerVersions(stack)).containsExactly("0.8.0");
+            assertThat(topics.idsOf(OWN_TOPIC)).isEqualTo(ownEvents);
+            assertThat(topics.idsOf(StockConnector.TOPIC).stream().distinct()).isEqualTo(stockEvents);
+        }
+    }
+
+    private void run(String script, Map<String, String> variables) throws Exception {
+        Shell.run(script.replace("/opt/kafka/plugins", "'" + plugins + "'"), variables);
+    }
+
+    private void deliverOneEach(StockConnector stock, Topics topics) throws SQLException {
+        UUID ofStock = stock.insert("'a'");
+        UUID own = new OutboxTable(stock.stack().postgres()).insert(OutboxRow.of("invoice"));
+        stockEvents.add(ofStock);
+        ownEvents.add(own);
+        topics.await(
+                StockConnector.TOPIC,
+                ofStock,
+                SOON,
+                () -> stock.stack().connect().status("shop").toString());
+        topics.await(OWN_TOPIC, own, SOON, () -> failure(stock.stack()).toString());
+    }
+
+    private static void restartWorker(LocalStack stack) {
+        stack.connectProcess().stop();
+        stack.connectProcess().start();
+    }
+
+    private static List<String> routerVersions(LocalStack stack) {
+        return stack.connect().plugins().stream()
+                .filter(plugin -> plugin.className().endsWith(".OutboxRouter"))
+                .map(ConnectorPlugin::version)
+                .toList();
+    }
+
+    private static Optional<TaskFailure> failure(LocalStack stack) {
+        return stack.connect().status(OutboxPipeline.CONNECTOR).stream()
+                .flatMap(status -> status.tasks().stream())
+                .flatMap(task -> TaskFailure.of(task.trace()).stream())
+                .findFirst();
+    }
+}
