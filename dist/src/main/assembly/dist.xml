@@ -23,6 +23,17 @@
       <destName>polling-relay</destName>
       <fileMode>0755</fileMode>
     </file>
+    <!-- Where a checkout has them, so that the manual's commands work as typed. -->
+    <file>
+      <source>src/main/bin/launcher</source>
+      <destName>outboxctl</destName>
+      <fileMode>0755</fileMode>
+    </file>
+    <file>
+      <source>src/main/bin/launcher</source>
+      <destName>slot-monitor</destName>
+      <fileMode>0755</fileMode>
+    </file>
     <file>
       <source>src/main/assembly/INSTALL.md</source>
       <fileMode>0644</fileMode>
@@ -56,7 +67,6 @@
         <include>monitoring/kubernetes/**</include>
         <include>monitoring/prometheus/**</include>
         <!-- The manual links to these. -->
-        <include>.env</include>
         <include>CONTRIBUTING.md</include>
         <include>examples/spring-boot-orders/*.*</include>
         <include>examples/spring-boot-orders/src/**</include>

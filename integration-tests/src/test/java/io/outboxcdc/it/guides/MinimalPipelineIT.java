@@ -96,7 +96,6 @@ class MinimalPipelineIT {
                 Files.createFile(folder.resolve("delivered"));
                 String summary =
                         shell.awaitOutput("Errors: \\d+\\. Warnings: \\d+\\.").group();
-                System.out.println(shell.log());
                 assertThat(TestHome.path().resolve(PAGE))
                         .content()
                         .as(shell::log)

@@ -5,6 +5,7 @@ import io.outboxcdc.it.fixture.InstalledArchive;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.SharedPipeline;
+import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.fixture.TestHome;
 import org.apache.commons.io.FileUtils;
 import org.commonmark.parser.Parser;
@@ -56,6 +57,7 @@ class InstalledArchiveIT {
         assertThat(home.resolve("monitoring/grafana/outbox-slots.json")).isNotEmptyFile();
         assertThat(home.resolve("monitoring/prometheus/outbox-slot-alerts.yml")).isNotEmptyFile();
         assertThat(home.resolve("completion/outboxctl.bash")).content().contains("complete -F", "--jdbc-url");
+        assertThat(home.resolve(".env")).as("Compose needs a checkout").doesNotExist();
     }
 
     @Test
@@ -121,6 +123,14 @@ class InstalledArchiveIT {
 
         assertThat(run.awaitExit(TIMEOUT)).isZero();
         assertThat(run.everything()).contains(program + " " + TestHome.projectVersion());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"outboxctl", "slot-monitor"})
+    void aProgramRunsByThePathThatTheManualShows(String program) throws Exception {
+        String output = Shell.run("cd \"$ARCHIVE\"; ./" + program + " --version", Map.of("ARCHIVE", home.toString()));
+
+        assertThat(output).contains(program + " " + TestHome.projectVersion());
     }
 
     @Test
