@@ -150,8 +150,10 @@
          Without nodelay, a stub HTTP server waits 40 ms in each response. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Dsun.net.httpserver.nodelay=true</argLine>
 
-    <!-- A library sets this to false to get a source jar, and a javadoc jar when it is installed or deployed. -->
+    <!-- A library sets this to false to get the licence in its jar, a source jar, and a javadoc jar when it is installed or deployed. -->
     <library.skip>true</library.skip>
+    <!-- A library's module name. It is the name that Java derives from the jar's file name, which applications already require. -->
+    <library.module/>
     <!-- A library sets this to ossrh, so that its installed POM needs no parent. -->
     <flatten.mode>resolveCiFriendliesOnly</flatten.mode>
     <!-- A program sets this to false to copy its dependencies to target/lib. -->
@@ -760,6 +762,9 @@
               <manifest>
                 <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
               </manifest>
+              <manifestEntries>
+                <Automatic-Module-Name>${library.module}</Automatic-Module-Name>
+              </manifestEntries>
             </archive>
           </configuration>
         </plugin>
@@ -916,6 +921,32 @@
               <detectOfflineLinks>false</detectOfflineLinks>
               <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
               <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>licence</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <skip>${library.skip}</skip>
+              <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>${maven.multiModuleProjectDirectory}</directory>
+                  <includes>
+                    <include>LICENSE</include>
+                    <include>NOTICE</include>
+                  </includes>
+                </resource>
+              </resources>
             </configuration>
           </execution>
         </executions>

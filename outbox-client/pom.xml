@@ -14,6 +14,7 @@
 
   <properties>
     <library.skip>false</library.skip>
+    <library.module>outbox.client</library.module>
     <flatten.mode>ossrh</flatten.mode>
   </properties>
 

@@ -14,6 +14,7 @@
 
   <properties>
     <library.skip>false</library.skip>
+    <library.module>outbox.spring.boot.test</library.module>
     <flatten.mode>ossrh</flatten.mode>
     <spring.version>${spring-boot.framework.version}</spring.version>
   </properties>

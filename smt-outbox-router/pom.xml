@@ -14,6 +14,7 @@
 
   <properties>
     <library.skip>false</library.skip>
+    <library.module>smt.outbox.router</library.module>
     <flatten.mode>ossrh</flatten.mode>
     <!-- One folder per Debezium version, so that an archive never mixes jars of two versions. -->
     <debezium.unpacked>${project.build.directory}/debezium/${debezium.version}</debezium.unpacked>

@@ -29,6 +29,7 @@ jobs:
           fetch-depth: 0 # The compatibility tests read earlier releases from the history.
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: ./.github/actions/cache
       - run: .ci/install patroni python3-etcd etcd:etcd-server haproxy postgresql-15
       - run: >-
           .ci/full "$PART" -B -ntp -Dproperty.seed="$SEED" -Drepair.seed="$SEED" -Droutine.seed="$SEED"
@@ -36,6 +37,11 @@ jobs:
         env:
           SEED: ${{ github.run_number }}
           PART: ${{ matrix.part }}
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-reports-${{ strategy.job-index }}
+          path: '**/target/*-reports/'
 
   # Debian 12 has neither NATS 2.10 nor the JDK 21 that Debezium Server needs.
   platforms:
@@ -52,7 +58,7 @@ jobs:
           java-version: |
             21
             17
-          cache: maven
+      - uses: ./.github/actions/cache
       - uses: mamba-org/setup-micromamba@v2
       - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends mariadb-server-core mariadb-client-core nats-server etcd-server
       - name: Install MySQL, RabbitMQ, Kubernetes and Debezium Server
@@ -64,6 +70,11 @@ jobs:
       - run: >-
           PATH=$PATH:$RUNNER_TEMP/rabbitmq/bin:$RUNNER_TEMP/kubernetes/bin .ci/full platforms -Dmysqld="$RUNNER_TEMP/mysql/bin/mysqld"
           -Ddebezium.server.home="$RUNNER_TEMP/debezium-server" -Ddebezium.server.java="$JAVA_HOME_21_X64"
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: platform-test-reports
+          path: '**/target/*-reports/'
 
   containers:
     runs-on: ubuntu-24.04
@@ -78,3 +89,8 @@ jobs:
           java-version: 17
           cache: maven
       - run: mvn verify -Pdocker
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: container-test-reports
+          path: '**/target/*-reports/'

@@ -4,6 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
 
 permissions:
   contents: read
@@ -22,6 +23,7 @@ jobs:
           fetch-depth: 0 # The compatibility tests read earlier releases from the history.
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: ./.github/actions/cache
       - run: .ci/run --without-containers
       - if: failure()
         uses: actions/upload-artifact@v4
@@ -43,3 +45,8 @@ jobs:
           java-version: 17
           cache: maven
       - run: mvn -B -ntp verify -Pdocker '-Dit.groups=docker & ci'
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: container-test-reports
+          path: '**/target/*-reports/'

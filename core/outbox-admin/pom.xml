@@ -15,6 +15,7 @@
 
   <properties>
     <library.skip>false</library.skip>
+    <library.module>outbox.admin</library.module>
     <flatten.mode>ossrh</flatten.mode>
   </properties>
 

@@ -16,6 +16,7 @@
   <properties>
     <!-- Its installed POM keeps the parent, whose profiles choose the PostgreSQL binaries for the user's platform. -->
     <library.skip>false</library.skip>
+    <library.module>local.stack</library.module>
   </properties>
 
   <dependencies>
