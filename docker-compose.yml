@@ -26,6 +26,34 @@ x-health: &health
   # Allows for a slow start. Compose does not start services that depend on an unhealthy one.
   start_period: 5m
 
+x-passwords:
+  - &cdc-password ${OUTBOX_CDC_PASSWORD:-${OUTBOX_DB_PASSWORD:-}}
+  - &maintenance-password ${OUTBOX_UPKEEP_PASSWORD:-${OUTBOX_MAINTENANCE_PASSWORD:-}}
+  - &recovery-password ${OUTBOX_RECOVERY_PASSWORD:-${OUTBOX_UPKEEP_PASSWORD:-${OUTBOX_MAINTENANCE_PASSWORD:-}}}
+
+# Builds an official image with the stack's configuration files.
+x-configured: &configured
+  context: .
+  dockerfile: dev/compose/Dockerfile
+  args:
+    POSTGRES_IMAGE: ${POSTGRES_IMAGE}
+    PROMETHEUS_IMAGE: ${PROMETHEUS_IMAGE}
+    ALERTMANAGER_IMAGE: ${ALERTMANAGER_IMAGE}
+    GRAFANA_IMAGE: ${GRAFANA_IMAGE}
+
+# Runs outboxctl from the image that the service "monitor" builds.
+x-outboxctl: &outboxctl
+  image: ${MONITOR_IMAGE}
+  pull_policy: never
+  # Each tmpfs in this file replaces an image's anonymous volume, which "docker compose down" would leave behind.
+  tmpfs: ["/var/lib/slot-monitor:uid=10001"]
+  mem_limit: 512m
+
+x-addresses: &addresses
+  JDBC_URL: jdbc:postgresql://postgres:5432/shop
+  CONNECT_URL: http://connect:8083
+  KAFKA_BOOTSTRAP_SERVERS: kafka:9092
+
 services:
   postgres:
     <<: *service
@@ -42,7 +70,7 @@ services:
       POSTGRES_PASSWORD: ${POSTGRES_PASSWORD}
       # The default data directory differs between PostgreSQL images.
       PGDATA: /var/lib/postgresql/outbox
-    volumes: ["postgres:/var/lib/postgresql"]
+    volumes: ["postgres:/var/lib/postgresql", "postgres-socket:/var/run/postgresql"]
     ports: ["${PUBLISH_ADDRESS}:${POSTGRES_PORT}:5432"]
     # Checks over TCP, because the temporary server that initializes the database listens only on a Unix socket.
     healthcheck:
@@ -54,21 +82,26 @@ services:
   # Creates the roles, tables, publication and slot, then exits. It is safe to run again.
   schema:
     <<: *task
-    image: ${POSTGRES_IMAGE}
+    build: {<<: *configured, target: schema}
+    # Each "up" builds, so that a changed file reaches its container. Docker's cache makes that quick.
+    pull_policy: build
     user: postgres
     depends_on:
       postgres: {condition: service_healthy}
     environment:
-      PGHOST: postgres
+      # The server's socket needs no password, so the superuser's can change too.
+      PGHOST: /var/run/postgresql
       PGUSER: postgres
       PGDATABASE: shop
-      PGPASSWORD: ${POSTGRES_PASSWORD}
       PGOPTIONS: -c client_min_messages=warning
-      OUTBOX_CDC_PASSWORD: ${OUTBOX_CDC_PASSWORD}
+      POSTGRES_PASSWORD: ${POSTGRES_PASSWORD}
+      OUTBOX_DB_PASSWORD: *cdc-password
       OUTBOX_MONITOR_PASSWORD: ${OUTBOX_MONITOR_PASSWORD}
-      OUTBOX_UPKEEP_PASSWORD: ${OUTBOX_UPKEEP_PASSWORD}
+      OUTBOX_MAINTENANCE_PASSWORD: *maintenance-password
+      OUTBOX_RECOVERY_PASSWORD: *recovery-password
       SHOP_PASSWORD: ${SHOP_PASSWORD}
-    volumes: ["./sql:/sql:ro", "./dev/compose:/compose:ro"]
+    volumes: ["postgres-socket:/var/run/postgresql"]
+    tmpfs: [/var/lib/postgresql]
     entrypoint: [bash]
     command: [/compose/install-schema.sh]
     mem_limit: 128m
@@ -100,6 +133,7 @@ services:
       KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
       KAFKA_HEAP_OPTS: -Xms256m -Xmx512m -XX:+ExitOnOutOfMemoryError
     volumes: ["kafka:/var/lib/kafka/data"]
+    tmpfs: ["/etc/kafka/secrets:uid=1000", "/mnt/shared/config:uid=1000"]
     ports: ["${PUBLISH_ADDRESS}:${KAFKA_PORT}:19092"]
     healthcheck:
       <<: *health
@@ -109,8 +143,13 @@ services:
   connect:
     <<: *service
     image: ${CONNECT_IMAGE}
-    build: {context: ., dockerfile: smt-outbox-router/Dockerfile, args: {KAFKA_IMAGE: "${CONNECT_BASE_IMAGE}"}}
+    build:
+      context: .
+      dockerfile: smt-outbox-router/Dockerfile
+      args: {KAFKA_IMAGE: "${CONNECT_BASE_IMAGE}", MAVEN_IMAGE: "${MAVEN_IMAGE:-}"}
+    pull_policy: build
     depends_on:
+      schema: {condition: service_completed_successfully}
       kafka: {condition: service_healthy}
     environment:
       BOOTSTRAP_SERVERS: kafka:9092
@@ -119,10 +158,11 @@ services:
       OUTBOX_DB_PORT: 5432
       OUTBOX_DB_NAME: shop
       OUTBOX_DB_USER: outbox_cdc
-      OUTBOX_DB_PASSWORD: ${OUTBOX_CDC_PASSWORD}
+      OUTBOX_DB_PASSWORD: *cdc-password
       HEAP_OPTS: -Xms256m -Xmx768m
       # Metrics for Prometheus, on port 9404.
       ENABLE_JMX_EXPORTER: "true"
+    tmpfs: [/etc/kafka/secrets, /mnt/shared/config, /var/lib/kafka/data]
     # The REST API is unauthenticated: anyone who can reach this port can change every connector.
     ports: ["${PUBLISH_ADDRESS}:${CONNECT_PORT}:8083"]
     # The health check's command is defined in the image, as is the monitor's.
@@ -133,58 +173,70 @@ services:
 
   # Deploys the connector, and exits once it delivers events. A failed attempt is retried.
   connector:
-    <<: *task
+    <<: [*task, *outboxctl]
     restart: on-failure:5
-    image: ${MONITOR_IMAGE}
     depends_on:
-      schema: {condition: service_completed_successfully}
       connect: {condition: service_healthy}
+      # That service builds the image.
+      monitor: {condition: service_started}
     environment:
+      <<: *addresses
+      PGUSER: outbox_monitor
       PGPASSWORD: ${OUTBOX_MONITOR_PASSWORD}
-    volumes: ["./connector-configs:/connector-configs:ro"]
+    # Reads the connector's file from the checkout, whatever its owner, mode and SELinux label.
+    volumes: ["./connector-configs:/connector-configs:ro,z"]
+    user: root
+    cap_add: [DAC_OVERRIDE]
     command:
       - outboxctl
       - deploy
       - /connector-configs/outbox-connector.json
-      - --connect-url=http://connect:8083
-      - --jdbc-url=jdbc:postgresql://postgres:5432/shop?user=outbox_monitor
-      - --bootstrap-servers=kafka:9092
       # Waits for Connect and PostgreSQL, because "docker compose restart" does not wait for health checks.
       - --wait=300
       # Keeps a connector that you have changed or paused.
       - --keep-existing
-    mem_limit: 512m
 
   monitor:
     <<: *service
     image: ${MONITOR_IMAGE}
-    build: {context: ., dockerfile: monitoring/Dockerfile, args: {JAVA_IMAGE: "${JAVA_IMAGE}"}}
+    build:
+      context: .
+      dockerfile: monitoring/Dockerfile
+      target: compose
+      args: {JAVA_IMAGE: "${JAVA_IMAGE}", MAVEN_IMAGE: "${MAVEN_IMAGE:-}"}
+    pull_policy: build
     # Does not depend on the connector, so that it can report why a deployment failed.
     depends_on:
-      schema: {condition: service_completed_successfully}
+      connect: {condition: service_healthy}
     environment:
-      # outboxctl also reads this variable, in "docker compose exec monitor outboxctl ...".
-      PGPASSWORD: ${OUTBOX_MONITOR_PASSWORD}
-      OUTBOX_UPKEEP_PASSWORD: ${OUTBOX_UPKEEP_PASSWORD}
-    volumes:
-      - ./monitoring/slot-monitor.properties:/etc/slot-monitor/monitor.properties:ro
-      - monitor:/var/lib/slot-monitor
+      MONITOR_TOKEN: ${MONITOR_TOKEN:-}
+      OUTBOX_MONITOR_PASSWORD: ${OUTBOX_MONITOR_PASSWORD}
+      OUTBOX_MAINTENANCE_PASSWORD: *maintenance-password
+      OUTBOX_UPKEEP_PASSWORD: *maintenance-password
+      # The rest is for "docker compose exec monitor outboxctl ...", whose login can run the repair that an alert names.
+      <<: *addresses
+      PGUSER: outbox_recovery
+      PGPASSFILE: /tmp/pgpass
+      OUTBOX_RECOVERY_PASSWORD: *recovery-password
+    entrypoint: [with-logins.sh]
+    command: [slot-monitor]
+    volumes: ["monitor:/var/lib/slot-monitor"]
     ports: ["${PUBLISH_ADDRESS}:${MONITOR_PORT}:8090"]
     healthcheck: *health
-    mem_limit: 384m
+    # Leaves room for outboxctl beside the monitor.
+    mem_limit: 768m
 
   prometheus:
     <<: *service
-    image: ${PROMETHEUS_IMAGE}
+    build: {<<: *configured, target: prometheus}
+    pull_policy: build
     depends_on:
       # Starts after the deployment. "up --wait" also needs this dependency: it treats the exit of a one-shot
       # service as a failure unless another service waits for it.
       connector: {condition: service_completed_successfully}
       monitor: {condition: service_healthy}
       alertmanager: {condition: service_healthy}
-    volumes:
-      - ./monitoring/prometheus:/etc/prometheus:ro
-      - prometheus:/prometheus
+    volumes: ["prometheus:/prometheus"]
     ports: ["${PUBLISH_ADDRESS}:${PROMETHEUS_PORT}:9090"]
     healthcheck:
       <<: *health
@@ -193,10 +245,9 @@ services:
 
   alertmanager:
     <<: *service
-    image: ${ALERTMANAGER_IMAGE}
-    volumes:
-      - ./monitoring/alertmanager:/etc/alertmanager:ro
-      - alertmanager:/alertmanager
+    build: {<<: *configured, target: alertmanager}
+    pull_policy: build
+    volumes: ["alertmanager:/alertmanager"]
     ports: ["${PUBLISH_ADDRESS}:${ALERTMANAGER_PORT}:9093"]
     healthcheck:
       <<: *health
@@ -205,19 +256,18 @@ services:
 
   grafana:
     <<: *service
-    image: ${GRAFANA_IMAGE}
+    build: {<<: *configured, target: grafana}
+    pull_policy: build
     depends_on:
       prometheus: {condition: service_healthy}
     environment:
       GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_PASSWORD}
       # Dashboards need no login. Disable this if PUBLISH_ADDRESS is not a loopback address.
       GF_AUTH_ANONYMOUS_ENABLED: "true"
+      GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/grafana/dashboards/outbox-pipeline.json
       GF_ANALYTICS_REPORTING_ENABLED: "false"
       GF_ANALYTICS_CHECK_FOR_UPDATES: "false"
-    volumes:
-      - ./monitoring/grafana/provisioning:/etc/grafana/provisioning:ro
-      - ./monitoring/grafana:/etc/grafana/dashboards:ro
-      - grafana:/var/lib/grafana
+    volumes: ["grafana:/var/lib/grafana"]
     ports: ["${PUBLISH_ADDRESS}:${GRAFANA_PORT}:3000"]
     healthcheck:
       <<: *health
@@ -226,8 +276,7 @@ services:
 
   # The demo profile adds a writer of order events, and a consumer that deduplicates them with the inbox.
   demo-writer:
-    <<: *service
-    image: ${MONITOR_IMAGE}
+    <<: [*service, *outboxctl]
     profiles: [demo]
     depends_on:
       connector: {condition: service_completed_successfully}
@@ -238,39 +287,32 @@ services:
     healthcheck: &reaches-both
       <<: *health
       test: [CMD, bash, -c, ": </dev/tcp/postgres/5432 && : </dev/tcp/kafka/9092"]
-    mem_limit: 512m
 
   demo-consumer:
-    <<: *service
-    image: ${MONITOR_IMAGE}
+    <<: [*service, *outboxctl]
     profiles: [demo]
     depends_on:
       connector: {condition: service_completed_successfully}
     environment: *shop
     command: [outboxctl, consume, "--jdbc-url=jdbc:postgresql://postgres:5432/shop?user=shop", --bootstrap-servers=kafka:9092]
     healthcheck: *reaches-both
-    mem_limit: 512m
 
-  # The recovery profile repairs a lost slot if no event would be lost, and otherwise logs the reason.
+  # Repairs a lost slot if no event would be lost, and otherwise logs the reason.
   slot-recovery:
-    <<: *service
-    image: ${MONITOR_IMAGE}
-    profiles: [recovery]
-    # Does not depend on the connector, whose deployment fails while the slot is lost.
+    <<: [*service, *outboxctl]
+    # A lost slot does not block this: once the connector exists, its service succeeds without a change.
     depends_on:
-      postgres: {condition: service_healthy}
+      connector: {condition: service_completed_successfully}
     environment:
-      # In production, use a member of outbox_owner with REPLICATION.
-      JDBC_URL: jdbc:postgresql://postgres:5432/shop?user=postgres
-      PGPASSWORD: ${POSTGRES_PASSWORD}
-      CONNECT_URL: http://connect:8083
-      KAFKA_BOOTSTRAP_SERVERS: kafka:9092
+      <<: *addresses
+      PGUSER: outbox_recovery
+      PGPASSWORD: *recovery-password
     command: [outboxctl, slot, recover, --watch]
     healthcheck: *reaches-both
-    mem_limit: 512m
 
 volumes:
   postgres:
+  postgres-socket:
   kafka:
   monitor:
   prometheus:

@@ -2,7 +2,24 @@
 # Prepares the database of docker-compose.yml. It is safe to run again.
 set -euo pipefail
 
+sql() {
+  psql -X -q -v ON_ERROR_STOP=1 "$@"
+}
+
+slot_is_lost() {
+  [ -n "$(sql -At -c "SELECT to_regclass('public.outbox_slot')")" ] &&
+    [ -n "$(sql -At -c "SELECT slot_name FROM public.outbox_slot LEFT JOIN pg_replication_slots AS slot USING (slot_name)
+                        WHERE slot.slot_name IS NULL OR slot.wal_status = 'lost'")" ]
+}
+
 until pg_isready -q; do sleep 1; done
-for script in /compose/wal-limit.sql /sql/[0-9]*.sql /compose/logins.sql; do
-  psql -X -q -v ON_ERROR_STOP=1 -f "$script"
-done
+sql -f /compose/wal-limit.sql
+if slot_is_lost; then
+  # The scripts refuse a lost slot, and a failure here would keep the monitor and the recovery from starting.
+  echo "A slot is lost, so the schema is not updated. Run 'docker compose up -d' again after slot-recovery has recovered it."
+else
+  for script in /sql/[0-9]*.sql; do
+    sql -f "$script"
+  done
+fi
+sql -f /compose/logins.sql

@@ -1,18 +1,26 @@
--- Creates the logins of the demo application and of maintenance, and sets the passwords from .env.
-\set cdc `printf %s "$OUTBOX_CDC_PASSWORD"`
+-- Creates the logins of the demo application, maintenance and recovery, and sets all passwords from .env.
+\set superuser `printf %s "$POSTGRES_PASSWORD"`
+\set cdc `printf %s "$OUTBOX_DB_PASSWORD"`
 \set monitor `printf %s "$OUTBOX_MONITOR_PASSWORD"`
-\set upkeep `printf %s "$OUTBOX_UPKEEP_PASSWORD"`
+\set maintenance `printf %s "$OUTBOX_MAINTENANCE_PASSWORD"`
+\set recovery `printf %s "$OUTBOX_RECOVERY_PASSWORD"`
 \set shop `printf %s "$SHOP_PASSWORD"`
 
+-- outbox_upkeep_job is a deprecated alias of outbox_maintenance.
 SELECT format('CREATE ROLE %I LOGIN', name)
-FROM unnest(ARRAY['shop', 'outbox_upkeep_job']) AS name
+FROM unnest(ARRAY['shop', 'outbox_maintenance', 'outbox_upkeep_job', 'outbox_recovery']) AS name
 WHERE NOT EXISTS (SELECT FROM pg_roles WHERE rolname = name) \gexec
 
+ALTER ROLE postgres PASSWORD :'superuser';
 ALTER ROLE outbox_cdc PASSWORD :'cdc';
 ALTER ROLE outbox_monitor PASSWORD :'monitor';
-ALTER ROLE outbox_upkeep_job PASSWORD :'upkeep';
+ALTER ROLE outbox_maintenance PASSWORD :'maintenance';
+ALTER ROLE outbox_upkeep_job PASSWORD :'maintenance';
+ALTER ROLE outbox_recovery REPLICATION PASSWORD :'recovery';
 ALTER ROLE shop PASSWORD :'shop';
 
-GRANT outbox_owner, inbox_owner TO outbox_upkeep_job;
+GRANT outbox_owner, inbox_owner TO outbox_maintenance, outbox_upkeep_job;
+-- Recovery needs only outbox_owner. The other two are for outboxctl in the monitor's container, which shares this login.
+GRANT outbox_owner, inbox_owner, pg_monitor TO outbox_recovery;
 GRANT outbox_writer, inbox_consumer TO shop;
 GRANT CREATE ON DATABASE shop TO shop;

@@ -1,5 +1,13 @@
 FROM outbox-standin/java:local
 
+# The official image is Alpine, whose commands are BusyBox's. Its C library, musl, is not imitated.
+# Debian's build of BusyBox omits "find -delete", which Alpine's has.
+RUN apt-get update -qq \
+    && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends busybox \
+    && rm -rf /var/lib/apt/lists/* /var/cache/apt/* \
+    && busybox --install -s /usr/local/bin \
+    && rm /usr/local/bin/find
+
 RUN useradd --uid 1000 --create-home --shell /bin/bash appuser \
     && mkdir -p /opt/kafka /var/lib/kafka/data /etc/kafka/secrets /etc/kafka/docker /mnt/shared/config \
     && chown -R appuser:appuser /opt/kafka /mnt/shared/config \
@@ -15,5 +23,5 @@ RUN cd /opt/kafka/bin && sed -n 's/^  \([a-z-]*\.sh\)) .*/\1/p' kafka-run-class.
 
 EXPOSE 9092
 USER appuser
-VOLUME ["/etc/kafka/secrets", "/mnt/shared/config"]
+VOLUME ["/etc/kafka/secrets", "/var/lib/kafka/data", "/mnt/shared/config"]
 CMD ["/etc/kafka/docker/run"]

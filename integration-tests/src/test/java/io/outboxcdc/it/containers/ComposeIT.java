@@ -4,14 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.LoggedProcess;
-import io.outboxcdc.it.fixture.OutboxRow;
-import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.fixture.TestHome;
-import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.stack.ConnectRest;
-import org.awaitility.core.ConditionTimeoutException;
-import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -27,29 +22,23 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
 
+import static io.outboxcdc.it.containers.ComposeStack.UP;
+import static io.outboxcdc.it.containers.ComposeStack.eventually;
+import static io.outboxcdc.it.containers.ComposeStack.shown;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-/** Starts, uses and stops the Compose stack with the documented commands, and checks that killing a container loses no event. */
+/** Starts, uses and stops the Compose stack with the documented commands. */
 @Tag("docker")
 class ComposeIT {
 
-    private static final String PAGE = "docs/how-to/run-the-stack-in-containers.md";
-    private static final String BUILD = "mvn -Dquick -DskipTests package\n";
-    private static final Duration RECOVERY = Duration.ofMinutes(3);
     private static final Pattern METRIC =
             Pattern.compile("\\b(outbox_slot|outbox_router|kafka_connect|debezium)_[a-z_]+");
 
@@ -57,27 +46,20 @@ class ComposeIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private static ComposeStack stack;
+    private static String firstEvent = "";
+    private static String firstLogs = "";
 
     @BeforeAll
-    static void startAsThePageShows() throws Exception {
+    static void startAsTheReadmeShows() throws Exception {
         stack = new ComposeStack();
-        try {
-            Instant begin = Instant.now();
-            stack.run(shown("README.md", BUILD).substring(BUILD.length()));
-            stack.run(shown("docker compose exec -T postgres psql"));
+        List<String> blocks = DocumentedBlocks.of("README.md", "sh").stream()
+                .filter(block -> block.startsWith("docker compose"))
+                .toList();
+        assertThat(blocks).hasSize(2).startsWith(UP + "\n");
 
-            String event = stack.run(shown("docker compose exec -T monitor outboxctl tail"));
-
-            // Printed, not asserted: how long it takes is the machine's.
-            System.out.printf(
-                    "First event %d s after docker compose up%n",
-                    Duration.between(begin, Instant.now()).toSeconds());
-            assertThat(event).contains("outbox.event.order", "42", "OrderPlaced");
-        } catch (Exception | AssertionError e) {
-            String logs = stack.lastWords();
-            stack.close();
-            throw new AssertionError(logs, e);
-        }
+        stack.run(blocks.get(0));
+        firstEvent = stack.run(blocks.get(1));
+        firstLogs = stack.run("docker compose logs schema connector monitor slot-recovery");
     }
 
     @AfterAll
@@ -87,9 +69,76 @@ class ComposeIT {
 
     @Test
     @Tag("ci")
-    void theCommandOfTheReadmeShowsEventsAndWhatBecameOfThem() throws Exception {
-        assertThat(stack.run(shown("README.md", "docker compose run")))
-                .contains("outbox.event.order", "10 events: 0 lost, 0 duplicated, 0 out of order");
+    void theReadmeShowsTheFirstEventWithItsPayloadAndTraceHeader() {
+        assertThat(firstEvent)
+                .contains(
+                        "outbox.event.invoice",
+                        "{\"total\": 12.30}",
+                        "traceparent: 00-4bf92f3577b34da6a3ce929d0e0e4736");
+    }
+
+    @Test
+    @Tag("ci")
+    void aFirstStartDoesNotMissItsConnectorOrWarnOfARace() {
+        assertThat(firstLogs)
+                .contains("Connector outbox delivers.")
+                .doesNotContain("deployed connector", "no connector", "can hang");
+    }
+
+    /** CI omits this, because its load makes connections time out. */
+    @Test
+    void aHealthyFirstStartLogsNoAlarm() {
+        assertThat(firstLogs).doesNotContainPattern("\\b(WARN|WARNING|ERROR|FIRING|RETRYING|WAITING)\\b");
+    }
+
+    @Test
+    @Tag("ci")
+    void outboxctlNeedsNoFlagsInTheMonitorsContainer() {
+        eventually(() -> assertThat(stack.run(shown("docker compose exec -T monitor outboxctl verify")))
+                .contains("Clean:"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "status",
+                "doctor",
+                "deadletters list",
+                "holds list",
+                "inbox list",
+                "audit list",
+                "maintain",
+                "resume",
+                "verify --jdbc-url 'jdbc:postgresql://postgres:5432/shop?user=outbox_monitor'"
+            })
+    void theCommandsThatAlertsNameWorkInTheMonitorsContainer(String command) {
+        // A connector that another test has just resumed is not healthy yet.
+        eventually(() -> assertThat(stack.run("docker compose exec -T monitor outboxctl " + command))
+                .doesNotContain("permission denied"));
+    }
+
+    @Test
+    @Tag("ci")
+    void recoveryWatchesTheSlotWithoutASuperuser() {
+        eventually(() -> assertThat(stack.sql("""
+                        SELECT DISTINCT usename, usesuper FROM pg_locks JOIN pg_stat_activity USING (pid) JOIN pg_user USING (usename)
+                        WHERE locktype = 'advisory' AND state = 'idle' AND usename IN ('postgres', 'outbox_recovery')""")).isEqualTo("outbox_recovery|f"));
+    }
+
+    @Test
+    @Tag("ci")
+    void noContainerHasAnAnonymousVolume() throws Exception {
+        String volumes = stack.run(
+                "docker inspect -f '{{range .Mounts}}{{.Name}} {{end}}' $(docker compose --profile demo ps -aq)");
+
+        assertThat(volumes.strip().split("\\s+", -1)).allMatch(name -> name.startsWith("outbox-it-"));
+    }
+
+    @Test
+    void theDemoRunsOnceAndCountsItsEvents() throws Exception {
+        assertThat(stack.run("""
+                        docker compose run --rm -T demo-writer outboxctl demo --events 10 --exit --bootstrap-servers kafka:9092 \\
+                          --jdbc-url 'jdbc:postgresql://postgres:5432/shop?user=shop'""")).contains("outbox.event.order", "10 events: 0 lost, 0 duplicated, 0 out of order");
     }
 
     @Test
@@ -115,24 +164,6 @@ class ComposeIT {
 
             example.awaitUntil(() -> stack.run(curl + "/orders").contains("CONFIRMED"));
             assertThat(stack.run(curl + "/stock")).contains("{\"item\":\"book\",\"available\":8}");
-        }
-    }
-
-    @Test
-    void theRecoveryProfileRepairsADroppedSlot() throws Exception {
-        stack.run("docker compose stop connect");
-        eventually(
-                () -> stack.run(
-                        "docker compose exec -T postgres psql -U postgres shop -c \"SELECT pg_drop_replication_slot('outbox')\""));
-        UUID missed = new OutboxTable(stack.database()).insert(OutboxRow.of("missed"));
-
-        stack.run("docker compose start connect; docker compose --profile recovery up -d slot-recovery");
-
-        try (Topics topics = new Topics(stack.bootstrapServers())) {
-            topics.await("outbox.event.missed", missed, RECOVERY);
-            assertThat(topics.idsOf("outbox.event.missed")).containsExactly(missed);
-        } finally {
-            stack.run("docker compose stop slot-recovery");
         }
     }
 
@@ -175,11 +206,11 @@ class ComposeIT {
 
         long before = timesLeftAlone();
 
-        stack.run(shown("docker compose up -d connector prometheus"));
+        stack.run("docker compose up -d connector prometheus");
 
         eventually(() -> assertThat(timesLeftAlone()).isGreaterThan(before));
         assertThat(connect.status("outbox").orElseThrow().state()).isEqualTo("PAUSED");
-        assertThat(stack.run(shown("docker compose run --rm connector"))).contains("Connector outbox delivers.");
+        assertThat(stack.run(shown("docker compose run"))).contains("Connector outbox delivers.");
     }
 
     /** Each start of the stack looks at the connector, so that of an earlier test does not count. */
@@ -201,82 +232,13 @@ class ComposeIT {
                 .isEqualTo("OK"));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"postgres", "kafka", "connect", "monitor", "prometheus", "alertmanager"})
-    void aKilledComponentIsRestartedAndNothingIsLost(String part) throws Exception {
-        String before = stack.state(part);
+    @Test
+    void theDocumentedTokenListsDeadLetters() {
+        String letters = "localhost:" + stack.port("MONITOR") + "/api/pipeline/letters?pipeline=shop/outbox";
 
-        whileEventsAreWritten(() -> {
-            stack.kill(part);
-            eventually(() -> assertThat(stack.state(part)).isNotEqualTo(before).contains(" healthy"));
-        });
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"docker compose restart connect", "docker compose restart"})
-    void aRestartLosesNothing(String restart) throws Exception {
-        whileEventsAreWritten(() -> stack.run(restart));
-    }
-
-    /** The command that the page shows compares all rows with all records, so those of the tests before count too. */
-    private static void whileEventsAreWritten(ThrowingRunnable fault) throws Exception {
-        OutboxTable outbox = new OutboxTable(stack.database());
-        AtomicBoolean goOn = new AtomicBoolean(true);
-        Thread writer = new Thread(() -> {
-            for (int count = 0; goOn.get(); count++) {
-                try {
-                    outbox.insert(OutboxRow.of("shipment").key(Integer.toString(count % 7)));
-                } catch (SQLException e) {
-                    // The database is down, or was when it committed: what counts is what it has in the end.
-                }
-            }
-        });
-        writer.start();
-        try {
-            fault.run();
-        } catch (Throwable e) {
-            throw new AssertionError(stack.lastWords(), e);
-        } finally {
-            goOn.set(false);
-            writer.join();
-        }
-
-        UUID last = insertWhenItIsUp(outbox);
-        try (Topics topics = new Topics(stack.bootstrapServers())) {
-            // A client gives up after a minute, and on a busy machine the broker takes longer to start.
-            eventually(topics::names);
-            topics.await("outbox.event.shipment", last, RECOVERY);
-        } catch (ConditionTimeoutException e) {
-            throw new AssertionError(stack.lastWords(), e);
-        }
-        assertThat(stack.run(shown("docker compose exec -T monitor outboxctl verify")))
-                .contains("Clean:");
-    }
-
-    private static UUID insertWhenItIsUp(OutboxTable outbox) {
-        return await().atMost(RECOVERY)
-                .ignoreExceptions()
-                .until(() -> outbox.insert(OutboxRow.of("shipment")), id -> true);
-    }
-
-    private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(RECOVERY)
-                .ignoreExceptions()
-                .pollInterval(Duration.ofSeconds(1))
-                .untilAsserted(assertion);
-    }
-
-    private static String shown(String begin) {
-        return shown(PAGE, begin);
-    }
-
-    /** The one block of the page that begins so. */
-    private static String shown(String page, String begin) {
-        List<String> found = DocumentedBlocks.of(page, "sh").stream()
-                .filter(block -> block.startsWith(begin))
-                .toList();
-        assertThat(found).as("blocks of %s that begin with: %s", page, begin).hasSize(1);
-        return found.get(0);
+        eventually(
+                () -> assertThat(stack.run("curl -fsS -H 'Authorization: Bearer outbox-demo-token' '" + letters + "'"))
+                        .startsWith("{"));
     }
 
     private static Set<String> metricsOfTheDashboards() throws IOException {

@@ -1,11 +1,18 @@
 package io.outboxcdc.it.containers;
 
+import io.outboxcdc.it.fixture.DocumentedBlocks;
+import io.outboxcdc.it.fixture.Images;
 import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.stack.PostgresAddress;
+import io.outboxcdc.stack.internal.LogLinks;
+import org.awaitility.core.ThrowingRunnable;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -15,16 +22,23 @@ import java.util.random.RandomGenerator;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * {@code docker-compose.yml} as a project of its own, on free ports, with the images that the environment or {@code .env}
- * names. Closing it removes all that it has made.
+ * names. It runs in a copy of the checkout, made as a clone with umask 027. Closing it removes all that it has made.
  */
 final class ComposeStack implements AutoCloseable {
 
+    static final String UP = "docker compose up -d --wait";
+    static final Duration RECOVERY = Duration.ofMinutes(3);
+
+    private static final String PAGE = "docs/how-to/run-the-stack-in-containers.md";
     private static final List<String> BUILT = List.of("CONNECT", "MONITOR");
     private static final List<String> PUBLISHED =
             List.of("POSTGRES", "KAFKA", "CONNECT", "MONITOR", "PROMETHEUS", "ALERTMANAGER");
+    private static final String ARTIFACTS =
+            "cli/target/{lib,outboxctl.jar} monitoring/target/lib smt-outbox-router/target/{*-plugin.tar.gz,jmx-exporter}";
 
     /** Runs the standalone program where Docker lacks the plugin. */
     private static final String EITHER_COMPOSE = """
@@ -39,8 +53,10 @@ final class ComposeStack implements AutoCloseable {
 
     private final String project = "outbox-it-" + UUID.randomUUID().toString().substring(0, 8);
     private final Map<String, String> variables = new HashMap<>(Map.of("COMPOSE_PROJECT_NAME", project));
+    private final Path folder = Files.createTempDirectory("compose");
 
-    ComposeStack() {
+    ComposeStack() throws IOException, InterruptedException {
+        variables.put("CHECKOUT", folder.resolve("checkout").toString());
         variables.put("COMPOSE_FILE", "docker-compose.yml:integration-tests/images/without-grafana.yml");
         BUILT.forEach(part -> variables.put(part + "_IMAGE", project + "-" + part.toLowerCase(Locale.ROOT)));
         for (String part : PUBLISHED) {
@@ -50,11 +66,46 @@ final class ComposeStack implements AutoCloseable {
             } while (variables.containsValue(port));
             variables.put(part + "_PORT", port);
         }
+        Shell.run("""
+                umask 027
+                mkdir "$CHECKOUT"
+                git ls-files -z --cached --others --exclude-standard |
+                  tar -c --ignore-failed-read %s --null -T - | tar -x --no-same-permissions -C "$CHECKOUT"
+                """.formatted(buildsFromSource() ? "" : ARTIFACTS), variables);
+    }
+
+    /** Whether Docker compiles the project. Otherwise the copy also gets the host's artifacts. */
+    static boolean buildsFromSource() {
+        return !Images.of("MAVEN_IMAGE").isEmpty();
+    }
+
+    /** The one block of Compose's page that begins with this text. */
+    static String shown(String begin) {
+        List<String> found = DocumentedBlocks.of(PAGE, "sh").stream()
+                .filter(block -> block.startsWith(begin))
+                .toList();
+        assertThat(found).as("blocks that begin with: %s", begin).hasSize(1);
+        return found.get(0);
+    }
+
+    static void eventually(ThrowingRunnable assertion) {
+        await().atMost(RECOVERY)
+                .ignoreExceptions()
+                .pollInterval(Duration.ofSeconds(1))
+                .untilAsserted(assertion);
     }
 
     /** Runs a command as a page shows it, and returns what it prints. */
     String run(String script) throws IOException, InterruptedException {
-        return Shell.run(EITHER_COMPOSE + script, variables);
+        // "docker compose exec" forwards its input, and some commands would wait for it.
+        return Shell.run(EITHER_COMPOSE + "exec </dev/null; cd \"$CHECKOUT\"\n" + script, variables);
+    }
+
+    /** Runs a statement as the superuser. */
+    String sql(String statement) throws IOException, InterruptedException {
+        return run("docker compose exec -T postgres psql -Atq -v ON_ERROR_STOP=1 -U postgres shop <<'SQL'\n" + statement
+                        + "\nSQL")
+                .strip();
     }
 
     String port(String part) {
@@ -62,24 +113,28 @@ final class ComposeStack implements AutoCloseable {
     }
 
     PostgresAddress database() {
-        return new PostgresAddress("localhost", Integer.parseInt(port("POSTGRES")), "shop", "shop", "shop");
+        return login("shop", "shop");
+    }
+
+    PostgresAddress login(String user, String password) {
+        return new PostgresAddress("localhost", Integer.parseInt(port("POSTGRES")), "shop", user, password);
     }
 
     String bootstrapServers() {
         return "localhost:" + port("KAFKA");
     }
 
-    /** Ends all processes of a container at once, as a crash does, and not by an order to Docker, which it would obey. */
+    /** Ends all processes of a container at once, as a crash does. Docker would not restart one that it had killed itself. */
     void kill(String service) throws IOException, InterruptedException {
         run("docker exec " + container(service) + " sh -c 'kill -9 -1' || true");
     }
 
-    /** When it was started last, and how it is now. */
+    /** The time of the last start, and the health. */
     String state(String service) throws IOException, InterruptedException {
         return run("docker inspect -f '{{.State.StartedAt}} {{.State.Health.Status}}' " + container(service));
     }
 
-    /** The end of each log, and how the containers are: they are gone when somebody reads why a test failed. */
+    /** The end of each log and the containers' states, for the message of a failed test. */
     String lastWords() throws IOException, InterruptedException {
         return run("docker compose logs --tail 30; docker compose ps");
     }
@@ -90,12 +145,15 @@ final class ComposeStack implements AutoCloseable {
 
     @Override
     public void close() throws IOException, InterruptedException {
-        run("docker compose --profile demo --profile recovery down -v --remove-orphans");
+        Path log = LogLinks.appendTo(folder.resolve("compose.log")).file().toPath();
+        Files.writeString(log, run("docker compose --profile demo logs --no-color || true"));
+        run("docker compose --profile demo --profile recovery down -v --remove-orphans --rmi local");
         run("docker image rm -f $CONNECT_IMAGE $MONITOR_IMAGE");
         String label = " -q --filter label=com.docker.compose.project=" + project;
         assertThat(run("docker ps -a" + label + "; docker volume ls" + label + "; docker network ls" + label))
                 .as("left behind by %s", project)
                 .isBlank();
+        Shell.run("rm -r \"$FOLDER\"", Map.of("FOLDER", folder.toString()));
     }
 
     /** Below the range from which Linux numbers outgoing connections, as in the local stack: those take none of them. */
