@@ -9,6 +9,7 @@ import io.outboxcdc.health.internal.state.Remedy;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
+import io.outboxcdc.monitor.internal.incident.Brief;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Writes an alert's detail: the finding and the remedy or, once it is resolved, the current state. Secrets from the
@@ -26,13 +28,21 @@ final class AlertDetails {
     /** Matches positions, numbers and generated ids, which vary between samples while the cause stays the same. */
     private static final String VARYING = "[0-9A-F]+/[0-9A-F]+|[0-9A-Fa-f-]*[0-9][0-9A-Fa-f-]*";
 
+    private static final String SERVER = "Server ";
+    private static final String BROKERS = "Brokers ";
+
     private final Set<String> secrets;
     private final Duration writerAge;
     private final Map<String, String> servers;
+    private final Map<String, String> brokers;
 
-    /** A transaction that has been open for at least {@code writerAge} is reported as a cause. {@code servers} has each database's address. */
-    AlertDetails(Set<String> secrets, Duration writerAge, Map<String, String> servers) {
+    /**
+     * A transaction that has been open for at least {@code writerAge} is reported as a cause. {@code servers} has each database's
+     * address, and {@code brokers} each cluster's bootstrap servers.
+     */
+    AlertDetails(Set<String> secrets, Duration writerAge, Map<String, String> servers, Map<String, String> brokers) {
         this.servers = servers;
+        this.brokers = brokers;
         this.secrets = secrets;
         this.writerAge = writerAge;
     }
@@ -51,7 +61,7 @@ final class AlertDetails {
                 return withoutSecrets(
                         labels.containsKey("database")
                                 ? located(databases.of(rule, labels, over), healthSample, labels, over)
-                                : clusters.of(rule, labels, over));
+                                : brokersOf(rule, labels, over) + clusters.of(rule, labels, over));
             }
 
             @Override
@@ -60,6 +70,24 @@ final class AlertDetails {
                 return withoutSecrets(reason).replaceAll(VARYING, "");
             }
         };
+    }
+
+    /** The short form of the sample's alerts, for notifications. */
+    Function<Alert, Brief> briefs(HealthSample healthSample) {
+        return alert -> {
+            Brief brief = new AlertBriefs(healthSample).of(alert);
+            return new Brief(brief.what(), withoutSecrets(brief.step()));
+        };
+    }
+
+    /** Whether this line of a detail precedes the finding. */
+    static boolean isPreamble(String line) {
+        return line.startsWith(SERVER) || line.startsWith(BROKERS) || line.equals(Alert.CAUSE_CHANGED);
+    }
+
+    private String brokersOf(AlertRule rule, Map<String, String> labels, boolean over) {
+        String address = brokers.getOrDefault(labels.getOrDefault("cluster", ""), "");
+        return rule == AlertRule.KAFKA_UNREADABLE && !over && !address.isEmpty() ? BROKERS + address + ".\n" : "";
     }
 
     /** Names the server and the slot's database, since the label {@code database} is only a name in the configuration. */
@@ -78,7 +106,7 @@ final class AlertDetails {
         List<String> lines = new ArrayList<>(detail.lines().toList());
         lines.add(
                 detail.startsWith(Alert.FORECAST) ? 1 : 0,
-                "Server " + server + database + (slot.isEmpty() ? "" : ", slot " + slot) + ".");
+                SERVER + server + database + (slot.isEmpty() ? "" : ", slot " + slot) + ".");
         return String.join("\n", lines);
     }
 

@@ -7,6 +7,7 @@ import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.Metric;
 import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.HealthSample.ClusterStatus;
+import io.outboxcdc.health.internal.state.Remedy;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -51,26 +52,28 @@ record ClusterDetails(HealthSample healthSample) {
                 .map(TaskFailure::cause)
                 .map(Words::sentence)
                 .ifPresent(sentences::add);
-        if (!over) {
-            connector
-                    .flatMap(ConnectorFacts::firstFailure)
-                    .filter(failure -> !failure.retriable())
-                    .flatMap(TaskFailure::fix)
-                    .ifPresent(sentences::add);
-        }
         if (over && sentences.isEmpty()) {
             sentences.add(connector
                     .map(found -> "The connector is now " + found.state() + ".")
                     .orElse("It is reachable again."));
         }
-        if (!over && rule == AlertRule.KAFKA_UNREADABLE) {
-            sentences.add(
+        Optional<String> remedy = over ? Optional.empty() : remedy(cluster, rule, connector);
+        return Remedy.inline(String.join(" ", sentences))
+                + remedy.map("\n"::concat).orElse("");
+    }
+
+    private static Optional<String> remedy(ClusterStatus cluster, AlertRule rule, Optional<ConnectorFacts> connector) {
+        if (rule == AlertRule.KAFKA_UNREADABLE) {
+            return Optional.of(
                     cluster.connectReadsKafka()
                             ? "Kafka Connect can reach it, so events can flow. Check connect." + cluster.name()
                                     + ".kafka.* in the monitor's configuration, and the network path to the brokers."
                             : "Check the brokers; no event is delivered without them.");
         }
-        return String.join(" ", sentences);
+        return connector
+                .flatMap(ConnectorFacts::firstFailure)
+                .filter(failure -> !failure.retriable())
+                .flatMap(TaskFailure::fix);
     }
 
     private static String group(ClusterStatus cluster, Map<String, String> labels, boolean over) {

@@ -27,8 +27,9 @@ record IncidentWebhook(WebhookReceiver webhook) implements Destination<Notificat
     private ObjectNode message(Notification notification) {
         boolean resolved = notification.resolved().isPresent();
         ObjectNode message = JsonNodeFactory.instance.objectNode();
-        message.put(
-                "text", notification.message() + (resolved ? "" : "\nRunbook: " + webhook.page(notification.rule())));
+        String links = "\nDetails: " + webhook.links().page() + "\nRunbook: "
+                + webhook.links().runbook(notification.rule());
+        message.put("text", notification.message() + (resolved ? "" : links));
         message.put("group", notification.subject().name().split("/", 2)[0]);
         message.putObject("incident")
                 .put("id", notification.incident())

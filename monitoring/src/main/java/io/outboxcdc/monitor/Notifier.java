@@ -5,6 +5,7 @@ import io.outboxcdc.health.internal.metric.Metric;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertDispatcher;
 import io.outboxcdc.monitor.alert.AlertmanagerReceiver;
+import io.outboxcdc.monitor.alert.Links;
 import io.outboxcdc.monitor.alert.LogReceiver;
 import io.outboxcdc.monitor.alert.NotificationQueue;
 import io.outboxcdc.monitor.alert.Receiver;
@@ -31,12 +32,12 @@ final class Notifier implements AutoCloseable {
     private final Clock clock;
     private final Runnable afterSend;
 
-    Notifier(Configuration.Alerts settings, List<Receiver> more, String runbook, Clock clock, Runnable afterSend) {
+    Notifier(Configuration.Alerts settings, List<Receiver> more, Links links, Clock clock, Runnable afterSend) {
         this.clock = clock;
         this.afterSend = afterSend;
         more.forEach(receiver -> add(ofAlerts, receiver));
         add(ofAlerts, new LogReceiver());
-        settings.webhook().map(url -> new WebhookReceiver(url, runbook)).ifPresent(webhook -> {
+        settings.webhook().map(url -> new WebhookReceiver(url, links)).ifPresent(webhook -> {
             if (settings.incidents()) {
                 add(ofIncidents, new IncidentWebhook(webhook));
             } else {
@@ -45,7 +46,7 @@ final class Notifier implements AutoCloseable {
         });
         settings.alertmanager()
                 .ifPresent(url ->
-                        add(settings.incidents() ? ofLeads : ofAlerts, new AlertmanagerReceiver(url, runbook, clock)));
+                        add(settings.incidents() ? ofLeads : ofAlerts, new AlertmanagerReceiver(url, links, clock)));
     }
 
     void take(List<Alert> alerts, List<Incident> incidents) {
@@ -70,7 +71,7 @@ final class Notifier implements AutoCloseable {
         return all().map(AlertDispatcher::queue)
                 .flatMap(queue -> queue.failure().stream()
                         .map(why -> "Alerts do not reach the " + queue.name() + ": " + why + ". Check alert."
-                                + queue.name() + ".url."))
+                                + queue.name() + ".url, and that the service takes this format."))
                 .toList();
     }
 

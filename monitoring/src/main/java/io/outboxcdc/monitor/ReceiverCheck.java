@@ -1,6 +1,8 @@
 package io.outboxcdc.monitor;
 
 import io.outboxcdc.monitor.alert.AlertmanagerReceiver;
+import io.outboxcdc.monitor.alert.HttpAnswer;
+import io.outboxcdc.monitor.alert.Links;
 import io.outboxcdc.monitor.alert.WebhookReceiver;
 import io.outboxcdc.monitor.config.Configuration;
 
@@ -17,7 +19,7 @@ final class ReceiverCheck {
 
     @FunctionalInterface
     private interface Probe {
-        int send(String text) throws IOException;
+        HttpAnswer send(String text) throws IOException;
     }
 
     private ReceiverCheck() {}
@@ -25,10 +27,10 @@ final class ReceiverCheck {
     /** Returns the exit code. */
     static int run(Configuration.Alerts alerts, PrintStream out, PrintStream err) {
         Map<String, Probe> probes = new LinkedHashMap<>();
-        alerts.webhook().ifPresent(url -> probes.put("The webhook", new WebhookReceiver(url, "")::test));
+        alerts.webhook().ifPresent(url -> probes.put("The webhook", new WebhookReceiver(url, Links.NONE)::test));
         alerts.alertmanager()
-                .ifPresent(
-                        url -> probes.put("Alertmanager", new AlertmanagerReceiver(url, "", Clock.systemUTC())::test));
+                .ifPresent(url ->
+                        probes.put("Alertmanager", new AlertmanagerReceiver(url, Links.NONE, Clock.systemUTC())::test));
         if (probes.isEmpty()) {
             err.println(
                     "No receiver is configured. Pass --webhook-url, or set alert.webhook.url or alert.alertmanager.url.");
@@ -37,11 +39,11 @@ final class ReceiverCheck {
         int exitCode = 0;
         for (Map.Entry<String, Probe> probe : probes.entrySet()) {
             try {
-                out.println(probe.getKey() + " accepted the test notification with HTTP "
-                        + probe.getValue().send(TEXT) + ".");
+                out.println(probe.getKey() + " answered " + probe.getValue().send(TEXT)
+                        + ". That does not prove delivery: check that the test notification has arrived.");
             } catch (IOException e) {
                 err.println(probe.getKey() + " did not accept the test notification: " + e.getMessage()
-                        + ". Check its URL.");
+                        + ". Check its URL, and that the service takes this format.");
                 exitCode = 1;
             }
         }

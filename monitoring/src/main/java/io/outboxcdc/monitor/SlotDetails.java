@@ -121,6 +121,10 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
                 && !slot.observation().isSlotActive()) {
             sentences.add(slot.finding().describe() + " Run its client now, or raise max_slot_wal_keep_size.");
         }
+        if (rule.metrics().contains(Metric.LOST_ETA_SECONDS)) {
+            // Only the sentence: the alert may also offer to drop the slot, and its statements are run together.
+            slot.timeAdvice().flatMap(advice -> advice.lines().findFirst()).ifPresent(sentences::add);
+        }
         if (rule == AlertRule.READER_MISSING) {
             slot.observation()
                     .connectorFacts()

@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.KafkaHistory;
 import io.outboxcdc.health.internal.metric.Measurement;
@@ -14,6 +15,7 @@ import io.outboxcdc.health.internal.verdict.HealthReport;
 import io.outboxcdc.monitor.act.Actions;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
+import io.outboxcdc.monitor.alert.Links;
 import io.outboxcdc.monitor.alert.Receiver;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.inspect.Inspection;
@@ -90,7 +92,11 @@ public final class SlotMonitor implements AutoCloseable {
                 configuration.secrets(),
                 configuration.thresholds().writerAge(),
                 configuration.databases().stream()
-                        .collect(Collectors.toMap(DatabaseTarget::name, DatabaseTarget::server)));
+                        .collect(Collectors.toMap(DatabaseTarget::name, DatabaseTarget::server)),
+                configuration.clusters().stream()
+                        .collect(Collectors.toMap(
+                                ConnectTarget::name,
+                                cluster -> cluster.kafka().getOrDefault("bootstrap.servers", ""))));
         this.actions = new Actions(
                 configuration.actions(), sources, configuration.alerts().holds());
         this.upkeep = new UpkeepSchedule(configuration);
@@ -107,15 +113,14 @@ public final class SlotMonitor implements AutoCloseable {
                         LONGEST_SAMPLE.plus(configuration.sampleInterval()),
                         configuration.httpToken().isPresent()));
         this.server = ReadOnlyServer.start(configuration.httpAddress(), configuration.httpPort(), site);
-        String runbook = alerts.runbook()
-                .orElseGet(() ->
-                        RunbookLink.of(configuration.httpAddress(), server.url().getPort()));
+        Links links = MonitorLinks.of(
+                alerts.runbook(), configuration.httpAddress(), server.url().getPort());
         this.loop = new ScheduledThreadPoolExecutor(
                 1,
                 Daemons.named("slot-monitor"),
                 // An alert that is sent during shutdown is covered by the final save.
                 new DiscardPolicy());
-        this.notifier = new Notifier(alerts, more, runbook, clock, this::onAlertSent);
+        this.notifier = new Notifier(alerts, more, links, clock, this::onAlertSent);
     }
 
     private void onAlertSent() {
@@ -235,7 +240,8 @@ public final class SlotMonitor implements AutoCloseable {
                 (rule, labels) -> alerts.stream()
                         .anyMatch(
                                 alert -> alert.rule() == rule && alert.labels().equals(labels)));
-        List<Incident> changed = Incidents.after(incidents, alerts, SlotDependencies.of(healthSample), now);
+        List<Incident> changed = Incidents.after(
+                incidents, alerts, SlotDependencies.of(healthSample), details.briefs(healthSample), now);
         incidents = changed.stream().filter(Incident::open).toList();
         view = view.after(
                         healthSample,

@@ -1,19 +1,11 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.admin.internal.state.ConnectorFacts;
-import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.metric.Metric;
 import io.outboxcdc.health.internal.sample.HealthSample;
-import io.outboxcdc.health.internal.sample.HealthSample.ClusterStatus;
-import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
-import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.SlotStatus.Measures;
-import io.outboxcdc.health.internal.state.Observation;
+import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.SampleBuilder;
-import io.outboxcdc.health.internal.state.StateDecision;
-import io.outboxcdc.health.internal.state.Thresholds;
 import io.outboxcdc.monitor.alert.AlertEngine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -177,31 +169,10 @@ class AlertDetailsTest {
     }
 
     private static AlertEngine.Details details(SampleBuilder sample) {
-        Observation observation = sample.build();
-        SlotStatus slot = new SlotStatus(
-                new StateDecision(Thresholds.USUAL).of(observation), observation.now(), observation, Measures.NONE);
-        DatabaseStatus database = new DatabaseStatus(
-                "shop",
-                observation.server(),
-                observation.server().value(),
-                OptionalDouble.of(18_000),
-                List.of(),
-                Map.of());
-        Map<String, ConnectorFacts> connectors = observation
-                .connectorFacts()
-                .map(facts -> Map.of("outbox", facts))
-                .orElse(Map.of());
-        ClusterStatus cluster = new ClusterStatus(
-                "main",
-                Reading.known(connectors),
-                connectors,
-                List.of("outbox"),
-                observation.kafka().map(kafka -> kafka.map(facts -> Map.of("outbox", facts))),
-                List.of());
-        HealthSample healthSample =
-                new HealthSample(observation.now(), Duration.ZERO, List.of(database), List.of(slot), List.of(cluster));
+        HealthSample healthSample = TestSamples.of(sample, Forecast.NONE, OptionalDouble.of(18_000));
         List<Measurement> measurements =
                 List.of(new Measurement(Metric.DEAD_LETTERS_RECENTLY, List.of("shop", "outbox"), 1));
-        return new AlertDetails(Set.of(), Duration.ofSeconds(60), Map.of()).of(healthSample, measurements, Map.of());
+        return new AlertDetails(Set.of(), Duration.ofSeconds(60), Map.of(), Map.of())
+                .of(healthSample, measurements, Map.of());
     }
 }

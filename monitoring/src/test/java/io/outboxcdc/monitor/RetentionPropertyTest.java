@@ -83,7 +83,7 @@ class RetentionPropertyTest {
             List<Alert> alerts = engine.evaluate(
                     now,
                     measured,
-                    new AlertDetails(Set.of(), Duration.ZERO, Map.of()).of(healthSample, measured, Map.of()));
+                    new AlertDetails(Set.of(), Duration.ZERO, Map.of(), Map.of()).of(healthSample, measured, Map.of()));
 
             if (second > due - 5) {
                 assertThat(alerts)

@@ -35,6 +35,8 @@ public record Alert(
 
     static final String CLEARING = "The condition has been clear since ";
 
+    public static final String CAUSE_CHANGED = "The cause has changed.";
+
     /** Begins a detail whose first line says more exactly what the rule's summary says. */
     public static final String FORECAST = "At the current rate, ";
 

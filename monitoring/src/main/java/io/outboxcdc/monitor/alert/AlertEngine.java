@@ -162,7 +162,7 @@ public final class AlertEngine {
         return track.gone()
                 .map(since -> Alert.CLEARING + since.truncatedTo(ChronoUnit.SECONDS) + ".\n"
                         + details.of(track.rule(), track.labels(), true))
-                .orElseGet(() -> (track.reason().changed() ? "The cause has changed.\n" : "") + track.detail());
+                .orElseGet(() -> (track.reason().changed() ? Alert.CAUSE_CHANGED + "\n" : "") + track.detail());
     }
 
     /** Whether the condition's source is unreadable, in which case the last finding remains in effect. */

@@ -26,14 +26,14 @@ public final class AlertmanagerReceiver implements Receiver {
     private static final Duration TOLD_WITHIN = Duration.ofMinutes(2);
 
     private final HttpPost post;
-    private final String runbook;
+    private final Links links;
     private final Clock clock;
 
     /** Sends to the Alertmanager at this base URL. */
-    public AlertmanagerReceiver(URI url, String runbook, Clock clock) {
+    public AlertmanagerReceiver(URI url, Links links, Clock clock) {
         this.clock = clock;
         this.post = new HttpPost(URI.create(url.toString().replaceAll("/+$", "") + "/api/v2/alerts"));
-        this.runbook = runbook;
+        this.links = links;
     }
 
     @Override
@@ -62,7 +62,10 @@ public final class AlertmanagerReceiver implements Receiver {
             ObjectNode annotations = one.putObject("annotations");
             annotations.put("summary", alert.rule().summary());
             annotations.put("description", news.stream().map(Alert::text).collect(Collectors.joining(" ")));
-            annotations.put("runbook_url", runbook + "#" + alert.rule().anchor());
+            annotations.put("runbook_url", links.runbook(alert.rule()));
+            if (links.page().startsWith("http")) {
+                one.put("generatorURL", links.page());
+            }
             one.put("startsAt", alert.since().toString());
             alert.resolved()
                     .map(end -> isLate ? clock.instant().plus(TOLD_WITHIN) : end)
@@ -71,8 +74,8 @@ public final class AlertmanagerReceiver implements Receiver {
         post.json(list.toString());
     }
 
-    /** Sends a warning that resolves by itself, and returns the HTTP status. */
-    public int test(String text) throws IOException {
+    /** Sends a warning that resolves by itself, and returns the answer. */
+    public HttpAnswer test(String text) throws IOException {
         ArrayNode list = JSON.createArrayNode();
         ObjectNode alert = list.addObject();
         alert.putObject("labels").put("alertname", "OutboxTestNotification").put("severity", Severity.WARNING.label());

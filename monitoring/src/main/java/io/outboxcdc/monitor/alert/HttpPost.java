@@ -2,12 +2,16 @@ package io.outboxcdc.monitor.alert;
 
 import io.outboxcdc.service.BoundedHttp;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Posts JSON. Error messages omit the URL's path, which contains a webhook's secret. */
 final class HttpPost {
@@ -16,6 +20,7 @@ final class HttpPost {
     private static final Duration ANSWERED_WITHIN = Duration.ofSeconds(30);
 
     private static final int FIRST_REFUSAL = 300;
+    private static final int KEPT_BYTES = 8192;
 
     private final URI url;
 
@@ -23,24 +28,28 @@ final class HttpPost {
         this.url = url;
     }
 
-    /** Returns the status of an accepted request. */
-    int json(String body) throws IOException {
+    /** Returns the answer to an accepted request. */
+    HttpAnswer json(String body) throws IOException {
+        ByteArrayOutputStream start = new ByteArrayOutputStream();
+        Consumer<Optional<byte[]>> keepStart = part ->
+                part.ifPresent(bytes -> start.write(bytes, 0, Math.min(bytes.length, KEPT_BYTES - start.size())));
         int status;
         try {
             HttpRequest request = HttpRequest.newBuilder(url)
                     .header("Content-Type", "application/json")
                     .POST(BodyPublishers.ofString(body))
                     .build();
-            status = BoundedHttp.send(request, BodyHandlers.discarding(), ANSWERED_WITHIN)
+            status = BoundedHttp.send(request, BodyHandlers.ofByteArrayConsumer(keepStart), ANSWERED_WITHIN)
                     .statusCode();
         } catch (IOException | IllegalArgumentException e) {
             // The JDK's client rejects some URLs only at request time, with a message that quotes the whole URL.
             throw new IOException(
                     url.getHost() + " is unreachable (" + e.getClass().getSimpleName() + ")");
         }
+        HttpAnswer answer = HttpAnswer.of(status, start.toString(StandardCharsets.UTF_8), url);
         if (status >= FIRST_REFUSAL) {
-            throw new IOException(url.getHost() + " returned HTTP " + status);
+            throw new IOException(url.getHost() + " returned " + answer);
         }
-        return status;
+        return answer;
     }
 }

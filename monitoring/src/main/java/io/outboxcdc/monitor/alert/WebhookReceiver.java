@@ -3,7 +3,6 @@ package io.outboxcdc.monitor.alert;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.state.Remedy;
 
 import java.io.IOException;
@@ -13,19 +12,19 @@ import java.util.stream.Collectors;
 
 /**
  * Posts one JSON document for each group: {@code {"text", "group", "alerts": [{"status", "name", "severity", "labels",
- * "summary", "detail", "since", "runbook_url"}]}}. Chat services show {@code text}.
+ * "summary", "detail", "since", "runbook_url"}]}}. Chat services show {@code text}, so only that field is escaped.
  */
 public final class WebhookReceiver implements Receiver {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpPost post;
-    private final String runbook;
+    private final Links links;
 
     /** Posts to this URL. */
-    public WebhookReceiver(URI url, String runbook) {
+    public WebhookReceiver(URI url, Links links) {
         this.post = new HttpPost(url);
-        this.runbook = runbook;
+        this.links = links;
     }
 
     @Override
@@ -41,13 +40,14 @@ public final class WebhookReceiver implements Receiver {
         post(message, alerts);
     }
 
-    /** Sends a message without alerts, and returns the HTTP status. */
-    public int test(String text) throws IOException {
+    /** Sends a message without alerts, and returns the answer. */
+    public HttpAnswer test(String text) throws IOException {
         return post(JSON.createObjectNode().put("text", text).put("group", "test"), List.of());
     }
 
-    /** Adds the alerts to a message, posts it, and returns the HTTP status. */
-    public int post(ObjectNode message, List<Alert> alerts) throws IOException {
+    /** Adds the alerts to a message, posts it, and returns the answer. */
+    public HttpAnswer post(ObjectNode message, List<Alert> alerts) throws IOException {
+        message.put("text", ChatText.escape(message.path("text").asText()));
         ArrayNode list = message.putArray("alerts");
         for (Alert alert : alerts) {
             ObjectNode one = list.addObject();
@@ -59,22 +59,23 @@ public final class WebhookReceiver implements Receiver {
             one.put("summary", alert.rule().summary());
             one.put("detail", alert.text());
             one.put("since", alert.since().toString());
-            one.put("runbook_url", page(alert.rule()));
+            one.put("runbook_url", links.runbook(alert.rule()));
         }
         return post.json(message.toString());
     }
 
-    /** Includes the runbook link, because a chat service shows only this text. */
+    /** Includes the links, because a chat service shows only this text. */
     private String text(List<Alert> alerts) {
+        boolean firing = alerts.stream().anyMatch(alert -> alert.resolved().isEmpty());
         return Alert.withoutRepeats(alerts).stream()
-                .map(alert -> alert.resolved().isPresent()
-                        ? alert.line()
-                        : Remedy.paragraphs(alert.line() + "\nWhat to do: " + page(alert.rule())))
-                .collect(Collectors.joining("\n"));
+                        .map(alert -> alert.resolved().isPresent()
+                                ? alert.line()
+                                : Remedy.paragraphs(alert.line() + "\nWhat to do: " + links.runbook(alert.rule())))
+                        .collect(Collectors.joining("\n"))
+                + (firing ? "\nDetails: " + links.page() : "");
     }
 
-    /** The link to the rule's section in the runbook. */
-    public String page(AlertRule rule) {
-        return runbook + "#" + rule.anchor();
+    public Links links() {
+        return links;
     }
 }

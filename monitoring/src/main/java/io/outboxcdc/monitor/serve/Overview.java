@@ -1,12 +1,14 @@
 package io.outboxcdc.monitor.serve;
 
 import io.outboxcdc.admin.internal.health.CommandHints;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.metric.Metric;
 import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.state.EscalationPolicy;
 import io.outboxcdc.health.internal.state.SlotState;
 import io.outboxcdc.health.internal.verdict.Health;
 import io.outboxcdc.health.internal.verdict.Stage;
@@ -58,6 +60,7 @@ record Overview(View view) {
         boolean paused = slot.filter(found -> Stage.slot(found.finding()).health() != Health.FAILING)
                 .filter(found -> found.observation().reported().isHalted())
                 .isPresent();
+        boolean needsDiagnosis = slot.filter(Overview::hasDirectRemedy).isEmpty();
         String command = switch (alert.rule()) {
             case DEAD_LETTERS, DEAD_LETTERS_MANY, DEAD_LETTERS_UNRESOLVED -> "outboxctl deadletters list";
             case RECOVERY_SERVICE_GONE -> "outboxctl slot recover --watch";
@@ -67,7 +70,7 @@ record Overview(View view) {
             case PARTITIONS_SHORT, PARTITIONS_END_SOON, UPKEEP_FAILING ->
                 forEach("outboxctl maintain", concerned(alert.labels()).map(Overview::outbox));
             case SLOT_MISSING, SLOT_LOST, OFFSET_GAP, EVENTS_OWED, EVENTS_MISSING -> RECOVER;
-            default -> needsRecovery ? RECOVER : paused ? "outboxctl resume" : "outboxctl doctor";
+            default -> needsRecovery ? RECOVER : paused ? "outboxctl resume" : needsDiagnosis ? "outboxctl doctor" : "";
         };
         boolean needsKafka = command.matches("outboxctl (deadletters|slot recover|doctor).*");
         return concerned(alert.labels())
@@ -76,6 +79,17 @@ record Overview(View view) {
                         .complete(
                                 needsKafka && found.observation().usesDebeziumServer() ? "outboxctl status" : command))
                 .orElse(command);
+    }
+
+    /** Whether the alert's own text has a better step than doctor, which can take a minute. */
+    private static boolean hasDirectRemedy(SlotStatus slot) {
+        return EscalationPolicy.isImminent(slot.measures().forecast().slotLostSeconds())
+                || slot.observation()
+                        .connectorFacts()
+                        .flatMap(ConnectorFacts::firstFailure)
+                        .filter(failure ->
+                                failure.isAccessDenied() && failure.fix().isPresent())
+                        .isPresent();
     }
 
     /** The alert's slot, or else all slots of its database or Connect cluster. */

@@ -29,6 +29,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 /** On a real HTTP server, which refuses when a test tells it to. */
 class NotificationQueueTest {
 
+    private static final Links LINKS = new Links("runbook.md", "http://monitor.example/");
     private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -242,7 +243,7 @@ class NotificationQueueTest {
     @Test
     void aFiringAlertIsResentToAlertmanager() {
         NotificationQueue<Alert> queue = new NotificationQueue<>(
-                new AlertmanagerReceiver(url(), "runbook.md", Clock.fixed(NOW, ZoneOffset.UTC)), () -> time);
+                new AlertmanagerReceiver(url(), LINKS, Clock.fixed(NOW, ZoneOffset.UTC)), () -> time);
 
         deliver(queue, NOW, List.of(alert(AlertRule.SLOT_LOST)));
         deliver(queue, NOW.plusSeconds(5), List.of(alert(AlertRule.SLOT_LOST)));
@@ -261,7 +262,7 @@ class NotificationQueueTest {
     @Test
     void anAlertIsResentToAlertmanagerAfterTheClockIsSetBack() {
         NotificationQueue<Alert> queue = new NotificationQueue<>(
-                new AlertmanagerReceiver(url(), "runbook.md", Clock.fixed(NOW, ZoneOffset.UTC)), () -> time);
+                new AlertmanagerReceiver(url(), LINKS, Clock.fixed(NOW, ZoneOffset.UTC)), () -> time);
         deliver(queue, NOW, List.of(alert(AlertRule.SLOT_LOST)));
 
         deliver(queue, NOW.minusSeconds(3600), List.of(alert(AlertRule.SLOT_LOST)));
@@ -272,7 +273,7 @@ class NotificationQueueTest {
     /** The JDK's client throws then, with the whole URL, and nothing after it would be done in any sample. */
     @Test
     void aUrlThatCannotBeCalledIsAReceiverThatDoesNotAnswer() {
-        WebhookReceiver receiver = new WebhookReceiver(URI.create("http://web_hook/secret"), "runbook.md");
+        WebhookReceiver receiver = new WebhookReceiver(URI.create("http://web_hook/secret"), LINKS);
 
         assertThatThrownBy(() -> receiver.send("shop", List.of(alert(AlertRule.SLOT_LOST))))
                 .isInstanceOf(IOException.class)
@@ -283,8 +284,7 @@ class NotificationQueueTest {
     @Test
     void alertmanagerTakesALateAlertForOneThatLastsAMomentLonger() {
         NotificationQueue<Alert> queue = new NotificationQueue<>(
-                new AlertmanagerReceiver(url(), "runbook.md", Clock.fixed(NOW.plusSeconds(600), ZoneOffset.UTC)),
-                () -> time);
+                new AlertmanagerReceiver(url(), LINKS, Clock.fixed(NOW.plusSeconds(600), ZoneOffset.UTC)), () -> time);
         answer = 503;
         deliver(queue, NOW, List.of(alert(AlertRule.SLOT_LOST)));
         deliver(queue, NOW.plusSeconds(1), List.of(ended(AlertRule.SLOT_LOST)));
@@ -299,7 +299,7 @@ class NotificationQueueTest {
     }
 
     private NotificationQueue<Alert> webhook() {
-        return new NotificationQueue<>(new WebhookReceiver(url(), "runbook.md"), () -> time);
+        return new NotificationQueue<>(new WebhookReceiver(url(), LINKS), () -> time);
     }
 
     /** Whether anything was taken. */

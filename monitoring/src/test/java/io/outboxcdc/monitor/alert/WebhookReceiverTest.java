@@ -41,7 +41,7 @@ class WebhookReceiverTest {
             URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/");
             Alert alert = new Alert(AlertRule.DATABASE_UNREADABLE, Map.of(), "", "", Instant.EPOCH, Optional.empty());
 
-            assertThatCode(() -> new WebhookReceiver(url, "").send("", List.of(alert)))
+            assertThatCode(() -> new WebhookReceiver(url, Links.NONE).send("", List.of(alert)))
                     .doesNotThrowAnyException();
         } finally {
             ended.countDown();

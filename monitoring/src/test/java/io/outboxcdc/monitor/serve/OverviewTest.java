@@ -5,14 +5,17 @@ import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.Retention;
 import io.outboxcdc.health.internal.state.SampleBuilder;
 import io.outboxcdc.health.internal.state.SlotState;
 import io.outboxcdc.health.internal.state.StateFinding;
 import io.outboxcdc.health.internal.verdict.HealthReport;
+import io.outboxcdc.monitor.TestSamples;
 import io.outboxcdc.monitor.alert.Alert;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,11 +23,24 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 class OverviewTest {
+
+    @Test
+    void doctorIsNotSuggestedForARejectedPasswordOrWithSecondsLeft() {
+        Forecast imminent = new Forecast(OptionalDouble.of(37), OptionalDouble.empty());
+        SampleBuilder rejected = SampleBuilder.healthy()
+                .inactive()
+                .taskTrace("org.postgresql.util.PSQLException: FATAL: password authentication failed");
+
+        assertThat(command(SampleBuilder.healthy().inactive(), Forecast.NONE)).isEqualTo("outboxctl doctor");
+        assertThat(command(SampleBuilder.healthy().inactive(), imminent)).isEmpty();
+        assertThat(command(rejected, Forecast.NONE)).isEmpty();
+    }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -68,5 +84,13 @@ class OverviewTest {
 
         assertThat(page.command(new Alert(rule, Map.of("database", "shop"), "", "", usual.now(), Optional.empty())))
                 .isEqualTo(command);
+    }
+
+    private static String command(SampleBuilder state, Forecast forecast) {
+        View view = View.NONE.after(
+                TestSamples.of(state, forecast), List.of(), List.of(), HealthReport.NONE, Histories.NONE);
+        Map<String, String> labels = Map.of("database", "shop", "slot", "outbox");
+        return new Overview(view)
+                .command(new Alert(AlertRule.READER_MISSING, labels, "", "", SampleBuilder.NOW, Optional.empty()));
     }
 }

@@ -10,6 +10,7 @@ import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.fixture.TestWebhook;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertmanagerReceiver;
+import io.outboxcdc.monitor.alert.Links;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -115,7 +116,7 @@ class ReceiversIT extends WatchedDatabase {
 
     private static void fire(ShippedAlertmanager alertmanager, Map<String, String> labels, AlertRule... rules)
             throws IOException {
-        new AlertmanagerReceiver(alertmanager.url(), "", Clock.systemUTC())
+        new AlertmanagerReceiver(alertmanager.url(), Links.NONE, Clock.systemUTC())
                 .send(
                         "",
                         Stream.of(rules)

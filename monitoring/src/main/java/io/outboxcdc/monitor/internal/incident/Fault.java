@@ -128,6 +128,10 @@ public enum Fault {
         return isSymptom() || this == FAILED_TASK;
     }
 
+    boolean isOutage() {
+        return this == DATABASE_OUTAGE || this == KAFKA_OUTAGE || this == CONNECT_OUTAGE;
+    }
+
     boolean losesEvents() {
         return this == SLOT_LOSS || this == OFFSET_AHEAD || this == PUBLICATION || this == MISSING_EVENTS;
     }

@@ -8,6 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -20,12 +22,27 @@ record FaultHistory(Map<String, Sighting> recent, List<Scope> losses) {
 
     static final FaultHistory NONE = new FaultHistory(Map.of(), List.of());
 
-    /** {@code reported} is the highest severity that a notification has covered. */
-    record Sighting(Fault fault, Scope scope, Instant last, boolean firing, Optional<Severity> reported) {
+    /**
+     * A fault as it was last seen.
+     *
+     * @param reported the highest severity that a notification has named
+     * @param causes why its tasks failed; empty for other faults, and in older state files
+     */
+    record Sighting(
+            Fault fault,
+            Scope scope,
+            Instant last,
+            boolean firing,
+            Optional<Severity> reported,
+            Optional<Set<String>> causes) {
 
         /** A cause that returns is reported again. */
         private Sighting ended() {
-            return new Sighting(fault, scope, last, false, reported.filter(any -> fault.isSecondary()));
+            return new Sighting(fault, scope, last, false, reported.filter(any -> fault.isSecondary()), causes);
+        }
+
+        private Sighting reportedAs(Severity severity) {
+            return new Sighting(fault, scope, last, firing, Optional.of(severity), causes);
         }
 
         private boolean explains(Member member, Scope subject) {
@@ -42,9 +59,9 @@ record FaultHistory(Map<String, Sighting> recent, List<Scope> losses) {
                 next.put(key, sighting.ended());
             }
         });
-        for (Member member : group.members()) {
-            next.put(member.faultKey(), new Sighting(member.fault(), member.scope(), now, true, reported(member)));
-        }
+        group.members().stream()
+                .collect(Collectors.groupingBy(Member::faultKey))
+                .forEach((key, members) -> next.put(key, sighting(members, now)));
         Stream<Scope> losing = group.members().stream()
                 .filter(member -> member.fault().losesEvents())
                 .map(Member::scope);
@@ -52,7 +69,7 @@ record FaultHistory(Map<String, Sighting> recent, List<Scope> losses) {
                 next, Stream.concat(losses.stream(), losing).distinct().toList());
     }
 
-    /** The most urgent alert of each fault that is neither reported nor explained by another. */
+    /** The most urgent alert of each fault, and of each cause of a task's failure, that is neither reported nor explained. */
     List<Member> unreported(AlertGroup group) {
         Map<String, Member> found = new LinkedHashMap<>();
         for (Member member : group.members()) {
@@ -62,20 +79,36 @@ record FaultHistory(Map<String, Sighting> recent, List<Scope> losses) {
             if (!known
                     && !member.alert().clearing()
                     && recent.values().stream().noneMatch(other -> other.explains(member, group.subject()))) {
-                found.putIfAbsent(member.faultKey(), member);
+                String cause =
+                        member.fault() == Fault.FAILED_TASK ? member.alert().reason() : "";
+                found.putIfAbsent(member.faultKey() + cause, member);
             }
         }
         return List.copyOf(found.values());
     }
 
-    FaultHistory withReported(List<Member> members, Instant now) {
+    FaultHistory withReported(List<Member> members) {
         Map<String, Sighting> next = new HashMap<>(recent);
         for (Member member : members) {
-            next.put(
-                    member.faultKey(),
-                    new Sighting(member.fault(), member.scope(), now, true, Optional.of(member.severity())));
+            next.computeIfPresent(member.faultKey(), (key, sighting) -> sighting.reportedAs(member.severity()));
         }
         return new FaultHistory(next, losses);
+    }
+
+    /** A task that fails for another reason needs another remedy, so it is no longer reported. */
+    private Sighting sighting(List<Member> ofOneFault, Instant now) {
+        Member first = ofOneFault.get(0);
+        Optional<Set<String>> causes = first.fault() == Fault.FAILED_TASK
+                ? Optional.of(ofOneFault.stream()
+                        .map(member -> member.alert().reason())
+                        .collect(Collectors.toSet()))
+                : Optional.empty();
+        boolean hasNewCause = Optional.ofNullable(recent.get(first.faultKey()))
+                .flatMap(Sighting::causes)
+                .filter(known -> !known.containsAll(causes.orElse(Set.of())))
+                .isPresent();
+        return new Sighting(
+                first.fault(), first.scope(), now, true, hasNewCause ? Optional.empty() : reported(first), causes);
     }
 
     private Optional<Severity> reported(Member member) {

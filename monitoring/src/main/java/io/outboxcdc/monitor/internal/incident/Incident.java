@@ -19,9 +19,15 @@ import java.util.stream.Stream;
  * @param latest its last notification
  * @param paged when it last paged
  * @param leads the alerts that caused its latest notifications, each with the notification's text
+ * @param postponed empty in older state files, whose alerts then count as named
  */
 public record Incident(
-        AlertGroup group, FaultHistory history, Notification latest, Optional<Instant> paged, List<Alert> leads) {
+        AlertGroup group,
+        FaultHistory history,
+        Notification latest,
+        Optional<Instant> paged,
+        List<Alert> leads,
+        Optional<PostponedAlerts> postponed) {
 
     /** By the most urgent alert that fires now, so a disk that is about to fill precedes the slot that fills it. */
     public static final Comparator<Incident> URGENT_FIRST = Comparator.comparing(
@@ -33,13 +39,19 @@ public record Incident(
 
     private static final int LEADS_KEPT = 10;
 
-    static Incident of(AlertGroup group, SlotDependencies dependencies, Instant now) {
+    /** The predecessor of a group's incident, which has sent nothing. */
+    static Incident before(AlertGroup group, Instant now) {
         Instant since = group.alerts().stream()
                 .map(Alert::since)
                 .min(Instant::compareTo)
                 .orElse(now);
-        return new Incident(group, FaultHistory.NONE, Notification.none(group, since), Optional.empty(), List.of())
-                .after(group, dependencies, now);
+        return new Incident(
+                group,
+                FaultHistory.NONE,
+                Notification.none(group, since),
+                Optional.empty(),
+                List.of(),
+                Optional.empty());
     }
 
     public String id() {
@@ -55,54 +67,31 @@ public record Incident(
         return latest.severity();
     }
 
-    Incident after(AlertGroup next, SlotDependencies dependencies, Instant now) {
+    Incident after(AlertGroup next, PostponedAlerts waiting, IncidentText text, Instant now) {
         FaultHistory seen = history.after(next, now);
-        IncidentText text = new IncidentText(next, dependencies);
         if (next.affected().isEmpty()) {
             return resolve(next, text.resolved(Duration.between(latest.since(), now), seen), now);
         }
-        List<Member> unreported = seen.unreported(next);
-        FaultHistory reported = seen.withReported(unreported, now);
-        Optional<Member> escalation = escalation(next);
-        List<Member> news = Stream.concat(
-                        escalation.stream(), unreported.stream().filter(member -> !isExpected(member, now)))
-                .distinct()
-                .toList();
-        if (news.isEmpty()) {
-            return new Incident(next, reported, latest, paged, leads);
+        News news = new News(this, next, seen.unreported(next), waiting, now);
+        List<Member> due = news.due();
+        if (due.isEmpty()) {
+            return new Incident(next, seen, latest, paged, leads, Optional.of(waiting));
         }
-        // The limit is the deadline of a stall, so it does not page an operator who already knows of the incident.
-        Optional<Member> paging = news.stream()
-                .filter(member -> member.severity() == Severity.PAGE)
-                .filter(member -> paged.isEmpty() || member.fault() != Fault.SLOT_LIMIT)
-                .findFirst();
-        Member lead = paging.orElse(news.get(0));
+        Optional<Member> paging = due.stream().filter(news::pages).findFirst();
+        Member lead = paging.orElse(due.get(0));
         Notification notification =
-                latest.next(paging.isPresent(), lead.alert().rule(), text.firing(lead, news), next.alerts(), now);
+                latest.next(paging.isPresent(), lead.alert().rule(), text.firing(lead, due), next.alerts(), now);
         return new Incident(
                 next,
-                reported,
+                seen.withReported(news.unreported()),
                 notification,
                 paging.isPresent() ? Optional.of(now) : paged,
-                leadsWith(lead.alert(), notification));
+                leadsWith(lead.alert(), notification),
+                Optional.of(waiting.afterNotification(next)));
     }
 
     private static Comparator<AlertRule> urgency() {
         return Comparator.comparing(AlertRule::severity).thenComparing(Comparator.naturalOrder());
-    }
-
-    /** The alert that opens the incident or makes it a page. It notifies even if another alert explains it. */
-    private Optional<Member> escalation(AlertGroup next) {
-        return next.members().stream()
-                .filter(member -> latest.sequence() == 0 || !severity().isAtLeast(member.severity()))
-                .min(Comparator.comparing(Member::severity));
-    }
-
-    /** Whether this is a symptom that closely follows a notification of at least its severity. */
-    private boolean isExpected(Member member, Instant now) {
-        Optional<Instant> notified = member.severity() == Severity.PAGE ? paged : Optional.of(latest.time());
-        return member.fault().isSymptom()
-                && notified.filter(time -> Incidents.isRecent(time, now)).isPresent();
     }
 
     private List<Alert> leadsWith(Alert lead, Notification notification) {
@@ -118,6 +107,6 @@ public record Incident(
         List<Alert> ended = leads.stream()
                 .map(lead -> new Alert(lead.rule(), lead.labels(), text, "", lead.since(), Optional.of(now)))
                 .toList();
-        return new Incident(empty, history, latest.resolution(text, now), paged, ended);
+        return new Incident(empty, history, latest.resolution(text, now), paged, ended, Optional.empty());
     }
 }

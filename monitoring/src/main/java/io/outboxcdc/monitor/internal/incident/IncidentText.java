@@ -4,6 +4,9 @@ import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.monitor.alert.Alert;
+import io.outboxcdc.monitor.internal.incident.SlotDependencies.Flow;
+import io.outboxcdc.monitor.internal.incident.SlotDependencies.Safety;
+import io.outboxcdc.monitor.internal.incident.SlotDependencies.Slot;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,31 +14,34 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Writes the text of an incident's notifications. */
-record IncidentText(AlertGroup group, SlotDependencies dependencies) {
+record IncidentText(AlertGroup group, SlotDependencies dependencies, Function<Alert, Brief> briefs) {
 
     /** How many alerts or pipelines a text describes. An outage can affect hundreds. */
     private static final int DESCRIBED = 3;
 
-    /** The cause with its remedy, then the effect and the time left. */
+    private static final String RELAYED = "The outbox table keeps the events until the relay publishes them.";
+
+    /** What broke, whether events are safe, the time left, one next step, and the names of the firing alerts. */
     String firing(Member lead, List<Member> news) {
         Stream<Member> causes = news.stream().filter(member -> !member.fault().isSymptom());
-        List<Alert> described = Stream.concat(Stream.of(lead), causes)
+        List<String> lines = new ArrayList<>(Stream.concat(Stream.of(lead), causes)
                 .distinct()
                 .limit(DESCRIBED)
-                .map(Member::alert)
-                .toList();
-        List<String> lines = new ArrayList<>();
-        Alert.withoutRepeats(described).forEach(alert -> lines.add(alert.describe()));
-        if (group.concern() == Fault.Concern.DELIVERY) {
-            effect().ifPresent(lines::add);
-            if (lines.stream().noneMatch(line -> line.contains(Alert.FORECAST))) {
-                timeLeft().ifPresent(lines::add);
-            }
-        }
+                .map(member -> briefs.apply(member.alert()).what())
+                .toList());
+        safety().ifPresent(lines::add);
+        timeLeft().ifPresent(lines::add);
+        lines.add("Next: " + briefs.apply(lead.alert()).step());
+        lines.add(Stream.concat(Stream.of(lead), group.active())
+                .map(member -> member.alert().rule().alertName())
+                .distinct()
+                .collect(Collectors.joining(", ", "Alerts: ", "")));
         return String.join("\n", lines);
     }
 
@@ -48,19 +54,22 @@ record IncidentText(AlertGroup group, SlotDependencies dependencies) {
                 .replace('_', ' ')
                 .replace("wal", "WAL");
         sentences.add("The incident (" + concern + ") ended after " + Words.duration(lasted.abs()) + ".");
+        // Its subject may have another incident, and this must not read as the end of that one.
+        List<Slot> slots = dependencies.dependentsOf(group.subject()).toList();
+        names(slots, slot -> slot.flow() == Flow.STOPPED)
+                .ifPresent(names -> sentences.add("Delivery is still stopped for " + names + "."));
         if (group.concern() != Fault.Concern.DELIVERY) {
-            // Its subject may have another incident, and this must not read as the end of that one.
-            boolean stopped = dependencies
-                    .slotsOf(group.subject())
-                    .anyMatch(slot -> slot.flow() == SlotDependencies.Flow.STOPPED);
-            return sentences.get(0) + (stopped ? " Delivery is still stopped." : "");
+            return String.join(" ", sentences);
         }
         boolean ofSlot =
                 group.subject().type() == Scope.Type.PIPELINE || group.subject().type() == Scope.Type.SLOT;
-        if (ofSlot && dependencies.slotsOf(group.subject()).findAny().isEmpty()) {
+        if (ofSlot && slots.isEmpty()) {
             sentences.add("The slot was dropped, or is no longer watched.");
         } else if (history.losses().isEmpty()) {
-            sentences.add("The monitor saw no sign of missing events.");
+            sentences.add(
+                    names(slots, slot -> slot.safety() == Safety.MAY_BE_MISSING || slot.safety() == Safety.IN_OUTBOX)
+                            .map(names -> "Events of " + names + " may still be missing.")
+                            .orElse("The monitor saw no sign of missing events."));
         }
         history.losses().forEach(scope -> sentences.add(afterLoss(scope)));
         return String.join(" ", sentences);
@@ -69,7 +78,7 @@ record IncidentText(AlertGroup group, SlotDependencies dependencies) {
     private String afterLoss(Scope scope) {
         return dependencies
                 .slotsOf(scope)
-                .map(SlotDependencies.Slot::expected)
+                .map(Slot::expected)
                 .filter(slot -> slot.servesOutbox() && slot.connector().isPresent())
                 .findFirst()
                 .map(
@@ -80,26 +89,71 @@ record IncidentText(AlertGroup group, SlotDependencies dependencies) {
                 .orElse("Changes of " + scope + " may be missing, unless they were replayed.");
     }
 
-    private Optional<String> effect() {
-        List<String> stopped = slots().filter(slot -> slot.flow() == SlotDependencies.Flow.STOPPED
-                        && slot.expected().servesOutbox())
-                .map(slot -> slot.expected().key())
-                .toList();
-        if (stopped.isEmpty()) {
-            return Optional.empty();
+    /** Empty if the incident concerns no watched slot. */
+    private Optional<String> safety() {
+        if (group.concern() == Fault.Concern.RELAY) {
+            return Optional.of(RELAYED);
         }
-        return Optional.of(
-                "Delivery has stopped for " + stopped.stream().limit(DESCRIBED).collect(Collectors.joining(", "))
-                        + (stopped.size() > DESCRIBED ? " and " + (stopped.size() - DESCRIBED) + " more." : "."));
+        List<Slot> slots = slots().toList();
+        String stopped = names(slots, slot -> slot.flow() == Flow.STOPPED)
+                .map(names -> "Delivery has stopped for " + names + ". ")
+                .orElse("");
+        return slots.stream()
+                .map(this::safetyOf)
+                .min(Comparator.naturalOrder())
+                .map(worst -> stopped + describe(worst, slots));
+    }
+
+    /** A slot looks intact after the audit has found a loss, or while a replay is pending. */
+    private Safety safetyOf(Slot slot) {
+        boolean losing = group.active()
+                .anyMatch(
+                        member -> member.fault().losesEvents() && member.scope().equals(slot.scope()));
+        return losing && slot.safety() == Safety.IN_SLOT ? Safety.MAY_BE_MISSING : slot.safety();
+    }
+
+    private String describe(Safety worst, List<Slot> slots) {
+        String names = names(slots, slot -> safetyOf(slot) == worst).orElseThrow();
+        String events = slots.stream().anyMatch(slot -> slot.expected().servesOutbox()) ? "events" : "changes";
+        boolean flowing = slots.stream()
+                .allMatch(slot -> slot.flow() == Flow.FLOWING && slot.outage().isEmpty());
+        return switch (worst) {
+            case MAY_BE_MISSING -> "Some " + events + " of " + names + " may be missing.";
+            case IN_OUTBOX ->
+                "The undelivered events of " + names
+                        + " are safe in the outbox table, unless your own code deletes its rows.";
+            case UNKNOWN -> "The monitor cannot see whether " + events + " flow.";
+            case IN_SLOT ->
+                flowing ? "Delivery continues." : "Undelivered " + events + " are safe while their slot is valid.";
+            case RELAYED -> RELAYED;
+        };
     }
 
     private Optional<String> timeLeft() {
-        return slots().flatMap(slot -> slot.forecast().stream())
+        Optional<String> ofSlots = slots().filter(any -> group.concern() == Fault.Concern.DELIVERY)
+                .flatMap(slot -> slot.forecast().stream())
                 .min(Comparator.comparingDouble(Forecast.Event::seconds))
                 .map(Alert::forecast);
+        return ofSlots.or(() -> group.active()
+                .flatMap(member -> member.alert().detail().lines())
+                .filter(line -> line.startsWith(Alert.FORECAST))
+                .findFirst());
     }
 
-    private Stream<SlotDependencies.Slot> slots() {
-        return group.affected().stream().flatMap(dependencies::slotsOf);
+    private Stream<Slot> slots() {
+        return group.affected().stream().flatMap(dependencies::dependentsOf).distinct();
+    }
+
+    /** The first few slots that match; empty if none does. */
+    private static Optional<String> names(List<Slot> slots, Predicate<Slot> matches) {
+        List<String> keys = slots.stream()
+                .filter(matches)
+                .map(slot -> slot.expected().key())
+                .toList();
+        if (keys.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(keys.stream().limit(DESCRIBED).collect(Collectors.joining(", "))
+                + (keys.size() > DESCRIBED ? " and " + (keys.size() - DESCRIBED) + " more" : ""));
     }
 }

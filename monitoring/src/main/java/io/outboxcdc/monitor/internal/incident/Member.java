@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.internal.incident;
 
+import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.alert.Severity;
 import io.outboxcdc.monitor.alert.Alert;
 
@@ -20,6 +21,18 @@ public record Member(Alert alert, Scope scope) {
 
     Severity severity() {
         return alert.rule().severity();
+    }
+
+    /** Whether it announces a limit that is minutes away, so that its notification cannot wait. */
+    boolean isDeadline() {
+        return fault() == Fault.SLOT_LIMIT || alert.rule() == AlertRule.DISK_FULL_IN_MINUTES;
+    }
+
+    /** Whether both are the same firing of an alert. */
+    boolean continues(Alert earlier) {
+        return alert.rule() == earlier.rule()
+                && alert.labels().equals(earlier.labels())
+                && alert.since().equals(earlier.since());
     }
 
     /** Alerts with the same key need one notification between them. */

@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.internal.incident;
 
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.health.internal.sample.HealthSample;
@@ -25,8 +26,29 @@ public record SlotDependencies(List<Slot> slots, Set<String> unreadableDatabases
         FLOWING
     }
 
-    /** {@code outage} is the unreachable database or cluster that the slot's client depends on. */
-    record Slot(ExpectedSlot expected, Flow flow, Optional<Scope> outage, Optional<Forecast.Event> forecast) {
+    /** What has become of a slot's undelivered changes, the worst first. */
+    enum Safety {
+        MAY_BE_MISSING,
+        /** The slot is gone, but the events are rows of the outbox. */
+        IN_OUTBOX,
+        UNKNOWN,
+        IN_SLOT,
+        RELAYED
+    }
+
+    /**
+     * One slot.
+     *
+     * @param outage the unreachable database or cluster that its client depends on
+     * @param permanentFailure whether its task has failed in a way that no outage causes
+     */
+    record Slot(
+            ExpectedSlot expected,
+            Flow flow,
+            Safety safety,
+            Optional<Scope> outage,
+            boolean permanentFailure,
+            Optional<Forecast.Event> forecast) {
 
         Scope scope() {
             return new Scope(expected.servesOutbox() ? Scope.Type.PIPELINE : Scope.Type.SLOT, expected.pipelineKey());
@@ -39,7 +61,13 @@ public record SlotDependencies(List<Slot> slots, Set<String> unreadableDatabases
                         .map(slot -> new Slot(
                                 slot.expected(),
                                 flow(slot),
+                                safety(slot),
                                 outage(slot.observation()),
+                                slot.observation()
+                                        .connectorFacts()
+                                        .flatMap(ConnectorFacts::firstFailure)
+                                        .filter(failure -> !failure.retriable())
+                                        .isPresent(),
                                 slot.measures().forecast().first()))
                         .toList(),
                 healthSample.databases().stream()
@@ -70,6 +98,26 @@ public record SlotDependencies(List<Slot> slots, Set<String> unreadableDatabases
 
     Stream<Slot> slotsOf(Scope scope) {
         return slots.stream().filter(slot -> slot.scope().equals(scope));
+    }
+
+    /** The scope's own slots, or for a database or cluster those of its connectors. */
+    Stream<Slot> dependentsOf(Scope scope) {
+        return switch (scope.type()) {
+            case DATABASE ->
+                slots.stream()
+                        .filter(slot -> slot.expected.isReadByConnector()
+                                && slot.expected.database().equals(scope.name()));
+            case CLUSTER -> slots.stream().filter(slot -> isAbout(Map.of("cluster", scope.name()), slot.expected));
+            default -> slotsOf(scope);
+        };
+    }
+
+    boolean isUnavailable(Scope source) {
+        return slots.stream().anyMatch(slot -> slot.outage.equals(Optional.of(source)));
+    }
+
+    boolean hasPermanentFailure(Scope scope) {
+        return slotsOf(scope).anyMatch(Slot::permanentFailure);
     }
 
     Optional<Scope> outageOf(Scope scope) {
@@ -113,6 +161,30 @@ public record SlotDependencies(List<Slot> slots, Set<String> unreadableDatabases
                         .filter(SlotRegistration::replayPending)
                         .isPresent();
         return confirmed && !replaying ? Flow.FLOWING : Flow.UNPROVEN;
+    }
+
+    private static Safety safety(SlotStatus slot) {
+        Observation sample = slot.observation();
+        if (sample.isRelayed()) {
+            return Safety.RELAYED;
+        }
+        // Table-free events exist only in the WAL, and a changed server may lack the rows.
+        boolean hasRows = slot.expected().servesOutbox()
+                && sample.serverChange().isEmpty()
+                && sample.publication()
+                        .filter(facts -> !facts.catalog().tables().isEmpty())
+                        .filter(facts -> facts.pipeline().routers().stream()
+                                .allMatch(router -> router.messagePrefix().isEmpty()))
+                        .isPresent();
+        SlotState state = slot.finding().state();
+        if (hasRows && (state == SlotState.LOST || state == SlotState.MISSING)) {
+            return Safety.IN_OUTBOX;
+        }
+        return switch (state.impact()) {
+            case SKIPS_EVENTS -> Safety.MAY_BE_MISSING;
+            case UNKNOWN -> Safety.UNKNOWN;
+            default -> Safety.IN_SLOT;
+        };
     }
 
     private static Optional<Scope> outage(Observation sample) {

@@ -54,14 +54,27 @@ class IncidentsTest {
     }
 
     @Test
-    void aStallThatOutlastsItsCausePagesAgain() {
-        kafkaOutage()
-                .fire(180, "a", HEARTBEAT_DEAD)
-                .end(60, "a", KAFKA_UNREADABLE)
-                .pass(600)
-                .pass(600);
+    void aStallThatOutlastsItsCausePagesUnderItsOwnSubject() {
+        kafkaOutage().fire(180, "a", HEARTBEAT_DEAD);
+        timeline.kafkaDown = false;
+        timeline.end(60, "a", KAFKA_UNREADABLE).end(1, "b", STALLED_DOWNSTREAM).watch(11);
 
-        assertThat(timeline.told()).endsWith("PAGE KAFKA_UNREADABLE", "PAGE HEARTBEAT_DEAD");
+        assertThat(timeline.told())
+                .filteredOn(told -> told.startsWith("PAGE"))
+                .containsExactly("PAGE KAFKA_UNREADABLE", "PAGE HEARTBEAT_DEAD");
+        assertThat(timeline.subjects()).endsWith("PAGE pipeline main/a");
+    }
+
+    @Test
+    void aChangedPasswordIsOneWarningAndOnePage() {
+        timeline.flow = SlotDependencies.Flow.STOPPED;
+        timeline.permanentFailures.add("a");
+        timeline.fail("a", "password")
+                .fire(120, "a", READER_MISSING, AlertRule.SLOT_INACTIVE)
+                .watch(5);
+
+        assertThat(timeline.repairAll().told())
+                .containsExactly("WARNING TASK_FAILED", "PAGE READER_MISSING", "RESOLVED");
     }
 
     @Test

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.NotificationQueue;
 import io.outboxcdc.monitor.internal.delivery.Destination;
@@ -12,11 +13,13 @@ import io.outboxcdc.monitor.internal.delivery.Destination;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Feeds chosen alerts through the incidents to a receiver. Each of the pipelines "a" and "b" has a slot and a connector of its name, and "etl" is another slot. */
@@ -28,10 +31,12 @@ final class Timeline implements Destination<Notification> {
     final Map<String, Alert> firing = new LinkedHashMap<>();
     List<Incident> incidents = List.of();
     SlotDependencies.Flow flow = SlotDependencies.Flow.FLOWING;
+    final Set<String> permanentFailures = new HashSet<>();
+    Optional<Forecast.Event> forecast = Optional.empty();
     boolean kafkaDown;
     boolean refusing;
 
-    private Instant now = Instant.parse("2026-03-01T12:00:00Z");
+    Instant now = Instant.parse("2026-03-01T12:00:00Z");
     private NotificationQueue<Notification> queue = new NotificationQueue<>(this, () -> now);
 
     record Saved(List<Incident> incidents, NotificationQueue.Saved<Notification> queue) {}
@@ -49,7 +54,22 @@ final class Timeline implements Destination<Notification> {
         return pass(1);
     }
 
+    /** Takes a sample in which the pipeline's task has failed for this reason. */
+    Timeline fail(String pipeline, String reason) {
+        Alert first = alert(AlertRule.TASK_FAILED, pipeline);
+        Instant since = firing.getOrDefault(first.key(), first).since();
+        firing.put(first.key(), new Alert(first.rule(), first.labels(), reason, reason, since, Optional.empty()));
+        return pass(1);
+    }
+
+    /** Takes a sample every half minute. */
+    Timeline watch(int minutes) {
+        IntStream.range(0, 2 * minutes).forEach(sample -> pass(30));
+        return this;
+    }
+
     Timeline repairAll() {
+        permanentFailures.clear();
         firing.clear();
         flow = SlotDependencies.Flow.FLOWING;
         kafkaDown = false;
@@ -60,11 +80,17 @@ final class Timeline implements Destination<Notification> {
     Timeline pass(int seconds) {
         now = now.plusSeconds(seconds);
         SlotDependencies.Slot other = new SlotDependencies.Slot(
-                ExpectedSlot.discovered("main", "etl"), flow, Optional.empty(), Optional.empty());
+                ExpectedSlot.discovered("main", "etl"),
+                flow,
+                SlotDependencies.Safety.IN_SLOT,
+                Optional.empty(),
+                false,
+                Optional.empty());
         incidents = Incidents.after(
                 incidents,
                 List.copyOf(firing.values()),
                 new SlotDependencies(List.of(slot("a"), slot("b"), other), Set.of()),
+                alert -> new Brief(alert.detail(), Brief.FOLLOW_RUNBOOK),
                 now);
         queue.take(incidents.stream().map(Incident::latest).toList());
         boolean more = true;
@@ -86,6 +112,15 @@ final class Timeline implements Destination<Notification> {
         return received.stream()
                 .map(each -> each.message().split(" ", 2)[0] + (each.resolved().isPresent() ? "" : " " + each.rule()))
                 .toList();
+    }
+
+    /** The urgency and the subject of each notification. */
+    List<String> subjects() {
+        return received.stream().map(each -> each.message().split(":", 2)[0]).toList();
+    }
+
+    Notification last() {
+        return received.get(received.size() - 1);
     }
 
     @Override
@@ -123,7 +158,9 @@ final class Timeline implements Destination<Notification> {
         return new SlotDependencies.Slot(
                 slot,
                 flow,
+                SlotDependencies.Safety.IN_SLOT,
                 Optional.of(new Scope(Scope.Type.CLUSTER, "main")).filter(any -> kafkaDown),
-                Optional.empty());
+                permanentFailures.contains(name),
+                forecast);
     }
 }

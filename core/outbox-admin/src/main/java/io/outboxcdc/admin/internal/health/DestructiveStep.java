@@ -1,5 +1,6 @@
 package io.outboxcdc.admin.internal.health;
 
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -11,6 +12,7 @@ public record DestructiveStep(Evidence evidence) {
     private static final String SIGNAL =
             "as a member of pg_signal_backend, or as a superuser if the session is a superuser's";
     private static final int PG_CHECKPOINT_SINCE = 15;
+    private static final Pattern NEEDS_ESCAPES = Pattern.compile("\\R|[\\p{Cc}<@]|]\\(|&#?\\w+;");
 
     /** {@code connects} is whether a client reads the slot, or keeps trying to. */
     public String dropSlot(String slot, boolean connects) {
@@ -67,15 +69,15 @@ public record DestructiveStep(Evidence evidence) {
                 + CommandHints.deleteOffset(connector) + ", then outboxctl resume.";
     }
 
-    /** A string literal on one line, so that a user's name for an object cannot pass for a statement. */
+    /** A string literal on one line, so that a user's name for an object can pass neither for a statement nor for a chat's markup. */
     public static String literal(String text) {
         String quoted = "'" + text.replace("'", "''") + "'";
-        if (!text.matches("(?s).*(\\R|\\p{Cc}).*")) {
+        if (!NEEDS_ESCAPES.matcher(text).find()) {
             return quoted;
         }
         return quoted.codePoints()
-                .mapToObj(point -> point < ' ' || point > '~' || point == '\\'
-                        ? "\\+%06X".formatted(point)
+                .mapToObj(point -> point < ' ' || point > '~' || "\\<@]&".indexOf(point) >= 0
+                        ? (Character.isBmpCodePoint(point) ? "\\%04X" : "\\+%06X").formatted(point)
                         : Character.toString(point))
                 .collect(Collectors.joining("", "U&", ""));
     }

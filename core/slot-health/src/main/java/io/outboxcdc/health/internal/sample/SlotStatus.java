@@ -2,6 +2,7 @@ package io.outboxcdc.health.internal.sample;
 
 import io.outboxcdc.admin.internal.connect.ReportedState;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.health.internal.state.EscalationPolicy;
 import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.ServerFacts;
@@ -86,6 +87,16 @@ public record SlotStatus(StateFinding finding, Instant since, Observation observ
                 && finding.state().flows();
         return observation.mismatch().readerMissing()
                 || ((failed || readByAnother) && !state.isHalted() && !observation.isKafkaDown());
+    }
+
+    /** How to gain time for a slot that is minutes from its limit; empty if there is no hurry, or no room. */
+    public Optional<String> timeAdvice() {
+        return observation
+                .server()
+                .value()
+                .flatMap(server -> observation
+                        .slot()
+                        .flatMap(slot -> EscalationPolicy.raiseAdvice(server, slot, measures.forecast())));
     }
 
     public double standstillSeconds() {

@@ -2,11 +2,13 @@ package io.outboxcdc.health.internal.state;
 
 import io.outboxcdc.admin.internal.health.DestructiveStep;
 import io.outboxcdc.admin.internal.health.Evidence;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.state.ServerFacts.Holder;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
 /** Urgency by the time left in a forecast. A server with a full WAL disk cannot restart, so every step comes earlier. */
@@ -17,6 +19,9 @@ public enum EscalationPolicy {
     ACT(14_400),
     /** The monitor takes every safe action; the operator must choose between slot and database. */
     EMERGENCY(2_700);
+
+    /** Less time than this is too short to find and fix a cause. */
+    private static final double IMMINENT_SECONDS = 600;
 
     private final double seconds;
 
@@ -31,6 +36,30 @@ public enum EscalationPolicy {
 
     public boolean isReached(Forecast forecast) {
         return forecast.first().map(event -> event.seconds() < seconds).orElse(false);
+    }
+
+    public static boolean isImminent(OptionalDouble secondsLeft) {
+        return secondsLeft.orElse(Double.POSITIVE_INFINITY) < IMMINENT_SECONDS;
+    }
+
+    /** A higher limit for a slot whose loss is imminent. It never exceeds what the disk is known to hold safely. */
+    public static Optional<String> raiseAdvice(ServerFacts server, SlotFacts slot, Forecast forecast) {
+        OptionalLong limit = server.settings().maxSlotWalKeepBytes();
+        if (limit.isEmpty()
+                || !isImminent(forecast.slotLostSeconds())
+                || server.wal().cleanup().checkpointBlocked()) {
+            return Optional.empty();
+        }
+        long needed = Math.max(limit.getAsLong(), slot.retainedBytes(server.head()));
+        boolean roomKnown = WalAllowance.room(server).isPresent();
+        long raised =
+                roomKnown ? Math.min(2 * needed, WalAllowance.advised(server).orElse(0)) : 2 * needed;
+        // A small gain is within the noise of the free space, and would undo a limit that was set to protect the disk.
+        return raised < needed + needed / 4
+                ? Optional.empty()
+                : Optional.of("To gain time, raise max_slot_wal_keep_size to " + Words.bytes(raised) + " now"
+                        + (roomKnown ? "." : ", if the WAL disk has room for that.") + "\n"
+                        + WalAllowance.statements(raised));
     }
 
     /** The WAL limit that would protect the database; empty unless one is urgently needed. */
@@ -63,11 +92,12 @@ public enum EscalationPolicy {
         if (advised.isEmpty()) {
             lines.add(WalAllowance.set("max_wal_size", half));
         }
-        // Only a checkpoint applies the limit, and the checkpointer reloads its settings asynchronously.
-        lines.addAll(List.of(
-                WalAllowance.statements(limit),
-                "SELECT pg_sleep(1);",
-                new DestructiveStep(Evidence.diskFills()).checkpoint(server.majorVersion())));
+        lines.add(WalAllowance.statements(limit));
+        if (!lost.isEmpty()) {
+            // Only a checkpoint applies the limit, and the checkpointer reloads its settings asynchronously.
+            lines.add("SELECT pg_sleep(1);");
+            lines.add(new DestructiveStep(Evidence.diskFills()).checkpoint(server.majorVersion()));
+        }
         return Optional.of(String.join("\n", lines));
     }
 }

@@ -42,7 +42,7 @@ public record OpenWriter(
                 + idle.or(() -> Evidence.nearLimit(
                                 retainedBytes, Retention.Limits.of(server, true).space()))
                         .map(DestructiveStep::new)
-                        .map(step -> " " + (prepared ? step.rollBackPrepared(id) : step.endTransaction(id, xid)))
+                        .map(step -> "\n" + (prepared ? step.rollBackPrepared(id) : step.endTransaction(id, xid)))
                         .orElse("");
     }
 

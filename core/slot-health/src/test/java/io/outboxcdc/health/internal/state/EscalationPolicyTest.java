@@ -25,9 +25,12 @@ class EscalationPolicyTest {
         SampleBuilder disk = healthy().disk(100 * MB, 100 * MB);
 
         assertThat(EscalationPolicy.limitAdvice(disk.retained(50 * MB).server(), SOON))
-                .hasValueSatisfying(advice -> assertThat(advice).contains("'88MB'", "lost only when it holds more"));
+                .hasValueSatisfying(advice -> assertThat(advice)
+                        .contains("'88MB'", "lost only when it holds more")
+                        .doesNotContain("pg_sleep", "CHECKPOINT", "too little room"));
         assertThat(EscalationPolicy.limitAdvice(disk.retained(95 * MB).server(), SOON))
-                .hasValueSatisfying(advice -> assertThat(advice).contains("is lost at the next checkpoint"));
+                .hasValueSatisfying(
+                        advice -> assertThat(advice).contains("is lost at the next checkpoint", "\nCHECKPOINT;"));
     }
 
     @Test

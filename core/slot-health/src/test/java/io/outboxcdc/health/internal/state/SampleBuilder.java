@@ -148,7 +148,7 @@ public final class SampleBuilder {
         return this;
     }
 
-    SampleBuilder walStatus(String status) {
+    public SampleBuilder walStatus(String status) {
         walStatus = status;
         return this;
     }

@@ -1,0 +1,18 @@
+package io.outboxcdc.monitor.alert;
+
+import io.outboxcdc.health.internal.alert.AlertRule;
+
+/**
+ * Where a notification sends its reader.
+ *
+ * @param page the URL of the monitor's page or, if other hosts cannot open it, where it is
+ */
+public record Links(String runbook, String page) {
+
+    public static final Links NONE = new Links("", "");
+
+    /** The rule's section in the runbook. */
+    public String runbook(AlertRule rule) {
+        return runbook + "#" + rule.anchor();
+    }
+}
