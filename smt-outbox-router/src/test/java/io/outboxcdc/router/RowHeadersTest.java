@@ -3,6 +3,7 @@ package io.outboxcdc.router;
 import io.debezium.transforms.tracing.ActivateTracingSpan;
 import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import io.outboxcdc.router.internal.smt.model.HeaderNames;
+import io.outboxcdc.router.internal.smt.model.RecordSize;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.header.Header;
@@ -45,6 +46,39 @@ class RowHeadersTest {
         headers.remove("eventType");
         headers.remove("id");
         return headers;
+    }
+
+    @Test
+    void aDeadLetterKeepsTheTraceAndNoOtherHeaderOfTheRow() {
+        SourceRecord letter = router.refuse(tracedAndInvalid(PARENT), DeadLetterReason.TOPIC_ILLEGAL);
+
+        assertThat(RouterUnderTest.header(letter, "traceparent")).isEqualTo(PARENT);
+        assertThat(RouterUnderTest.headerNames(letter))
+                .endsWith("traceparent", "tracestate", "baggage")
+                .doesNotContain("tenant");
+        assertThat(RouterUnderTest.headerNames(router.refuse(tracedAndInvalid("00-0"), DeadLetterReason.TOPIC_ILLEGAL)))
+                .doesNotContain("traceparent", "tracestate");
+    }
+
+    @Test
+    void aDeadLettersTraceNeverDisplacesItsRow() {
+        OutboxRow row = tracedAndInvalid(PARENT);
+        SourceRecord whole = router.refuse(row, DeadLetterReason.TOPIC_ILLEGAL);
+        long size = RecordSize.of(whole.key()) + RecordSize.of(whole.value()) + RecordSize.of(whole.headers());
+
+        SourceRecord tight = RouterUnderTest.asShipped("max.record.bytes", Long.toString(size - 1))
+                .refuse(row, DeadLetterReason.TOPIC_ILLEGAL);
+
+        assertThat(tight.value()).isEqualTo(whole.value());
+        assertThat(RouterUnderTest.headerNames(tight)).endsWith("traceparent", "tracestate");
+    }
+
+    private static OutboxRow tracedAndInvalid(String parent) {
+        return aRow().with("aggregate_type", "a/b")
+                .with(
+                        "headers",
+                        "{\"baggage\": \"k=v\", \"tenant\": \"a\", \"tracestate\": \"a=1\", \"TraceParent\": \"%s\"}"
+                                .formatted(parent));
     }
 
     @Test

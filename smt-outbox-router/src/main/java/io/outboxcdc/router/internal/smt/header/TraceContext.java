@@ -7,12 +7,15 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.StringReader;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The trace that a row carries, kept to the rules of <a href="https://www.w3.org/TR/trace-context/">W3C Trace Context</a>
@@ -30,6 +33,7 @@ record TraceContext(Optional<String> parent, Optional<String> state, Optional<St
 
     private static final int MAX_STATE_MEMBERS = 32;
     private static final int MAX_STATE_BYTES = 512;
+    private static final int LARGE_STATE_MEMBER = 128;
     private static final int MAX_BAGGAGE_MEMBERS = 64;
     private static final int MAX_BAGGAGE_BYTES = 8_192;
 
@@ -54,9 +58,7 @@ record TraceContext(Optional<String> parent, Optional<String> state, Optional<St
                 baggageInvalid || (parent != null && !parentValid) || (state != null && !(parentValid && stateValid));
         return new TraceContext(
                 parentValid ? Optional.ofNullable(parent) : Optional.empty(),
-                parentValid && stateValid && state != null
-                        ? cut(state, MAX_STATE_MEMBERS, MAX_STATE_BYTES)
-                        : Optional.empty(),
+                parentValid && stateValid && state != null ? shorten(state) : Optional.empty(),
                 baggage == null || baggageInvalid
                         ? Optional.empty()
                         : cut(baggage, MAX_BAGGAGE_MEMBERS, MAX_BAGGAGE_BYTES),
@@ -151,6 +153,28 @@ record TraceContext(Optional<String> parent, Optional<String> state, Optional<St
             }
         }
         return true;
+    }
+
+    /**
+     * Keeps a valid {@code tracestate} unchanged if it is within the limits, unless it has no member. Otherwise it removes only
+     * as much as it must, in the specification's order: large members first, and then members from the right.
+     */
+    private static Optional<String> shorten(String state) {
+        String[] listed = state.split(",", -1);
+        List<String> members = Stream.of(listed)
+                .map(String::trim)
+                .filter(member -> !member.isEmpty())
+                .limit(MAX_STATE_MEMBERS)
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (!members.isEmpty() && listed.length <= MAX_STATE_MEMBERS && state.length() <= MAX_STATE_BYTES) {
+            return Optional.of(state);
+        }
+        for (int i = members.size() - 1; i >= 0 && String.join(",", members).length() > MAX_STATE_BYTES; i--) {
+            if (members.get(i).length() > LARGE_STATE_MEMBER) {
+                members.remove(i);
+            }
+        }
+        return cut(String.join(",", members), MAX_STATE_MEMBERS, MAX_STATE_BYTES);
     }
 
     /** Drops whole members from the right until the text is within both limits. */

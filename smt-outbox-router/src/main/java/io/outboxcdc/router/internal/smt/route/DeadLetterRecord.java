@@ -5,6 +5,9 @@ import io.outboxcdc.router.internal.smt.decode.Column;
 import io.outboxcdc.router.internal.smt.decode.OutboxEvent;
 import io.outboxcdc.router.internal.smt.decode.SourcePosition;
 import io.outboxcdc.router.internal.smt.header.EventHeader;
+import io.outboxcdc.router.internal.smt.header.HeadersColumn;
+import io.outboxcdc.router.internal.smt.header.HeadersJson;
+import io.outboxcdc.router.internal.smt.header.RowHeaders;
 import io.outboxcdc.router.internal.smt.json.JsonText;
 import io.outboxcdc.router.internal.smt.model.HeaderNames;
 import io.outboxcdc.router.internal.smt.model.RecordSize;
@@ -12,6 +15,7 @@ import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.header.ConnectHeaders;
+import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +23,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
@@ -63,14 +68,24 @@ public record DeadLetterRecord(
             key = limits.ofTopic().compacted() ? UUID.randomUUID().toString() : null;
             keySchema = key == null ? null : Schema.STRING_SCHEMA;
         }
-        Headers headers = new BrokerMessages(settings.broker()).letterHeaders(headers(letter, maxBytes));
+        BrokerMessages broker = new BrokerMessages(settings.broker());
+        Headers headers = broker.letterHeaders(headers(letter, maxBytes));
         long taken = RecordSize.of(headers) + RecordSize.of(key);
         Map<String, String> members = members(event, maxBytes - taken);
+        String value = render(members);
+        // The trace takes only the room that the row leaves. It comes in the order traceparent, tracestate, baggage.
+        for (Header header : broker.letterHeaders(trace(event, settings))) {
+            headers.add(header);
+            if (RecordSize.of(headers) + RecordSize.of(key) + RecordSize.of(value) > maxBytes) {
+                headers.remove(header.key());
+                break;
+            }
+        }
         return new DeadLetterRecord(
                 limits.topic(),
                 keySchema,
                 key,
-                render(members),
+                value,
                 headers,
                 RecordTime.safe(event, now, limits.ofTopic()),
                 members.size() == event.table().all().size());
@@ -111,6 +126,23 @@ public record DeadLetterRecord(
         event.binlog().ifPresent(position -> headers.addString(HeaderNames.SOURCE_BINLOG, position.toString()));
         source.transaction().ifPresent(transaction -> headers.addString(HeaderNames.SOURCE_TX, transaction));
         return headers;
+    }
+
+    /** The trace headers that the event would have had. */
+    private static Headers trace(OutboxEvent event, Settings settings) {
+        Headers headers = new ConnectHeaders();
+        try {
+            List<EventHeader> texts = HeadersColumn.read(event.headers()) instanceof HeadersJson.Members members
+                    ? members.texts().stream()
+                            .filter(member -> HeaderNames.isTrace(member.name()))
+                            .toList()
+                    : List.of();
+            RowHeaders.set(headers, texts, event.spanContext(), settings.spanFormat(), Set.of());
+            return headers;
+        } catch (RuntimeException | StackOverflowError e) {
+            // The same error may be the reason for this dead letter, which must still be sent.
+            return new ConnectHeaders();
+        }
     }
 
     private static Map<String, String> members(OutboxEvent event, long maxBytes) {

@@ -48,7 +48,10 @@ class TraceContextFuzzTest {
                     TraceContext trace = TraceContext.of(PARENT, list, list);
 
                     trace.state().ifPresent(state -> {
-                        assertThat(list + ",").startsWith(state + ",");
+                        assertThat(members(list)).containsSubsequence(members(state));
+                        if (list.length() <= 512 && list.split(",", -1).length <= 32) {
+                            assertThat(state).isEqualTo(list);
+                        }
                         assertThat(state).matches("[\\t -~]{1,512}");
                         assertThat(state.split(",")).hasSizeLessThanOrEqualTo(32);
                     });
@@ -70,6 +73,10 @@ class TraceContextFuzzTest {
                         .flatMap(Optional::stream))
                 .hasSizeGreaterThan(1_000)
                 .noneMatch(CONTROL.asPredicate());
+    }
+
+    private static List<String> members(String list) {
+        return Stream.of(list.split(",", -1)).map(String::trim).toList();
     }
 
     private static String traceId(String parent) {

@@ -88,6 +88,29 @@ class TraceContextTest {
     }
 
     @Test
+    void membersOfMoreThan128CharactersAreRemovedFirstAndOnlyAsManyAsNeeded() {
+        String first = "a=" + "v".repeat(127);
+        String second = "b=" + "v".repeat(127);
+        String kept = "c=" + "v".repeat(126);
+
+        assertThat(stateOf(first, second, kept, members(5, 25)))
+                .isEqualTo(String.join(",", first, kept, members(5, 25)));
+        assertThat(stateOf(first, second, kept, members(20, 25))).isEqualTo(kept + "," + members(12, 25));
+    }
+
+    @Test
+    void emptyMembersDisplaceNoOthersAndAreNotSentAlone() {
+        assertThat(stateOf("", " ", members(32, 1))).isEqualTo(members(32, 1));
+        assertThat(stateOf(" ".repeat(600) + "a=1", "b=2")).isEqualTo("a=1,b=2");
+        assertThat(stateOf("a=1 ", "", "\tb= 2")).isEqualTo("a=1 ,,\tb= 2");
+        assertThat(TraceContext.of(PARENT, " , ,", null)).isEqualTo(TraceContext.of(PARENT, null, null));
+    }
+
+    private static String stateOf(String... members) {
+        return TraceContext.of(PARENT, String.join(",", members), null).state().orElseThrow();
+    }
+
+    @Test
     void aListOfExactlyTheLimitStaysWhole() {
         String state = "a=" + "v".repeat(251) + ",b=" + "v".repeat(256);
 
