@@ -1,8 +1,6 @@
 package io.outboxcdc.spring;
 
-import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
-import io.micrometer.observation.transport.ReceiverContext;
 import io.outboxcdc.client.inbox.InboxMessage;
 import io.outboxcdc.client.inbox.MessageHandler;
 import io.outboxcdc.client.internal.Admission;
@@ -21,7 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Calls the listener of one consumer group that subscribes to a message's topic, within the message's trace. */
-final class InboxDispatcher implements MessageHandler, Admission, MessageTrace.EnteredByHandler, AutoCloseable {
+final class InboxDispatcher implements MessageHandler, Admission, MessageTrace.Source, AutoCloseable {
 
     final LongAdder skipped = new LongAdder();
     final LongAdder filtered = new LongAdder();
@@ -82,7 +80,11 @@ final class InboxDispatcher implements MessageHandler, Admission, MessageTrace.E
     }
 
     @Override
-    @SuppressWarnings("try") // The try block never references its trace resource.
+    public MessageTrace begin(InboxMessage message) {
+        return MessageObservation.start(message, group, observations);
+    }
+
+    @Override
     public void handle(Connection connection, InboxMessage message) throws Exception {
         InboxEndpoint endpoint = endpointOf(new TopicPartition(message.topic(), message.partition()))
                 .orElseThrow(() -> new IllegalStateException(
@@ -90,27 +92,10 @@ final class InboxDispatcher implements MessageHandler, Admission, MessageTrace.E
         connections.watchForNesting();
         // The source of the GROUP_ID header, which the container sets on its own threads only.
         KafkaUtils.setConsumerGroupId(group);
-        Observation observation = observe(message);
-        Observation.Scope scope = observation.openScope();
-        // Without Micrometer Tracing, the observation restores no trace.
-        try (MessageTrace ignored = MessageTrace.enter(message::header)) {
-            switch (endpoint.invoke(message)) {
-                case HANDLED -> {}
-                case SKIPPED -> countOnCommit(skipped);
-                case FILTERED -> countOnCommit(filtered);
-            }
-        } catch (Exception e) {
-            observation.error(e);
-            throw e;
-        } finally {
-            // End the observation with the transaction, so that events published during the commit stay in the trace.
-            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-                @Override
-                public void afterCompletion(int status) {
-                    scope.close();
-                    observation.stop();
-                }
-            });
+        switch (endpoint.invoke(message)) {
+            case HANDLED -> {}
+            case SKIPPED -> countOnCommit(skipped);
+            case FILTERED -> countOnCommit(filtered);
         }
     }
 
@@ -121,18 +106,6 @@ final class InboxDispatcher implements MessageHandler, Admission, MessageTrace.E
                 counter.increment();
             }
         });
-    }
-
-    private Observation observe(InboxMessage message) {
-        ReceiverContext<InboxMessage> context =
-                new ReceiverContext<>((carrier, name) -> carrier.header(name).orElse(null));
-        context.setCarrier(message);
-        return Observation.createNotStarted("outbox.inbox.process", () -> context, observations)
-                .contextualName(message.topic() + " process")
-                .lowCardinalityKeyValue("consumer", group)
-                .lowCardinalityKeyValue("topic", message.topic())
-                .highCardinalityKeyValue("messaging.message.id", message.id())
-                .start();
     }
 
     @Override

@@ -3,25 +3,64 @@ package io.outboxcdc.spring;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.util.Assert;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** The application's Jackson 3 or Jackson 2 mapper, or a default mapper if it has no such bean. */
-final class JacksonPayloadMapper implements PayloadMapper {
+/**
+ * The mapper that the application has chosen: its bean of the version that {@code outbox.json-mapper} or Spring Boot's own
+ * properties name, or else its only one. Without such a bean, it is a default mapper.
+ */
+final class JacksonPayloadMapper implements PayloadMapper, SmartInitializingSingleton {
 
-    private final SingletonSupplier<PayloadMapper> delegate;
+    private static final Log LOG = LogFactory.getLog(JacksonPayloadMapper.class);
+    private static final String MANUAL = " See docs/how-to/use-spring-boot.md#json.";
 
-    JacksonPayloadMapper(BeanFactory beans) {
-        // Resolved at first use, so an application that publishes only text needs no Jackson.
-        this.delegate = SingletonSupplier.of(() -> find(beans));
+    private final BeanFactory beans;
+    private final Binder properties;
+    private final List<JsonLibrary> present =
+            Stream.of(JsonLibrary.values()).filter(JsonLibrary::isPresent).toList();
+    private final Optional<JsonLibrary> configured;
+
+    /** Resolved late, because a mapper's modules may depend on a bean that publishes. */
+    private final SingletonSupplier<PayloadMapper> delegate = SingletonSupplier.of(this::find);
+
+    JacksonPayloadMapper(BeanFactory beans, Binder properties) {
+        this.beans = beans;
+        this.properties = properties;
+        this.configured = JsonLibrary.configured(properties);
+        configured.ifPresent(library -> Assert.state(
+                library.isPresent(),
+                JsonLibrary.PROPERTY + " is " + library.propertyValue()
+                        + ", but that version of Jackson is not on the class path. Add it, or remove the property."));
+    }
+
+    /** Reports an ambiguous choice at startup. It fails nothing, since an application that publishes only text needs no mapper. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        try {
+            if (!present.isEmpty()) {
+                delegate.obtain();
+            }
+        } catch (NoUniqueBeanDefinitionException e) {
+            LOG.warn("JSON_MAPPER_AMBIGUOUS: converting a payload will throw, because the mapper could be any of the"
+                    + " beans " + e.getBeanNamesFound() + ". Mark one as @Primary, or define a PayloadMapper bean."
+                    + MANUAL);
+        }
     }
 
     @Override
@@ -34,26 +73,54 @@ final class JacksonPayloadMapper implements PayloadMapper {
         return delegate.obtain().read(json, type);
     }
 
-    private static PayloadMapper find(BeanFactory beans) {
-        ClassLoader loader = JacksonPayloadMapper.class.getClassLoader();
-        boolean has3 = ClassUtils.isPresent("tools.jackson.databind.ObjectMapper", loader);
-        boolean has2 = ClassUtils.isPresent("com.fasterxml.jackson.databind.ObjectMapper", loader);
+    private PayloadMapper find() {
         Assert.state(
-                has2 || has3,
+                !present.isEmpty(),
                 "Converting a payload needs Jackson. Add spring-boot-starter-json or define a PayloadMapper bean.");
-        Optional<PayloadMapper> bean = has3 ? Jackson3.bean(beans) : Optional.empty();
-        return bean.or(() -> has2 ? Jackson2.bean(beans) : Optional.empty())
-                .orElseGet(() -> has3 ? Jackson3.standard() : Jackson2.standard());
+        return switch (configured.orElseGet(this::choose)) {
+            case JACKSON3 -> Jackson3.of(beans);
+            case JACKSON2 -> Jackson2.of(beans);
+        };
+    }
+
+    private JsonLibrary choose() {
+        List<JsonLibrary> withBean = present.stream().filter(this::hasBean).toList();
+        List<JsonLibrary> candidates = withBean.isEmpty() ? present : withBean;
+        Map<String, String> preferences = JsonLibrary.preferences(properties);
+        List<JsonLibrary> preferred = candidates.stream()
+                .filter(library -> preferences.values().stream().allMatch(library::isCalled))
+                .toList();
+        if (preferred.size() == 1) {
+            return preferred.get(0);
+        }
+        JsonLibrary fallback = candidates.get(0);
+        LOG.warn("JSON_MAPPER_AMBIGUOUS: payloads are written and read with " + fallback.propertyValue() + ", but "
+                + (preferences.isEmpty()
+                        ? "the application has both Jackson 2 and Jackson 3, and prefers neither"
+                        : "the application sets " + preferences)
+                + ". Set " + JsonLibrary.PROPERTY + " to jackson2 or jackson3, or define a PayloadMapper bean."
+                + MANUAL);
+        return fallback;
+    }
+
+    private boolean hasBean(JsonLibrary library) {
+        Class<?> type = library == JsonLibrary.JACKSON3 ? Jackson3.type() : Jackson2.type();
+        try {
+            return beans.getBeanProvider(type).getIfAvailable() != null;
+        } catch (NoUniqueBeanDefinitionException e) {
+            return true;
+        }
     }
 
     private record Jackson3(JsonMapper mapper) implements PayloadMapper {
-        static Optional<PayloadMapper> bean(BeanFactory beans) {
-            return Optional.ofNullable(beans.getBeanProvider(JsonMapper.class).getIfAvailable())
-                    .map(Jackson3::new);
+        static Class<?> type() {
+            return JsonMapper.class;
         }
 
-        static PayloadMapper standard() {
-            return new Jackson3(JsonMapper.builder().findAndAddModules().build());
+        static PayloadMapper of(BeanFactory beans) {
+            return new Jackson3(beans.getBeanProvider(JsonMapper.class)
+                    .getIfAvailable(
+                            () -> JsonMapper.builder().findAndAddModules().build()));
         }
 
         @Override
@@ -68,16 +135,16 @@ final class JacksonPayloadMapper implements PayloadMapper {
     }
 
     private record Jackson2(ObjectMapper mapper) implements PayloadMapper {
-        static Optional<PayloadMapper> bean(BeanFactory beans) {
-            return Optional.ofNullable(beans.getBeanProvider(ObjectMapper.class).getIfAvailable())
-                    .map(Jackson2::new);
+        static Class<?> type() {
+            return ObjectMapper.class;
         }
 
-        static PayloadMapper standard() {
-            return new Jackson2(new ObjectMapper()
-                    .findAndRegisterModules()
-                    .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
-                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES));
+        static PayloadMapper of(BeanFactory beans) {
+            return new Jackson2(beans.getBeanProvider(ObjectMapper.class)
+                    .getIfAvailable(() -> new ObjectMapper()
+                            .findAndRegisterModules()
+                            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+                            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)));
         }
 
         @Override

@@ -60,7 +60,9 @@ final class ManagedTransactions extends AbstractDataSource {
             return (Connection) Proxy.newProxyInstance(
                     getClass().getClassLoader(),
                     new Class<?>[] {Connection.class, CheckedCommit.class},
-                    new Boundary(status, TransactionTracker.requireWritable(dataSource)));
+                    new Boundary(
+                            status,
+                            TransactionTracker.requireWritable(dataSource).getConnection()));
         } catch (RuntimeException e) {
             manager.rollback(status);
             throw e;

@@ -3,6 +3,7 @@ package io.outboxcdc.spring;
 import io.micrometer.tracing.Span;
 import io.micrometer.tracing.Tracer;
 import io.micrometer.tracing.propagation.Propagator;
+import io.outboxcdc.client.internal.StorableText;
 import io.outboxcdc.client.outbox.TraceContext;
 
 import java.util.LinkedHashMap;
@@ -25,7 +26,13 @@ final class MicrometerTraceContext implements TraceContext {
         Map<String, String> headers = new LinkedHashMap<>();
         Span span = tracer.currentSpan();
         if (span != null) {
-            propagator.inject(span.context(), headers, (carrier, name, value) -> headers.put(name, value));
+            propagator.inject(span.context(), headers, (carrier, name, value) -> {
+                // A remote baggage field holds whatever a caller sent, and applications store these headers themselves
+                // too.
+                if (value != null && StorableText.problem(value).isEmpty()) {
+                    headers.put(name, value);
+                }
+            });
         }
         // The OpenTelemetry agent may be tracing where Micrometer is not.
         return headers.isEmpty() ? fallback.headers() : headers;

@@ -1,9 +1,11 @@
 package io.outboxcdc.spring;
 
+import io.outboxcdc.client.internal.AggregateLocks;
 import io.outboxcdc.client.outbox.Outbox;
 import io.outboxcdc.client.outbox.OutboxEvent;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.util.Assert;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -83,7 +85,7 @@ public class OutboxPublisher {
      * Publishes one event and returns its id.
      *
      * @throws org.springframework.transaction.IllegalTransactionStateException if the data source has no transaction,
-     *     or it is read-only or has completed
+     *     or it is read-only or has completed, or if it needs a lock that an enclosing transaction of this thread holds
      * @throws io.outboxcdc.client.outbox.InvalidEventException if the event could not be routed
      * @throws org.springframework.dao.DataAccessException if the database rejects it
      */
@@ -102,16 +104,31 @@ public class OutboxPublisher {
      */
     public void lock(String aggregateType, Object aggregateId) {
         Assert.notNull(aggregateId, "aggregateId is null.");
-        TransactionTracker.requireWritable(dataSource);
-        jdbc.execute((ConnectionCallback<Boolean>) connection -> {
-            outbox.lock(connection, aggregateType, AggregateIds.text(aggregateId, "aggregateId"));
+        String id = AggregateIds.text(aggregateId, "aggregateId");
+        inTransaction(List.of(AggregateLocks.name(aggregateType, id)), connection -> {
+            outbox.lock(connection, aggregateType, id);
             return true;
         });
     }
 
     private List<UUID> append(Outbox writer, List<OutboxEvent> events) {
-        TransactionTracker.requireWritable(dataSource);
-        ConnectionCallback<List<UUID>> append = connection -> writer.append(connection, events);
-        return Objects.requireNonNull(jdbc.execute(append));
+        List<String> locks = writer.locksAggregates()
+                ? events.stream()
+                        .map(event -> AggregateLocks.name(event.aggregateType(), event.aggregateId()))
+                        .toList()
+                : List.of();
+        return inTransaction(locks, connection -> writer.append(connection, events));
+    }
+
+    /** Runs {@code work}, which takes the named aggregate locks. */
+    private <T> T inTransaction(List<String> locks, ConnectionCallback<T> work) {
+        ConnectionHolder transaction = TransactionTracker.requireWritable(dataSource);
+        ConnectionCallback<T> guarded = connection -> {
+            HeldLocks.requireNoSelfWait(transaction, locks);
+            return work.doInConnection(connection);
+        };
+        T result = Objects.requireNonNull(jdbc.execute(guarded));
+        HeldLocks.add(transaction, locks);
+        return result;
     }
 }

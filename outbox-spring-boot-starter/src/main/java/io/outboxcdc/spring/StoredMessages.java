@@ -1,6 +1,7 @@
 package io.outboxcdc.spring;
 
 import io.outboxcdc.client.internal.DatabaseError;
+import io.outboxcdc.client.internal.MessageTrace;
 import io.outboxcdc.sql.TableName;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -51,8 +52,9 @@ final class StoredMessages {
         return readable;
     }
 
+    @SuppressWarnings("try") // The trace is only closed.
     void refresh() {
-        try {
+        try (MessageTrace ignored = MessageTrace.unsampled()) {
             counts = jdbc.query(
                             COUNT.formatted(table), (row, number) -> new Counts(row.getLong(1), row.getLong(2)), group)
                     .get(0);

@@ -14,7 +14,6 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
-import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -38,13 +37,13 @@ final class TransactionTracker implements BeanPostProcessor, PriorityOrdered {
     /** A transaction manager creates one holder per transaction, and holders compare by identity. */
     private static final Map<ConnectionHolder, State> STATES = Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** Returns the connection of the current transaction on {@code dataSource}. */
-    static Connection requireWritable(DataSource dataSource) {
+    /** Returns the holder of the current transaction's connection to {@code dataSource}. */
+    static ConnectionHolder requireWritable(DataSource dataSource) {
         if (TransactionSynchronizationManager.getResource(resourceKey(dataSource)) instanceof ConnectionHolder holder) {
             State state = STATES.get(holder);
             if (state != null) {
                 return switch (state) {
-                    case WRITABLE -> holder.getConnection();
+                    case WRITABLE -> holder;
                     case READ_ONLY ->
                         throw new IllegalTransactionStateException(
                                 "Cannot publish in a read-only transaction. Remove readOnly from the outermost @Transactional.");
@@ -119,13 +118,23 @@ final class TransactionTracker implements BeanPostProcessor, PriorityOrdered {
         }
 
         @Override
+        public void savepoint(Object savepoint) {
+            HeldLocks.savepointSet(holder);
+        }
+
+        @Override
         public void afterCommit() {
-            STATES.put(holder, State.COMPLETED);
+            complete();
         }
 
         @Override
         public void afterCompletion(int status) {
+            complete();
+        }
+
+        private void complete() {
             STATES.put(holder, State.COMPLETED);
+            HeldLocks.completed(holder);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.outboxcdc.boot;
 
 import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -9,6 +10,8 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 @SpringBootConfiguration
 @EnableAutoConfiguration
 class Application {
+
+    static final boolean IS_BOOT_4 = !SpringBootVersion.getVersion().startsWith("3");
 
     static final String WITHOUT_JPA =
             "spring.autoconfigure.exclude=org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration,"

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -36,7 +35,7 @@ abstract class ListenerFixture {
     static final String TOPIC = "${topic}";
 
     /** InboxConsumer needs kafka-clients 4.0, and Boot 3.5 has an earlier version. */
-    static final boolean HAS_INBOX_CONSUMER = !SpringBootVersion.getVersion().startsWith("3");
+    static final boolean HAS_INBOX_CONSUMER = Application.IS_BOOT_4;
 
     final String topic = UUID.randomUUID().toString();
     final String url = Postgres.newDatabase();
@@ -81,19 +80,22 @@ abstract class ListenerFixture {
     /** Starts a further instance of the application, which the caller closes. */
     ConfigurableApplicationContext instance(Class<?> listener, String... properties) {
         prepare();
-        return Application.on(
-                        url,
-                        Application.WITHOUT_JPA,
-                        "topic=" + topic,
-                        "outbox.sql.init=inbox",
-                        "outbox.inbox.retry.initial-delay=1ms",
-                        "spring.flyway.enabled=false",
-                        "spring.kafka.bootstrap-servers=" + servers,
-                        "spring.kafka.consumer.group-id=" + topic,
-                        "spring.kafka.consumer.fetch-max-wait=20ms")
+        return Application.on(url, settings().toArray(String[]::new))
                 .properties(properties)
                 .sources(listener)
                 .run();
+    }
+
+    List<String> settings() {
+        return List.of(
+                Application.WITHOUT_JPA,
+                "topic=" + topic,
+                "outbox.sql.init=inbox",
+                "outbox.inbox.retry.initial-delay=1ms",
+                "spring.flyway.enabled=false",
+                "spring.kafka.bootstrap-servers=" + servers,
+                "spring.kafka.consumer.group-id=" + topic,
+                "spring.kafka.consumer.fetch-max-wait=20ms");
     }
 
     @AfterEach

@@ -36,7 +36,7 @@ class MinimalApplicationIT {
         String otherJackson =
                 SpringBootVersion.getVersion().startsWith("3") ? "jackson-databind-3" : "jackson-databind-2";
         String classPath = Program.classPathWithout(
-                "micrometer-(core|tracing|metrics)|actuator|health|brave|hibernate|jpa|spring-orm|flyway|modulith|r2dbc|kotlin|"
+                "micrometer-(core|tracing|metrics)|actuator|health|brave|opentelemetry|hibernate|jpa|spring-orm|flyway|modulith|r2dbc|kotlin|"
                         + otherJackson + alsoAbsent);
         String url = Postgres.newDatabase();
 

@@ -7,21 +7,30 @@ import org.springframework.core.env.Environment;
 
 import java.util.regex.Pattern;
 
-/** Keeps R2DBC and Modulith, which few tests need, from configuring every application. */
+/** Keeps R2DBC, Modulith, a second Jackson and a second tracer, which few tests need, from configuring every application. */
 final class OptionalLibraries implements AutoConfigurationImportFilter, EnvironmentAware {
 
     static final String WITH_MODULITH = "test.modulith=true";
 
     static final String WITH_MODULITH_KAFKA = "test.modulith=kafka";
 
-    private Pattern excluded = Pattern.compile("r2dbc|modulith");
+    static final String WITH_JACKSON2 = "test.jackson2=true";
+
+    /** Replaces Brave. */
+    static final String WITH_OPENTELEMETRY = "test.opentelemetry=true";
+
+    private Pattern excluded;
 
     @Override
     public void setEnvironment(Environment environment) {
-        if (environment.containsProperty("test.modulith")) {
-            excluded = Pattern.compile(
-                    "kafka".equals(environment.getProperty("test.modulith")) ? "r2dbc" : "r2dbc|modulith.events.kafka");
-        }
+        String modulith = switch (environment.getProperty("test.modulith", "")) {
+            case "" -> "|modulith";
+            case "kafka" -> "";
+            default -> "|modulith.events.kafka";
+        };
+        excluded = Pattern.compile("r2dbc|otlp" + modulith
+                + (environment.containsProperty("test.jackson2") ? "" : "|boot.jackson2")
+                + (environment.containsProperty("test.opentelemetry") ? "|Brave" : "|OpenTelemetry"));
     }
 
     @Override

@@ -29,8 +29,12 @@ final class Postgres {
     }
 
     static String newDatabase() {
+        return newDatabase("");
+    }
+
+    static String newDatabase(String options) {
         String name = "app" + DATABASES.incrementAndGet();
-        jdbc(SERVER.getJdbcUrl("postgres", "postgres")).execute("CREATE DATABASE " + name);
+        jdbc(SERVER.getJdbcUrl("postgres", "postgres")).execute("CREATE DATABASE " + name + " " + options);
         return SERVER.getJdbcUrl("postgres", name);
     }
 

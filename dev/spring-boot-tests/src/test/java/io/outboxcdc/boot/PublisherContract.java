@@ -10,6 +10,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.context.DynamicPropertyRegistry;
@@ -160,6 +161,20 @@ abstract class PublisherContract {
         });
 
         assertThat(events.all()).hasSize(3);
+    }
+
+    @Test
+    void refusesToWaitForTheLockOfItsOwnSuspendedTransaction(@Autowired JdbcTemplate jdbc) {
+        Throwable thrown = catchThrowable(() -> transaction.executeWithoutResult(outer -> {
+            outbox.publish(new Account.Renamed(7, "outer"));
+            with(TransactionDefinition.PROPAGATION_REQUIRES_NEW).executeWithoutResult(inner -> {
+                jdbc.execute("SET LOCAL lock_timeout = '10s'");
+                outbox.publish(new Account.Renamed(7, "inner"));
+            });
+        }));
+
+        assertRefused(thrown);
+        assertThat(thrown).hasMessageContainingAll("AGGREGATE_LOCKED_BY_CALLER", "account/7");
     }
 
     private void assertRefused(Throwable thrown) {

@@ -2,9 +2,11 @@ package io.outboxcdc.boot;
 
 import io.outboxcdc.client.inbox.WaitingMessages;
 import io.outboxcdc.spring.AggregateEvent;
+import io.outboxcdc.spring.OutboxPublisher;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.kafka.annotation.KafkaHandler;
 import org.springframework.kafka.annotation.KafkaListener;
@@ -44,6 +46,16 @@ class TypedListenerIT extends ListenerFixture {
         @KafkaHandler
         void on(Payment event) {
             effect(event);
+        }
+    }
+
+    static class Forwarding extends Recording {
+        @Autowired
+        OutboxPublisher outbox;
+
+        @KafkaListener(topics = TOPIC, containerFactory = INBOX)
+        void on(JsonMapperIT.Shipped event) {
+            outbox.publish(event);
         }
     }
 
@@ -98,6 +110,19 @@ class TypedListenerIT extends ListenerFixture {
         assertThat(parked()).singleElement().asString().contains("order.cancelled", "OrderPlaced");
         WaitingMessages.of(database.getDataSource(), topic).discard(cancellation.toString());
         awaitEffects("free", "held");
+    }
+
+    @Test
+    void listenerAndPublisherUseThePreferredJackson() {
+        start(
+                Forwarding.class,
+                "outbox.sql.init=without-slot",
+                OptionalLibraries.WITH_JACKSON2,
+                JsonMapperIT.PREFER_JACKSON2);
+
+        send("k", "Shipped", "{\"order-id\": 7}");
+
+        eventually(() -> assertThat(column("SELECT payload::text FROM outbox")).containsExactly("{\"order-id\": 7}"));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.outboxcdc.client.inbox;
 
-import io.outboxcdc.client.internal.MessageTrace;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
@@ -38,19 +37,18 @@ final class Attempt {
      * @throws SQLException if the database is the cause
      * @throws ShutdownException if the consumer is shutting down; the handler was not called
      */
-    @SuppressWarnings("try") // The try block never references its trace resource.
-    void run(Connection connection, Connection handlersView, InboxMessage message) throws HandlerFailure, SQLException {
+    void run(Connection connection, Connection handlersView, InboxMessage message, TransactionTraces traces)
+            throws HandlerFailure, SQLException {
         if (context.isAborted().getAsBoolean()) {
             throw new ShutdownException();
         }
-        MessageHandler handler = context.handler();
-        try (MessageTrace ignored = handler instanceof MessageTrace.EnteredByHandler
-                ? MessageTrace.NONE
-                : MessageTrace.enter(message::header)) {
-            handler.handle(handlersView, message);
+        try {
+            traces.begin(message);
+            context.handler().handle(handlersView, message);
         } catch (StackOverflowError | OutOfMemoryError e) {
             // These errors are recoverable, because the handler's memory has been released. One oversized message must
             // not stop every consumer that reads it.
+            traces.fail(e);
             throw classify(e, connection, false);
         } catch (VirtualMachineError e) {
             throw e;
@@ -58,6 +56,7 @@ final class Attempt {
             if (Thread.interrupted() || e instanceof InterruptedException) {
                 interrupted = message;
             }
+            traces.fail(e);
             throw classify(e, connection, false);
         }
     }
@@ -73,10 +72,11 @@ final class Attempt {
     }
 
     /** Commits. Deferred constraint violations and serialization failures occur here, and count as handler failures. */
-    void commit(Transaction transaction) throws HandlerFailure, SQLException {
+    void commit(Transaction transaction, TransactionTraces traces) throws HandlerFailure, SQLException {
         try {
             transaction.commit();
         } catch (SQLException e) {
+            traces.fail(e);
             throw classify(e, transaction.connection(), true);
         }
     }

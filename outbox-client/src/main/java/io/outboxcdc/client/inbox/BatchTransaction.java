@@ -29,7 +29,8 @@ final class BatchTransaction {
 
     /** Adds each message to {@code tried} before it is passed to the handler. */
     void run(FailureSearch search, List<StoredMessage> tried) throws SQLException, HandlerFailure {
-        try (Transaction transaction = Transaction.begin(context.dataSource())) {
+        try (TransactionTraces traces = new TransactionTraces(context.handler());
+                Transaction transaction = Transaction.begin(context.dataSource())) {
             List<StoredMessage> messages = acquire(transaction, search);
             if (messages.isEmpty()) {
                 transaction.rollBack();
@@ -52,10 +53,10 @@ final class BatchTransaction {
             long begin = System.nanoTime();
             for (StoredMessage stored : messages) {
                 tried.add(stored);
-                attempt.run(transaction.connection(), handlersView, stored.message());
+                attempt.run(transaction.connection(), handlersView, stored.message(), traces);
             }
             long nanos = System.nanoTime() - begin;
-            attempt.commit(transaction);
+            attempt.commit(transaction, traces);
             search.lanes().ended(messages.size(), nanos);
         }
         context.counters().handled.add(tried.size());

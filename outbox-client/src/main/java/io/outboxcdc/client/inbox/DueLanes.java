@@ -1,5 +1,6 @@
 package io.outboxcdc.client.inbox;
 
+import io.outboxcdc.client.internal.MessageTrace;
 import org.apache.kafka.common.TopicPartition;
 
 import java.sql.Connection;
@@ -98,8 +99,10 @@ final class DueLanes {
         return new Candidates(FAILED_LANES.formatted(table, comparison), List.of(consumer, millis));
     }
 
+    @SuppressWarnings("try") // The trace is only closed.
     private LaneScheduler.Page find(LaneScheduler.Query query, List<Candidates> sources) throws SQLException {
-        try (Transaction transaction = context.queue().begin()) {
+        try (MessageTrace ignored = MessageTrace.unsampled();
+                Transaction transaction = context.queue().begin()) {
             long begin = System.nanoTime();
             List<LaneHead> heads = new ArrayList<>();
             for (Candidates candidates : sources) {

@@ -196,7 +196,9 @@ final class Intake {
         List<InboxMessage> toStore = new ArrayList<>();
         int handled;
         int fresh;
-        try (Transaction transaction = storeFirst ? context.queue().begin() : Transaction.begin(context.dataSource())) {
+        try (TransactionTraces traces = new TransactionTraces(context.handler());
+                Transaction transaction =
+                        storeFirst ? context.queue().begin() : Transaction.begin(context.dataSource())) {
             Connection connection = transaction.connection();
             Set<UUID> held = new HashSet<>();
             List<InboxMessage> claimed = storeFirst
@@ -214,9 +216,9 @@ final class Intake {
             } else {
                 Connection handlersView = transaction.forHandlers();
                 for (InboxMessage message : toHandle) {
-                    attempt.run(connection, handlersView, message);
+                    attempt.run(connection, handlersView, message, traces);
                 }
-                attempt.commit(transaction);
+                attempt.commit(transaction, traces);
             }
             handled = toHandle.size();
         }

@@ -1,5 +1,6 @@
 package io.outboxcdc.client.inbox;
 
+import io.outboxcdc.client.internal.MessageTrace;
 import io.outboxcdc.sql.internal.task.Jdbc;
 import org.apache.kafka.common.TopicPartition;
 
@@ -90,8 +91,10 @@ final class OffsetTable {
         this.extendSql = EXTEND.formatted(table, SEGMENT_OFFSETS);
     }
 
+    @SuppressWarnings("try") // The trace is only closed.
     Snapshot read(Set<TopicPartition> partitions) throws SQLException {
-        try (Transaction transaction = Transaction.begin(dataSource)) {
+        try (MessageTrace ignored = MessageTrace.unsampled();
+                Transaction transaction = Transaction.begin(dataSource)) {
             Access access = Jdbc.list(transaction.connection(), ACCESS, OffsetTable::access, table)
                     .get(0);
             Snapshot snapshot = new Snapshot(

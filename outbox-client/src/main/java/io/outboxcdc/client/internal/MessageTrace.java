@@ -1,32 +1,60 @@
 package io.outboxcdc.client.internal;
 
+import io.outboxcdc.client.inbox.InboxMessage;
 import io.outboxcdc.client.outbox.TraceContext;
 
-import java.util.Optional;
-import java.util.function.Function;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /**
- * Keeps a message's OpenTelemetry context current until it is closed. A tracing agent does that only while a poll's records are
- * iterated, but the inbox runs handlers afterwards, and retries on other threads.
+ * The trace of one attempt to handle a message. It is current from its creation until it is closed. A tracing agent keeps a
+ * record's trace current only while a poll's records are iterated, but the inbox runs handlers afterwards, and retries on other
+ * threads.
  */
 @FunctionalInterface
 public interface MessageTrace extends AutoCloseable {
 
-    /**
-     * Marks a handler that calls {@link MessageTrace#enter} itself, so the inbox must not. The handler keeps its own tracing
-     * scope open until the transaction ends, so a scope that the inbox opened around the call would close out of order.
-     */
-    interface EnteredByHandler {}
+    /** A handler with a tracer of its own. The inbox begins that trace before each call, and ends it after the transaction. */
+    interface Source {
+        MessageTrace begin(InboxMessage message);
+    }
 
     MessageTrace NONE = () -> {};
 
     boolean OPENTELEMETRY_PRESENT = !TraceContext.detect().equals(TraceContext.NONE);
 
-    /** Has no effect without the OpenTelemetry API, without a valid {@code traceparent}, or if its trace is already current. */
-    static MessageTrace enter(Function<String, Optional<String>> headers) {
-        return OPENTELEMETRY_PRESENT ? OpenTelemetryHeaders.enter(headers) : NONE;
+    /** Enters the message's OpenTelemetry context, with a span if the agent runs. Has no effect without the OpenTelemetry API. */
+    static MessageTrace begin(InboxMessage message) {
+        return OPENTELEMETRY_PRESENT ? OpenTelemetryTraces.begin(message) : NONE;
     }
 
+    /** Keeps OpenTelemetry from starting a trace for each query of a periodic poll. No handler may run inside it. */
+    static MessageTrace unsampled() {
+        return OPENTELEMETRY_PRESENT ? OpenTelemetryTraces.unsampled() : NONE;
+    }
+
+    static String spanName(InboxMessage message) {
+        return message.topic() + " process";
+    }
+
+    /** The span's attributes, as OpenTelemetry's conventions for messaging name them. */
+    static Map<String, String> attributes(InboxMessage message) {
+        Map<String, String> attributes = new LinkedHashMap<>();
+        attributes.put("messaging.system", "kafka");
+        attributes.put("messaging.operation.name", "process");
+        attributes.put("messaging.operation.type", "process");
+        attributes.put("messaging.destination.name", message.topic());
+        attributes.put("messaging.destination.partition.id", Integer.toString(message.partition()));
+        attributes.put("messaging.message.id", message.id());
+        return attributes;
+    }
+
+    /** Records that the handler or its transaction has failed. */
+    default void fail(Throwable failure) {}
+
+    /** Restores the trace that was current before. The span stays open until {@link #end}. */
     @Override
     void close();
+
+    default void end() {}
 }

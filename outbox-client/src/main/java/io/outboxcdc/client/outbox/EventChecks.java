@@ -1,5 +1,7 @@
 package io.outboxcdc.client.outbox;
 
+import io.outboxcdc.client.internal.StorableText;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -9,8 +11,7 @@ import java.util.regex.Pattern;
 
 /**
  * Rejects, before the insert, what the router would dead-letter, drop or alter. It applies the rules of the router and of
- * sql/15_event_rules.sql. It also rejects text that PostgreSQL cannot store, because the driver silently replaces an unpaired
- * surrogate with a question mark.
+ * sql/15_event_rules.sql. It also rejects text that PostgreSQL cannot store.
  */
 record EventChecks(int maxRecordBytes) {
 
@@ -20,7 +21,6 @@ record EventChecks(int maxRecordBytes) {
     private static final Pattern LEGAL_TYPE = Pattern.compile("[a-zA-Z0-9._-]+");
     private static final Set<String> RESERVED_HEADERS = Set.of("id", "eventtype");
     private static final Set<String> RESERVED_PREFIXES = Set.of("outbox.", "__debezium.");
-    private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
 
     /** Returns all of a row's problems; empty if it can be published. */
     List<String> problems(OutboxRow row) {
@@ -84,7 +84,7 @@ record EventChecks(int maxRecordBytes) {
         return Optional.empty();
     }
 
-    private static Optional<String> header(String name, Object value) {
+    static Optional<String> header(String name, Object value) {
         if (name == null || name.isEmpty()) {
             return Optional.of("a header has no name");
         }
@@ -107,12 +107,6 @@ record EventChecks(int maxRecordBytes) {
     }
 
     private static Optional<String> text(String what, String text) {
-        if (text.indexOf('\0') >= 0) {
-            return Optional.of(what + " contains the character U+0000, which PostgreSQL cannot store");
-        }
-        if (LONE_SURROGATE.matcher(text).find()) {
-            return Optional.of(what + " contains an unpaired surrogate; check whether the text was truncated");
-        }
-        return Optional.empty();
+        return StorableText.problem(text).map(problem -> what + " " + problem);
     }
 }

@@ -1,20 +1,18 @@
 package io.outboxcdc.client.outbox;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Converts events to validated rows: generates ids, adds trace headers and serializes payloads. */
-record EventRows(Supplier<UUID> ids, TraceContext trace, JsonWriter json, EventChecks checks) {
+record EventRows(Supplier<UUID> ids, PropagatedHeaders trace, JsonWriter json, EventChecks checks) {
 
-    private static final String TRACEPARENT = "traceparent";
-
-    List<OutboxRow> of(List<OutboxEvent> events) {
+    /** @param encodable whether the database's encoding has all characters of a text */
+    List<OutboxRow> of(List<OutboxEvent> events, Predicate<String> encodable) {
         List<OutboxRow> rows = new ArrayList<>(events.size());
         List<String> problems = new ArrayList<>();
         for (int i = 0; i < events.size(); i++) {
@@ -29,7 +27,7 @@ record EventRows(Supplier<UUID> ids, TraceContext trace, JsonWriter json, EventC
         if (!problems.isEmpty()) {
             throw new InvalidEventException(problems);
         }
-        return rows;
+        return rows.stream().map(row -> trace.addTo(row, encodable)).toList();
     }
 
     private OutboxRow row(OutboxEvent event, String name) {
@@ -50,21 +48,7 @@ record EventRows(Supplier<UUID> ids, TraceContext trace, JsonWriter json, EventC
                 event.eventType(),
                 text,
                 bytes,
-                withTrace(event.headers()));
-    }
-
-    /** If the event has its own trace headers, none are added, so that two traces never mix. */
-    private Map<String, Object> withTrace(Map<String, Object> headers) {
-        if (headers.keySet().stream().anyMatch(TRACEPARENT::equalsIgnoreCase)) {
-            return headers;
-        }
-        Map<String, String> current = trace.headers();
-        if (current.isEmpty()) {
-            return headers;
-        }
-        Map<String, Object> all = new LinkedHashMap<>(current);
-        all.putAll(headers);
-        return all;
+                event.headers());
     }
 
     private String toJson(Object object, String name) {

@@ -1,5 +1,7 @@
 package io.outboxcdc.client.outbox;
 
+import io.outboxcdc.client.internal.AggregateLocks;
+
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -48,6 +50,11 @@ public final class Outbox {
         return new Outbox(table, rows, true, writer);
     }
 
+    /** Whether {@code append} locks aggregates, as after {@link #withAggregateLocks()}. */
+    public boolean locksAggregates() {
+        return locking;
+    }
+
     /**
      * Takes an advisory lock on an aggregate until the transaction ends, waiting for any other transaction that holds it.
      * Each lock uses an entry of the server's shared lock table, which {@code max_locks_per_transaction} sizes.
@@ -93,7 +100,7 @@ public final class Outbox {
                             + " from the business change. Write both in one transaction: call"
                             + " connection.setAutoCommit(false), or use your framework's transaction.");
         }
-        List<OutboxRow> checked = rows.of(events);
+        List<OutboxRow> checked = rows.of(events, text -> ServerEncoding.canStore(connection, text));
         List<UUID> ids = checked.stream().map(OutboxRow::id).toList();
         if (checked.isEmpty()) {
             return ids;

@@ -81,7 +81,7 @@ public final class OutboxBuilder {
     public Outbox build() {
         EventRows rows = new EventRows(
                 ids == null ? Generators.timeBasedEpochGenerator()::generate : ids,
-                trace == null ? TraceContext.detect() : trace,
+                new PropagatedHeaders(trace == null ? TraceContext.detect() : trace, maxRecordBytes),
                 json == null ? defaultJson() : json,
                 new EventChecks(maxRecordBytes));
         return new Outbox(table, rows, false);

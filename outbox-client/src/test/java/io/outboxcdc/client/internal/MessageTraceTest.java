@@ -1,13 +1,17 @@
 package io.outboxcdc.client.internal;
 
+import io.opentelemetry.api.GlobalOpenTelemetry;
+import io.outboxcdc.client.inbox.InboxMessage;
 import io.outboxcdc.client.outbox.TraceContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 @SuppressWarnings("try") // The scopes are only closed.
@@ -34,7 +38,29 @@ class MessageTraceTest {
         }
     }
 
+    @Test
+    void withoutTheAgentTheApplicationCanStillSetTheGlobalInstance() {
+        enter(HEADERS).close();
+
+        assertThat(GlobalOpenTelemetry.isSet()).isFalse();
+    }
+
+    @Test
+    void aPollIsUnsampledUnlessItRunsInATrace() {
+        try (MessageTrace poll = MessageTrace.unsampled()) {
+            assertThat(TraceContext.detect().headers().get("traceparent")).endsWith("-00");
+        }
+        try (MessageTrace outer = enter(HEADERS);
+                MessageTrace poll = MessageTrace.unsampled()) {
+            assertThat(TraceContext.detect().headers()).isEqualTo(HEADERS);
+        }
+    }
+
     private static MessageTrace enter(Map<String, String> headers) {
-        return MessageTrace.enter(name -> Optional.ofNullable(headers.get(name)));
+        List<InboxMessage.Header> sent = headers.entrySet().stream()
+                .map(header -> new InboxMessage.Header(
+                        header.getKey(), header.getValue().getBytes(UTF_8)))
+                .toList();
+        return MessageTrace.begin(new InboxMessage("1", "orders", 0, 0, Instant.EPOCH, null, null, sent));
     }
 }

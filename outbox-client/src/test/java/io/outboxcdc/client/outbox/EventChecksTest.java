@@ -16,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 /** The writer rejects an event that would become a dead letter, so that the caller sees the mistake. */
 class EventChecksTest {
 
+    private static final PropagatedHeaders NO_TRACE = new PropagatedHeaders(TraceContext.NONE, 1_000);
     private static final OutboxEvent GOOD = OutboxEvent.of("order", "42").withPayloadText("{}");
 
     static Stream<Arguments> refused() {
@@ -134,8 +135,8 @@ class EventChecksTest {
             throw new java.io.IOException("secret");
         };
 
-        assertThatThrownBy(() -> new EventRows(UUID::randomUUID, TraceContext.NONE, broken, new EventChecks(1_000))
-                        .of(List.of(GOOD.withPayload(List.of(1)))))
+        assertThatThrownBy(() -> new EventRows(UUID::randomUUID, NO_TRACE, broken, new EventChecks(1_000))
+                        .of(List.of(GOOD.withPayload(List.of(1))), text -> true))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("could not be written as JSON")
                 .hasMessageNotContaining("secret");
@@ -148,7 +149,7 @@ class EventChecksTest {
     }
 
     private static List<OutboxRow> rows(OutboxEvent... events) {
-        return new EventRows(UUID::randomUUID, TraceContext.NONE, Object::toString, new EventChecks(1_000_000))
-                .of(List.of(events));
+        return new EventRows(UUID::randomUUID, NO_TRACE, Object::toString, new EventChecks(1_000_000))
+                .of(List.of(events), text -> true);
     }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.UUID;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class TraceContextTest {
 
@@ -58,9 +59,46 @@ class TraceContextTest {
         assertThat(headers(current, EVENT.withHeader("traceparent", "own"))).isEqualTo(Map.of("traceparent", "own"));
     }
 
+    @Test
+    void aPropagatedHeaderThatCannotBeStoredIsDroppedAlone() {
+        TraceContext current = () -> Map.of(
+                "traceparent", "current",
+                "nul", "a\0b",
+                "truncated", "\ud83d",
+                "foreign", "€",
+                "a\0b", "x",
+                "ID", "x",
+                "outbox.error.reason", "x",
+                "", "x");
+
+        assertThat(headers(current, EVENT)).isEqualTo(Map.of("traceparent", "current"));
+    }
+
+    @Test
+    void theApplicationsOwnHeaderIsStillRefused() {
+        assertThatThrownBy(() -> headers(TraceContext.NONE, EVENT.withHeader("tenant", "a\0b")))
+                .isInstanceOf(InvalidEventException.class);
+    }
+
+    @Test
+    void nearTheRecordLimitTheLongestPropagatedHeaderGoesFirstAndTheTraceparentLast() {
+        TraceContext current =
+                () -> Map.of("traceparent", "p".repeat(55), "tracestate", "a=1", "baggage", "b".repeat(200));
+
+        assertThat(headers(current, sized(100))).containsOnlyKeys("traceparent", "tracestate", "baggage");
+        assertThat(headers(current, sized(700))).containsOnlyKeys("traceparent", "tracestate");
+        assertThat(headers(current, sized(760))).containsOnlyKeys("traceparent");
+        assertThat(headers(current, sized(940))).isEmpty();
+    }
+
+    private static OutboxEvent sized(int bytes) {
+        return EVENT.withPayloadBytes(new byte[bytes]);
+    }
+
     private static Map<String, Object> headers(TraceContext trace, OutboxEvent event) {
-        return new EventRows(UUID::randomUUID, trace, Object::toString, new EventChecks(1_000))
-                .of(List.of(event))
+        return new EventRows(
+                        UUID::randomUUID, new PropagatedHeaders(trace, 1_000), Object::toString, new EventChecks(1_000))
+                .of(List.of(event), text -> !text.contains("€"))
                 .get(0)
                 .headers();
     }

@@ -1,6 +1,5 @@
 package io.outboxcdc.spring.test;
 
-import io.outboxcdc.spring.OutboxAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.annotation.Import;
 import org.springframework.test.context.TestPropertySource;
@@ -14,13 +13,13 @@ import java.lang.annotation.Target;
 
 /**
  * Installs outbox and inbox without a slot, keeps Kafka listeners stopped, and provides {@link OutboxEvents}. Use it
- * with {@code @SpringBootTest} or a test slice.
+ * with {@code @SpringBootTest} or a test slice, to which it adds Spring Boot's Jackson mapper.
  */
 @Documented
 @Inherited
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
-@ImportAutoConfiguration(OutboxAutoConfiguration.class)
+@ImportAutoConfiguration
 @Import(OutboxEvents.class)
 @TestPropertySource(properties = {"outbox.sql.init=without-slot", "spring.kafka.listener.auto-startup=false"})
 public @interface AutoConfigureOutbox {}

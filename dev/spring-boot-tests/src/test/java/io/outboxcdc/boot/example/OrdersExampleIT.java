@@ -85,6 +85,11 @@ class OrdersExampleIT {
                 statement.execute(GATE);
                 order(port, 1, 2);
                 assertReservedInItsTrace(first, 1);
+                await().atMost(Program.PATIENCE)
+                        .untilAsserted(() -> assertThat(database.queryForList(
+                                        "SELECT concat_ws(' ', event_type, headers ->> 'tracestate', headers ->> 'baggage') FROM outbox",
+                                        String.class))
+                                .contains("OrderPlaced shop=1 tenant=acme", "StockReserved shop=1 tenant=acme"));
                 order(port, 2, 2);
                 order(port, 3, 2);
                 await().atMost(Program.PATIENCE)
@@ -133,6 +138,7 @@ class OrdersExampleIT {
                 request(port, "/orders")
                         .header("Content-Type", "application/json")
                         .header("traceparent", "00-" + traceId(number) + "-00f067aa0ba902b7-01")
+                        .headers("tracestate", "shop=1", "baggage", "tenant=acme")
                         .POST(HttpRequest.BodyPublishers.ofString(
                                 "{\"item\": \"book\", \"quantity\": " + quantity + "}")),
                 201);
