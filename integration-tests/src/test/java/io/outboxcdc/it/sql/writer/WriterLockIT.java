@@ -54,6 +54,21 @@ class WriterLockIT extends EachPostgresVersion {
     }
 
     @Test
+    void theDocumentedTimeoutEndsAThreadsWaitForItself() throws SQLException {
+        String setting =
+                DocumentedSql.of("how-to/write-events.md", "Lock the aggregate").get(1);
+        database.run(setting.replace("'10s'", "'100ms'"));
+
+        try (Connection first = begin();
+                Connection second = DriverManager.getConnection(database.url("shop"))) {
+            second.setAutoCommit(false);
+            LOCKING.append(first, event(7));
+
+            assertThatThrownBy(() -> LOCKING.append(second, event(7))).hasMessageContaining("55P03");
+        }
+    }
+
+    @Test
     void aBatchLocksInSortedOrderAndWritesInItsOwn() throws Exception {
         try (Connection first = begin();
                 Connection second = begin()) {
