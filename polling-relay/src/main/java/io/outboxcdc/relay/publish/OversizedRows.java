@@ -4,6 +4,7 @@ import io.outboxcdc.relay.change.OutboxColumn;
 import io.outboxcdc.relay.core.EventRow;
 import io.outboxcdc.router.internal.smt.config.Choice;
 import io.outboxcdc.router.internal.smt.config.Settings;
+import io.outboxcdc.router.internal.smt.header.RowHeaders;
 import io.outboxcdc.router.internal.smt.json.JsonText;
 import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import io.outboxcdc.router.internal.smt.model.HeaderNames;
@@ -53,6 +54,12 @@ record OversizedRows(String table, List<OutboxColumn> columns, Settings router, 
                 .add(HeaderNames.ERROR_REASON, bytes(reason))
                 .add(HeaderNames.ERROR_MESSAGE, bytes(message))
                 .add(HeaderNames.ERROR_COLUMN, bytes(largest.getKey()));
+        // The trace is part of a column that fitted, and the columns take at most half of the limit.
+        RowHeaders.trace(
+                        router.columns().headers().map(members::get).orElse(null),
+                        members.get(router.columns().spanContext()) instanceof String text ? text : null,
+                        router.spanFormat())
+                .forEach(header -> letter.headers().add(header.key(), bytes(header.value())));
         return letter;
     }
 

@@ -2,6 +2,7 @@ package io.outboxcdc.router.internal.smt.header;
 
 import io.outboxcdc.router.internal.smt.config.Choice;
 import io.outboxcdc.router.internal.smt.model.HeaderNames;
+import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,24 @@ public record RowHeaders(int dropped, boolean invalidTrace) {
         }
         trace.addTo(headers, taken);
         return dropped == 0 && !invalid ? ALL_SET : new RowHeaders(dropped, invalid);
+    }
+
+    /** Only the trace headers of a row, for its dead letter. */
+    public static Headers trace(
+            @Nullable Object headersColumn, @Nullable String spanContext, Choice.SpanFormat format) {
+        Headers headers = new ConnectHeaders();
+        try {
+            List<EventHeader> texts = HeadersColumn.read(headersColumn) instanceof HeadersJson.Members members
+                    ? members.texts().stream()
+                            .filter(member -> HeaderNames.isTrace(member.name()))
+                            .toList()
+                    : List.of();
+            set(headers, texts, spanContext, format, Set.of());
+            return headers;
+        } catch (RuntimeException | StackOverflowError e) {
+            // The same error may be the reason for the dead letter, which must still be sent.
+            return new ConnectHeaders();
+        }
     }
 
     private static boolean isTaken(String name, Set<String> taken) {

@@ -5,8 +5,6 @@ import io.outboxcdc.router.internal.smt.decode.Column;
 import io.outboxcdc.router.internal.smt.decode.OutboxEvent;
 import io.outboxcdc.router.internal.smt.decode.SourcePosition;
 import io.outboxcdc.router.internal.smt.header.EventHeader;
-import io.outboxcdc.router.internal.smt.header.HeadersColumn;
-import io.outboxcdc.router.internal.smt.header.HeadersJson;
 import io.outboxcdc.router.internal.smt.header.RowHeaders;
 import io.outboxcdc.router.internal.smt.json.JsonText;
 import io.outboxcdc.router.internal.smt.model.HeaderNames;
@@ -23,7 +21,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
@@ -74,7 +71,8 @@ public record DeadLetterRecord(
         Map<String, String> members = members(event, maxBytes - taken);
         String value = render(members);
         // The trace takes only the room that the row leaves. It comes in the order traceparent, tracestate, baggage.
-        for (Header header : broker.letterHeaders(trace(event, settings))) {
+        Headers trace = RowHeaders.trace(event.headers(), event.spanContext(), settings.spanFormat());
+        for (Header header : broker.letterHeaders(trace)) {
             headers.add(header);
             if (RecordSize.of(headers) + RecordSize.of(key) + RecordSize.of(value) > maxBytes) {
                 headers.remove(header.key());
@@ -126,23 +124,6 @@ public record DeadLetterRecord(
         event.binlog().ifPresent(position -> headers.addString(HeaderNames.SOURCE_BINLOG, position.toString()));
         source.transaction().ifPresent(transaction -> headers.addString(HeaderNames.SOURCE_TX, transaction));
         return headers;
-    }
-
-    /** The trace headers that the event would have had. */
-    private static Headers trace(OutboxEvent event, Settings settings) {
-        Headers headers = new ConnectHeaders();
-        try {
-            List<EventHeader> texts = HeadersColumn.read(event.headers()) instanceof HeadersJson.Members members
-                    ? members.texts().stream()
-                            .filter(member -> HeaderNames.isTrace(member.name()))
-                            .toList()
-                    : List.of();
-            RowHeaders.set(headers, texts, event.spanContext(), settings.spanFormat(), Set.of());
-            return headers;
-        } catch (RuntimeException | StackOverflowError e) {
-            // The same error may be the reason for this dead letter, which must still be sent.
-            return new ConnectHeaders();
-        }
     }
 
     private static Map<String, String> members(OutboxEvent event, long maxBytes) {
