@@ -5,6 +5,7 @@ import io.outboxcdc.client.inbox.InboxMessage;
 import io.outboxcdc.client.inbox.MessageHandler;
 import io.outboxcdc.client.internal.Admission;
 import io.outboxcdc.client.internal.MessageTrace;
+import io.outboxcdc.client.internal.TracedMessage;
 import org.apache.kafka.common.TopicPartition;
 import org.springframework.kafka.support.KafkaUtils;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -80,7 +81,7 @@ final class InboxDispatcher implements MessageHandler, Admission, MessageTrace.S
     }
 
     @Override
-    public MessageTrace begin(InboxMessage message) {
+    public MessageTrace begin(TracedMessage message) {
         return MessageObservation.start(message, group, observations);
     }
 

@@ -3,8 +3,8 @@ package io.outboxcdc.spring;
 import io.micrometer.tracing.Span;
 import io.micrometer.tracing.Tracer;
 import io.micrometer.tracing.propagation.Propagator;
-import io.outboxcdc.client.internal.StorableText;
 import io.outboxcdc.client.outbox.TraceContext;
+import io.outboxcdc.client.outbox.internal.StorableText;
 
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.outboxcdc.spring;
 
-import io.outboxcdc.client.internal.AggregateLocks;
 import io.outboxcdc.client.outbox.Outbox;
 import io.outboxcdc.client.outbox.OutboxEvent;
+import io.outboxcdc.client.outbox.internal.AggregateLocks;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.ConnectionHolder;

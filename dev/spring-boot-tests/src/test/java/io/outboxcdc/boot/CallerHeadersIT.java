@@ -66,7 +66,7 @@ class CallerHeadersIT {
 
     private void assertHarmless() {
         assertThat(stored(Map.of("baggage", "tenant=a%00b,=,%", "tracestate", "\0=,"), 1))
-                .doesNotContainKey("tenant");
+                .doesNotContainKey("tracestate");
         assertThat(stored(Map.of("tenant", "a\0b"), 1)).doesNotContainKey("tenant");
         assertThat(stored(Map.of("baggage", "id=forged", "id", "forged"), 1)).doesNotContainKey("id");
         // The table counts headers twice, so this one fits the record but not the table's constraint.

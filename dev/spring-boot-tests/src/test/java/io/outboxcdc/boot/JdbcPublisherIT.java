@@ -1,7 +1,9 @@
 package io.outboxcdc.boot;
 
 import io.outboxcdc.client.outbox.OutboxEvent;
+import io.outboxcdc.spring.PayloadMapper;
 import io.outboxcdc.spring.test.WrittenEvent;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -12,6 +14,8 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
+import java.math.BigDecimal;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -34,6 +38,19 @@ class JdbcPublisherIT extends PublisherContract {
         assertThat(events.all()).extracting(WrittenEvent::id).isEqualTo(ids);
         assertThat(jdbc.queryForList("SELECT id FROM billing.events", UUID.class))
                 .containsAll(ids);
+    }
+
+    record Invoice(
+            String customerName,
+            BigDecimal total,
+            Instant sentAt,
+            @Nullable String note) {}
+
+    @Test
+    void aSingleJacksonWritesExactlyTheseBytes(@Autowired PayloadMapper mapper) throws Exception {
+        assertThat(mapper.write(new Invoice("Zoë", new BigDecimal("12.30"), Instant.EPOCH, null)))
+                .isEqualTo(
+                        "{\"customer_name\":\"Zoë\",\"total\":12.30,\"sent_at\":\"1970-01-01T00:00:00Z\",\"note\":null}");
     }
 
     @Test

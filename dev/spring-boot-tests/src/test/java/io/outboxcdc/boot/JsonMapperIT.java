@@ -4,12 +4,14 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import io.outboxcdc.spring.AggregateEvent;
+import io.outboxcdc.spring.OutboxAutoConfiguration;
 import io.outboxcdc.spring.PayloadMapper;
 import io.outboxcdc.spring.test.AutoConfigureOutbox;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -78,6 +80,21 @@ class JsonMapperIT {
                 .isEqualTo("{\"item_name\":\"é\",\"total\":12.30,\"at\":\"1970-01-01T00:00:00Z\"}"));
 
         assertThat(output).doesNotContain(AMBIGUOUS);
+    }
+
+    @Test
+    void withoutAMapperBeanBothJacksonsOnTheClassPathAreAmbiguousUntilOneIsPreferred(CapturedOutput output) {
+        assumeTrue(Application.IS_BOOT_4, "Boot 3.5 has only Jackson 2.");
+        var bare =
+                new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(OutboxAutoConfiguration.class));
+
+        bare.withPropertyValues(PREFER_JACKSON2)
+                .run(context ->
+                        assertThat(mapper(context).write(new Shipped(7))).isEqualTo("{\"order-id\":7}"));
+        assertThat(output).doesNotContain(AMBIGUOUS);
+
+        bare.run(context -> assertThat(mapper(context).write(new Shipped(7))).isEqualTo("{\"orderId\":7}"));
+        assertThat(output).containsOnlyOnce(AMBIGUOUS);
     }
 
     @Test

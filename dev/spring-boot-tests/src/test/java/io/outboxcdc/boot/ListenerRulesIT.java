@@ -39,7 +39,7 @@ class ListenerRulesIT {
     private final DataSource first = new DriverManagerDataSource();
     private final ApplicationContextRunner application = new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(OutboxAutoConfiguration.class, InboxAutoConfiguration.class))
-            .withPropertyValues("spring.kafka.listener.auto-startup=false")
+            .withPropertyValues("spring.kafka.listener.auto-startup=false", "outbox.json-mapper=jackson2")
             .withBean("dataSource", DataSource.class, () -> first)
             .withBean("spare", DataSource.class, DriverManagerDataSource::new)
             .withBean(

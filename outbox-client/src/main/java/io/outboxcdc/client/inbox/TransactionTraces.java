@@ -1,6 +1,7 @@
 package io.outboxcdc.client.inbox;
 
 import io.outboxcdc.client.internal.MessageTrace;
+import io.outboxcdc.client.internal.TracedMessage;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -27,9 +28,10 @@ final class TransactionTraces implements AutoCloseable {
 
     void begin(InboxMessage message) {
         leaveCurrent();
-        add(MessageTrace.begin(message));
+        TracedMessage traced = new TracedMessage(message.id(), message.topic(), message.partition(), message::header);
+        add(MessageTrace.begin(traced));
         if (handler instanceof MessageTrace.Source source) {
-            add(source.begin(message));
+            add(source.begin(traced));
         }
     }
 

@@ -1,10 +1,6 @@
 package io.outboxcdc.client.internal;
 
-import io.outboxcdc.client.inbox.InboxMessage;
 import io.outboxcdc.client.outbox.TraceContext;
-
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /**
  * The trace of one attempt to handle a message. It is current from its creation until it is closed. A tracing agent keeps a
@@ -16,7 +12,7 @@ public interface MessageTrace extends AutoCloseable {
 
     /** A handler with a tracer of its own. The inbox begins that trace before each call, and ends it after the transaction. */
     interface Source {
-        MessageTrace begin(InboxMessage message);
+        MessageTrace begin(TracedMessage message);
     }
 
     MessageTrace NONE = () -> {};
@@ -24,29 +20,13 @@ public interface MessageTrace extends AutoCloseable {
     boolean OPENTELEMETRY_PRESENT = !TraceContext.detect().equals(TraceContext.NONE);
 
     /** Enters the message's OpenTelemetry context, with a span if the agent runs. Has no effect without the OpenTelemetry API. */
-    static MessageTrace begin(InboxMessage message) {
+    static MessageTrace begin(TracedMessage message) {
         return OPENTELEMETRY_PRESENT ? OpenTelemetryTraces.begin(message) : NONE;
     }
 
     /** Keeps OpenTelemetry from starting a trace for each query of a periodic poll. No handler may run inside it. */
     static MessageTrace unsampled() {
         return OPENTELEMETRY_PRESENT ? OpenTelemetryTraces.unsampled() : NONE;
-    }
-
-    static String spanName(InboxMessage message) {
-        return message.topic() + " process";
-    }
-
-    /** The span's attributes, as OpenTelemetry's conventions for messaging name them. */
-    static Map<String, String> attributes(InboxMessage message) {
-        Map<String, String> attributes = new LinkedHashMap<>();
-        attributes.put("messaging.system", "kafka");
-        attributes.put("messaging.operation.name", "process");
-        attributes.put("messaging.operation.type", "process");
-        attributes.put("messaging.destination.name", message.topic());
-        attributes.put("messaging.destination.partition.id", Integer.toString(message.partition()));
-        attributes.put("messaging.message.id", message.id());
-        return attributes;
     }
 
     /** Records that the handler or its transaction has failed. */

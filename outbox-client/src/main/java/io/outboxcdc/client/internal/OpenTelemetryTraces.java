@@ -16,7 +16,6 @@ import io.opentelemetry.context.Context;
 import io.opentelemetry.context.Scope;
 import io.opentelemetry.context.propagation.TextMapGetter;
 import io.opentelemetry.context.propagation.TextMapPropagator;
-import io.outboxcdc.client.inbox.InboxMessage;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.ThreadLocalRandom;
@@ -33,23 +32,23 @@ final class OpenTelemetryTraces {
 
     private OpenTelemetryTraces() {}
 
-    static MessageTrace begin(InboxMessage message) {
+    static MessageTrace begin(TracedMessage message) {
         Context parent = parentOf(message);
         if (!AGENT) {
             Scope scope = parent.makeCurrent();
             return scope::close;
         }
         SpanBuilder builder = GlobalOpenTelemetry.getTracer("io.outboxcdc.inbox")
-                .spanBuilder(MessageTrace.spanName(message))
+                .spanBuilder(message.spanName())
                 .setSpanKind(SpanKind.CONSUMER)
                 .setParent(parent);
-        MessageTrace.attributes(message).forEach(builder::setAttribute);
+        message.attributes().forEach(builder::setAttribute);
         Span span = builder.startSpan();
         return new Recorded(span, parent.with(span).makeCurrent());
     }
 
     /** The current context stays if the message has no valid trace, or if that trace is already current. */
-    private static Context parentOf(InboxMessage message) {
+    private static Context parentOf(TracedMessage message) {
         Context sent = W3C.extract(Context.root(), message, new Headers());
         SpanContext writer = Span.fromContext(sent).getSpanContext();
         boolean current =
@@ -102,16 +101,16 @@ final class OpenTelemetryTraces {
         }
     }
 
-    private static final class Headers implements TextMapGetter<InboxMessage> {
+    private static final class Headers implements TextMapGetter<TracedMessage> {
         @Override
         @SuppressWarnings("deprecation") // Older API versions require it.
-        public Iterable<String> keys(InboxMessage message) {
+        public Iterable<String> keys(TracedMessage message) {
             return W3C.fields();
         }
 
         @Override
-        public @Nullable String get(@Nullable InboxMessage message, String name) {
-            return message == null ? null : message.header(name).orElse(null);
+        public @Nullable String get(@Nullable TracedMessage message, String name) {
+            return message == null ? null : message.headers().apply(name).orElse(null);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.outboxcdc.client.outbox;
 
-import io.outboxcdc.client.internal.StorableText;
+import io.outboxcdc.client.outbox.internal.StorableText;
 
 import java.util.ArrayList;
 import java.util.List;

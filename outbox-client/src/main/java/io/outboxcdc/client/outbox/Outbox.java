@@ -1,6 +1,6 @@
 package io.outboxcdc.client.outbox;
 
-import io.outboxcdc.client.internal.AggregateLocks;
+import io.outboxcdc.client.outbox.internal.AggregateLocks;
 
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,6 +1,6 @@
 package io.outboxcdc.client.outbox;
 
-import io.outboxcdc.client.internal.AggregateLocks;
+import io.outboxcdc.client.outbox.internal.AggregateLocks;
 import io.outboxcdc.sql.internal.Pipelining;
 import io.outboxcdc.sql.internal.task.Jdbc;
 import org.jspecify.annotations.Nullable;

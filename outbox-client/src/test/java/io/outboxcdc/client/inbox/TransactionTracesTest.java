@@ -1,6 +1,7 @@
 package io.outboxcdc.client.inbox;
 
 import io.outboxcdc.client.internal.MessageTrace;
+import io.outboxcdc.client.internal.TracedMessage;
 import org.junit.jupiter.api.Test;
 
 import java.sql.Connection;
@@ -20,7 +21,7 @@ class TransactionTracesTest {
         public void handle(Connection connection, InboxMessage message) {}
 
         @Override
-        public MessageTrace begin(InboxMessage message) {
+        public MessageTrace begin(TracedMessage message) {
             steps.add("begin " + message.id());
             return new MessageTrace() {
                 @Override

@@ -1,17 +1,14 @@
 package io.outboxcdc.client.internal;
 
 import io.opentelemetry.api.GlobalOpenTelemetry;
-import io.outboxcdc.client.inbox.InboxMessage;
 import io.outboxcdc.client.outbox.TraceContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.time.Instant;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 @SuppressWarnings("try") // The scopes are only closed.
@@ -57,10 +54,6 @@ class MessageTraceTest {
     }
 
     private static MessageTrace enter(Map<String, String> headers) {
-        List<InboxMessage.Header> sent = headers.entrySet().stream()
-                .map(header -> new InboxMessage.Header(
-                        header.getKey(), header.getValue().getBytes(UTF_8)))
-                .toList();
-        return MessageTrace.begin(new InboxMessage("1", "orders", 0, 0, Instant.EPOCH, null, null, sent));
+        return MessageTrace.begin(new TracedMessage("1", "orders", 0, name -> Optional.ofNullable(headers.get(name))));
     }
 }

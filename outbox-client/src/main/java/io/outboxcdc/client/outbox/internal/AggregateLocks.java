@@ -1,4 +1,4 @@
-package io.outboxcdc.client.internal;
+package io.outboxcdc.client.outbox.internal;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;

@@ -1,4 +1,4 @@
-package io.outboxcdc.client.internal;
+package io.outboxcdc.client.outbox.internal;
 
 import java.util.Optional;
 import java.util.regex.Pattern;
