@@ -1,5 +1,6 @@
 package io.outboxcdc.admin.internal.read;
 
+import io.outboxcdc.admin.internal.read.SlotPosition.Outlook;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Gap;
 import io.outboxcdc.admin.internal.state.Lsn;
@@ -29,8 +30,11 @@ class OffsetCacheTest {
     private static final long SECOND = 1_000_000_000;
 
     private final OffsetCache cache = new OffsetCache();
+    private Map<String, String> config = Map.of("exactly.once.support", "required");
+    private Outlook outlook = Outlook.ADVANCE;
     private long nanos;
     private int requests;
+    private long flushedAtStandstill;
 
     @Test
     void aStreamingConnectorIsAskedEveryFiveMinutesAndShowsNoGap() {
@@ -118,6 +122,96 @@ class OffsetCacheTest {
         assertThat(asked).hasValue(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"change-me, 13", "${env:PASSWORD}, 13", "${vault:db:password}, 2"})
+    void aWorkerWithDefaultPropertiesIsAskedAsRarelyAndNotAtAllForAnExpiringSecret(String password, int perHour) {
+        config = Map.of("heartbeat.interval.ms", "1000", "database.password", password);
+
+        flushEveryMinute(3_600);
+
+        assertThat(requests).isEqualTo(perHour);
+    }
+
+    @Test
+    void aSlotWithNothingToConfirmIsNoReasonToAsk() {
+        config = Map.of("database.password", "${vault:db:password}");
+        outlook = Outlook.IDLE;
+
+        standStill("RUNNING", 1, 3_600);
+
+        assertThat(requests).isOne();
+    }
+
+    @Test
+    void aMissedOffsetFlushIsReadWithinSeconds() {
+        config = Map.of();
+        flushEveryMinute(120);
+        requests = 0;
+
+        standStill("RUNNING", 1, 64);
+        assertThat(requests).isZero();
+        standStill("RUNNING", 1, 2);
+        assertThat(requests).isOne();
+    }
+
+    /** Only Connect's answer tells a Kafka outage from a fault of the monitor's own login. */
+    @Test
+    void anUnreadableKafkaIsCheckedUntilTheSlotAdvances() {
+        config = Map.of();
+        flushEveryMinute(120);
+        requests = 0;
+        outlook = Outlook.KAFKA_UNREADABLE;
+
+        standStill("RUNNING", 1, 6);
+        assertThat(requests).isOne();
+
+        flushEveryMinute(180);
+        requests = 0;
+        flushEveryMinute(3_600);
+        assertThat(requests).isLessThan(14);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RUNNING, 1", "FAILED,", "PAUSED, 1"})
+    void theRequestsOfALastingFaultLeaveTimeToReloadASecret(String state, @Nullable Integer reader) {
+        config = Map.of("database.password", "${vault:db:password}");
+        standStill(state, reader, 3_600);
+        requests = 0;
+
+        standStill(state, reader, 3_600);
+
+        assertThat(requests).isOne();
+    }
+
+    /** Before Debezium 3.4, the driver confirms keepalives, so the slot never follows the offset. */
+    @Test
+    void aSlotThatLeadsItsOffsetIsAskedEveryFiveMinutesInTheEnd() {
+        for (int lsn = 100; lsn < 3_700; lsn++) {
+            assertThat(sample("RUNNING", 1, lsn, 1)).isPresent();
+        }
+
+        assertThat(requests).isBetween(12, 20);
+    }
+
+    private void flushEveryMinute(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            assertThat(sample("RUNNING", 1, flushed(), flushed())).isEmpty();
+        }
+    }
+
+    /** The position of the latest flush, as of the next sample. */
+    private long flushed() {
+        return 1 + (nanos / SECOND + 1) / 60;
+    }
+
+    private void standStill(String state, @Nullable Integer reader, int seconds) {
+        long position = flushedAtStandstill == 0 ? flushed() : flushedAtStandstill;
+        flushedAtStandstill = position;
+        for (int second = 0; second < seconds; second++) {
+            sample(state, reader, position, position);
+        }
+    }
+
     private void stream(int seconds) {
         for (int lsn = 1; lsn <= seconds; lsn++) {
             assertThat(sample("RUNNING", 1, lsn, lsn)).isEmpty();
@@ -137,18 +231,18 @@ class OffsetCacheTest {
                 }));
     }
 
-    private static ConnectorFacts connector(String state) {
+    private ConnectorFacts connector(String state) {
         return new ConnectorFacts(
                 "outbox",
                 "",
                 state,
                 List.of(new ConnectorFacts.Task(0, state, Optional.empty())),
-                Map.of(),
+                config,
                 Reading.unknown(""));
     }
 
-    private static SlotPosition slot(@Nullable Integer reader, long confirmed) {
-        return new SlotPosition(Optional.ofNullable(reader), Optional.of(new Lsn(confirmed)));
+    private SlotPosition slot(@Nullable Integer reader, long confirmed) {
+        return new SlotPosition(Optional.ofNullable(reader), Optional.of(new Lsn(confirmed)), outlook);
     }
 
     private static Optional<StoredOffset> offset(long position) {

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.read.SlotPosition;
+import io.outboxcdc.admin.internal.read.SlotPosition.Outlook;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
@@ -44,6 +45,9 @@ public final class Sampler {
 
     /** The slots of each database, as of its last successful sample. */
     private final Map<String, List<ExpectedSlot>> watched = new LinkedHashMap<>();
+
+    /** What the previous sample lets expect of each slot, by its key. */
+    private final Map<String, Outlook> outlooks = new HashMap<>();
 
     public Sampler(
             Clock clock, Sources sources, List<DatabaseTarget> databases, Thresholds thresholds, Duration interval) {
@@ -116,6 +120,8 @@ public final class Sampler {
                     server -> preflight(
                             server, own.stream().map(SlotStatus::observation).toList())));
         });
+        outlooks.clear();
+        statuses.forEach(status -> outlooks.put(status.expected().key(), outlook(status.observation())));
         return new HealthSample(now, Duration.between(begin, now), databases, statuses, List.copyOf(clusters.values()));
     }
 
@@ -201,7 +207,10 @@ public final class Sampler {
             SlotPosition position = Optional.ofNullable(facts.get(slot.database()))
                     .flatMap(Reading::value)
                     .map(server -> server.slots().get(slot.slot()))
-                    .map(found -> new SlotPosition(found.walsender().map(SlotFacts.Walsender::pid), found.confirmed()))
+                    .map(found -> new SlotPosition(
+                            found.walsender().map(SlotFacts.Walsender::pid),
+                            found.confirmed(),
+                            outlooks.getOrDefault(slot.key(), Outlook.ADVANCE)))
                     .orElse(SlotPosition.UNKNOWN);
             slot.connector()
                     .ifPresent(connector -> positions
@@ -209,6 +218,13 @@ public final class Sampler {
                             .merge(connector.name(), position, SlotPosition::farther));
         }
         return positions;
+    }
+
+    private static Outlook outlook(Observation sample) {
+        if (sample.kafkaFailure().isPresent()) {
+            return Outlook.KAFKA_UNREADABLE;
+        }
+        return sample.standstill().isZero() ? Outlook.IDLE : Outlook.ADVANCE;
     }
 
     private Evaluator.Input input(ExpectedSlot slot, Map<String, ClusterStatus> clusters) {
