@@ -4,6 +4,7 @@ import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.monitor.config.OptionFlags;
+import io.outboxcdc.monitor.internal.discovery.SlotDiscovery;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.service.Endpoint;
@@ -34,6 +35,8 @@ public final class Main {
             ONCE,
             JSON,
             OUTPUT);
+
+    private static final String RUNS_AT = "The slot monitor runs at ";
 
     private static final String FOOTER = """
 
@@ -66,20 +69,29 @@ public final class Main {
             throws ConfigurationException, IOException {
         OptionFlags.apply(flags, file);
         boolean namesSlots = ConfigurationReader.namesSlots(file);
+        boolean namesConnector = ConfigurationReader.namesConnector(file);
         Configuration given = ConfigurationReader.read(file, AlertRule.names());
         if (flags.has(TEST_ALERT)) {
             System.exit(ReceiverCheck.run(given.alerts(), System.out, System.err));
         }
-        SlotDiscovery discovery = SlotDiscovery.of(given, file.environment());
-        Optional<Configuration> complete = !namesSlots && discovery.applies() ? discovery.find() : Optional.of(given);
-        Configuration configuration = complete.orElse(given);
+        Optional<SlotDiscovery> discovery =
+                namesSlots ? Optional.empty() : SlotDiscovery.of(given, namesConnector, file.environment());
         if (flags.has(ONCE)) {
             boolean json = flags.has(JSON) || flags.value(OUTPUT).orElse("").equalsIgnoreCase("json");
-            System.exit(SingleCheck.run(configuration, json, System.out, System.err));
+            discovery.ifPresent(SlotDiscovery::searchNow);
+            System.exit(SingleCheck.run(
+                    discovery.map(SlotDiscovery::configuration).orElse(given),
+                    discovery.map(SlotDiscovery::notices).orElse(List.of()),
+                    json,
+                    System.out,
+                    System.err));
         }
-        SlotMonitor monitor = SlotMonitor.start(configuration);
-        Runnable end = complete.isPresent() ? monitor::close : new LateDiscovery(discovery, monitor)::close;
-        return new Program.Running("The slot monitor runs at " + monitor.url(), end);
+        if (discovery.isPresent()) {
+            DiscoveringMonitor monitor = DiscoveringMonitor.start(discovery.get());
+            return new Program.Running(RUNS_AT + monitor.url(), monitor::close);
+        }
+        SlotMonitor monitor = SlotMonitor.start(given);
+        return new Program.Running(RUNS_AT + monitor.url(), monitor::close);
     }
 
     @SuppressWarnings("SystemOut") // before there is a log

@@ -37,10 +37,11 @@ final class SingleCheck {
 
     private SingleCheck() {}
 
-    /** Returns the exit code, as {@code outboxctl status} defines it. */
-    static int run(Configuration configuration, boolean json, PrintStream out, PrintStream err) {
+    /** Returns the exit code, as {@code outboxctl status} defines it. {@code unwatched} are discovery's notices. */
+    static int run(
+            Configuration configuration, List<String> unwatched, boolean json, PrintStream out, PrintStream err) {
         KafkaHistory kafka = new KafkaHistory();
-        HealthSample healthSample = observe(configuration, kafka, err);
+        HealthSample healthSample = observe(configuration, kafka, err).withUnwatched(unwatched);
         List<AlertCondition> conditions = AlertCondition.of(
                 healthSample,
                 Measurements.of(healthSample, new Measurements.Extras(kafka)),

@@ -19,6 +19,8 @@ import io.outboxcdc.monitor.alert.Links;
 import io.outboxcdc.monitor.alert.Receiver;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.inspect.Inspection;
+import io.outboxcdc.monitor.internal.discovery.Bindings;
+import io.outboxcdc.monitor.internal.discovery.SlotDiscovery;
 import io.outboxcdc.monitor.internal.incident.Incident;
 import io.outboxcdc.monitor.internal.incident.Incidents;
 import io.outboxcdc.monitor.internal.incident.SlotDependencies;
@@ -38,6 +40,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
@@ -55,6 +58,7 @@ public final class SlotMonitor implements AutoCloseable {
     private static final Duration SAVE_EVERY = Duration.ofSeconds(30);
 
     private final Configuration configuration;
+    private final Optional<SlotDiscovery> discovery;
     private final Clock clock;
     private final Sources sources;
     private final Sampler sampler;
@@ -75,11 +79,14 @@ public final class SlotMonitor implements AutoCloseable {
     private final ScheduledExecutorService loop;
     private final AtomicBoolean told = new AtomicBoolean();
     private Instant savedAt = Instant.EPOCH;
+    private Optional<Bindings> savedBindings = Optional.empty();
     private List<Incident> incidents = List.of();
     private long samples;
     private long begun;
 
-    private SlotMonitor(Configuration configuration, List<Receiver> more) throws IOException {
+    private SlotMonitor(Configuration configuration, Optional<SlotDiscovery> discovery, List<Receiver> more)
+            throws IOException {
+        this.discovery = discovery;
         this.configuration = configuration;
         this.clock = Clock.systemUTC();
         this.sources = new Sources(configuration.databases(), configuration.clusters());
@@ -145,8 +152,13 @@ public final class SlotMonitor implements AutoCloseable {
      * @throws IOException if its port is unavailable, or the folder of its state file does not exist
      */
     public static SlotMonitor start(Configuration configuration, Receiver... more) throws IOException {
+        return start(configuration, Optional.empty(), List.of(more));
+    }
+
+    static SlotMonitor start(Configuration configuration, Optional<SlotDiscovery> discovery, List<Receiver> more)
+            throws IOException {
         new StateFile(configuration.stateFile()).requireFolder();
-        SlotMonitor monitor = new SlotMonitor(configuration, List.of(more));
+        SlotMonitor monitor = new SlotMonitor(configuration, discovery, more);
         monitor.restore();
         monitor.upkeep.start();
         monitor.audits.start();
@@ -217,7 +229,8 @@ public final class SlotMonitor implements AutoCloseable {
     }
 
     private void sample() {
-        HealthSample healthSample = sampler.sample();
+        HealthSample healthSample = sampler.sample()
+                .withUnwatched(discovery.map(SlotDiscovery::notices).orElse(List.of()));
         samples++;
         List<String> logged = view.healthSample().notices();
         healthSample.notices().stream()
@@ -251,7 +264,8 @@ public final class SlotMonitor implements AutoCloseable {
                         trends.after(healthSample, sampler.histories()))
                 .with(unresolved.parkedInboxes(), incidents, notifier.notices());
         notifier.take(alerts, changed);
-        if (Duration.between(savedAt, now).abs().compareTo(SAVE_EVERY) >= 0) {
+        if (Duration.between(savedAt, now).abs().compareTo(SAVE_EVERY) >= 0
+                || !savedBindings.equals(discovery.map(SlotDiscovery::bindings))) {
             save(now);
         }
     }
@@ -259,17 +273,19 @@ public final class SlotMonitor implements AutoCloseable {
     private void save(Instant now) {
         // Wait for the next interval even if the write fails, because the log may be on the same full disk.
         savedAt = now;
+        savedBindings = discovery.map(SlotDiscovery::bindings);
         StateFile.SavedIncidents open = new StateFile.SavedIncidents(incidents, notifier.saveNotifications());
         try {
             stateFile.write(new StateFile.State(
-                    now,
-                    sampler.save(),
-                    engine.save(),
-                    notifier.saveAlerts(),
-                    actions.save(),
-                    watch.save(),
-                    open,
-                    recoveryServices.save()));
+                            now,
+                            sampler.save(),
+                            engine.save(),
+                            notifier.saveAlerts(),
+                            actions.save(),
+                            watch.save(),
+                            open,
+                            recoveryServices.save())
+                    .with(savedBindings));
         } catch (IOException e) {
             LOG.warn("The state file {} cannot be written: {}", configuration.stateFile(), e.getMessage());
         }

@@ -16,6 +16,7 @@ import io.outboxcdc.monitor.act.RestartPlan;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
 import io.outboxcdc.monitor.alert.NotificationQueue;
+import io.outboxcdc.monitor.internal.discovery.Bindings;
 import io.outboxcdc.monitor.internal.incident.Incident;
 import io.outboxcdc.monitor.internal.incident.Notification;
 import org.slf4j.Logger;
@@ -57,6 +58,7 @@ record StateFile(Path file) {
      * @param written the time of the save; empty in files of earlier versions
      * @param receivers the sent and pending alerts of each receiver
      * @param kafka what was observed in Kafka; like the components after it, empty in files of earlier versions
+     * @param bindings the discovered connectors; also empty if the configuration names the slots
      */
     record State(
             int form,
@@ -67,7 +69,8 @@ record StateFile(Path file) {
             Map<String, RestartPlan> restarts,
             Optional<KafkaHistory.Saved> kafka,
             Optional<SavedIncidents> incidents,
-            Optional<Map<String, Boolean>> recoveryServices) {
+            Optional<Map<String, Boolean>> recoveryServices,
+            Optional<Bindings> bindings) {
 
         State(
                 Instant written,
@@ -87,7 +90,13 @@ record StateFile(Path file) {
                     restarts,
                     Optional.of(kafka),
                     Optional.of(incidents),
-                    Optional.of(recoveryServices));
+                    Optional.of(recoveryServices),
+                    Optional.empty());
+        }
+
+        State with(Optional<Bindings> found) {
+            return new State(
+                    form, written, samples, alerts, receivers, restarts, kafka, incidents, recoveryServices, found);
         }
     }
 

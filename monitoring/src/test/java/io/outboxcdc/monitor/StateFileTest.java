@@ -95,6 +95,21 @@ class StateFileTest {
         assertThat(path).content().contains(plan);
     }
 
+    /** Without them, a restart while Connect is down would resolve the alerts of a discovered pipeline. */
+    @Test
+    void storedBindingsAreKeptWhole() throws IOException {
+        String bindings = """
+                "bindings":{"database":"db:5432/shop","watched":[{"connector":"shop","slot":"debezium","publication":"dbz_publication",\
+                "table":"public.events","address":"alias:5432/shop","confirmed":true,"absences":1}],"doubted":["outbox"],"defaultTaken":true}""";
+        Path path = Files.writeString(
+                folder.resolve("state"), SLOT.formatted("").replace("\"restarts\":", bindings + ", \"restarts\":"));
+        StateFile file = new StateFile(path);
+
+        file.write(file.read().orElseThrow());
+
+        assertThat(path).content().contains(bindings);
+    }
+
     /** A change of version must not resend alerts or forget restarts. */
     @Test
     void anUnknownRuleInTheFileIsSkipped() throws IOException {

@@ -74,11 +74,7 @@ public class ConnectArgument {
     }
 
     public ConnectClient client() {
-        return client(ConnectClient.CHANGE_TIMEOUT);
-    }
-
-    ConnectClient client(Duration timeout) {
-        return new ConnectClient(url(), user(), password(), timeout);
+        return new ConnectClient(url(), user(), password(), ConnectClient.CHANGE_TIMEOUT);
     }
 
     /** This cluster as the monitor samples it. */

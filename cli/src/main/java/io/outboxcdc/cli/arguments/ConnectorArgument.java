@@ -1,7 +1,9 @@
 package io.outboxcdc.cli.arguments;
 
 import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.health.internal.verdict.PipelineChoice;
+import io.outboxcdc.health.internal.binding.ConnectorSearch;
+import io.outboxcdc.health.internal.binding.PipelineChoice;
+import io.outboxcdc.health.internal.binding.Standing;
 import io.outboxcdc.health.internal.verdict.StatusObserver;
 import io.outboxcdc.operations.slot.SlotConnector;
 import org.jspecify.annotations.Nullable;
@@ -9,10 +11,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** A connector in its Connect cluster. */
@@ -34,7 +36,7 @@ public final class ConnectorArgument extends ConnectArgument {
         return Optional.ofNullable(flag).or(this::configuredConnector);
     }
 
-    /** The named connector, or else the default. Fails if that could be one of several. */
+    /** The named connector, or else the default. Fails if that could be one of several, or reads another database. */
     public String name() {
         return named().orElseGet(this::onlyConnector);
     }
@@ -54,17 +56,34 @@ public final class ConnectorArgument extends ConnectArgument {
             // These options describe a pipeline that need not be any connector's.
             boolean described = Stream.of("--slot", "--table", "--connector-config")
                     .anyMatch(running.commandLine().getParseResult()::hasMatchedOption);
-            List<String> names = described
-                    ? List.of(PipelineChoice.DEFAULT)
-                    : PipelineChoice.candidates(
-                            isGiven() ? Optional.of(client(StatusObserver.OUTAGE)) : Optional.empty(),
-                            DatabaseArgument.of(running));
-            if (names.size() > 1) {
-                throw new CommandFailure("There are several pipelines: " + String.join(", ", names)
-                        + ". Choose one with --connector or OUTBOX_CONNECTOR.");
-            }
-            onlyConnector = names.get(0);
+            onlyConnector = described ? ConnectorSearch.DEFAULT : choose(running);
         }
         return onlyConnector;
     }
+
+    private String choose(CommandSpec running) {
+        PipelineChoice choice = PipelineChoice.find(
+                isGiven() ? Optional.of(target(Set.of(), Map.of())) : Optional.empty(),
+                DatabaseArgument.of(running),
+                StatusObserver.OUTAGE);
+        if (choice.names().size() > 1) {
+            throw new CommandFailure("There are several pipelines: " + String.join(", ", choice.names())
+                    + ". Choose one with --connector or OUTBOX_CONNECTOR.");
+        }
+        choice.claim().filter(claim -> !claim.standing().isWatched()).ifPresent(claim -> {
+            String doubt =
+                    claim.describe() + " Check --jdbc-url, or name the connector with --connector or OUTBOX_CONNECTOR.";
+            // A command that asks for confirmation changes something too.
+            boolean changes = running.userObject() instanceof ChangesConnector || running.findOption("--yes") != null;
+            if (claim.standing() == Standing.FOREIGN
+                    || (changes && !claim.standing().allowsCommands())) {
+                throw new CommandFailure(doubt);
+            }
+            running.commandLine().getErr().println("warning: " + doubt);
+        });
+        return choice.names().get(0);
+    }
+
+    /** Marks a command that must not act on a connector which may be another team's. */
+    public interface ChangesConnector {}
 }

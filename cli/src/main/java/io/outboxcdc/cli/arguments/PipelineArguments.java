@@ -8,7 +8,7 @@ import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.health.internal.verdict.PipelineChoice;
+import io.outboxcdc.health.internal.binding.ConnectorSearch;
 import io.outboxcdc.operations.PostgresOnly;
 import io.outboxcdc.service.TextFile;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +68,7 @@ public final class PipelineArguments {
             CommandLine line = Objects.requireNonNull(command).commandLine();
             String failure = e.getMessage() + " To continue without Connect, pass --connector-config FILE.";
             // The shipped configuration has the wrong topics for another pipeline, unless the command names them.
-            boolean other = !name.equals(PipelineChoice.DEFAULT)
+            boolean other = !name.equals(ConnectorSearch.DEFAULT)
                     && Stream.of("--topics", "--dead-letter-topic").noneMatch(line.getParseResult()::hasMatchedOption);
             // A command that asks for confirmation changes data, and must not guess its table.
             if (named
@@ -87,15 +87,15 @@ public final class PipelineArguments {
     public Optional<String> connectorName() {
         try {
             return file == null ? Optional.of(connect.name()) : Optional.empty();
-        } catch (CommandFailure several) {
+        } catch (CommandFailure undecided) {
             // Maintenance must still reach the default outbox, whose writers need partitions.
-            return Optional.of(PipelineChoice.DEFAULT);
+            return Optional.of(ConnectorSearch.DEFAULT);
         }
     }
 
     /** Whether the arguments name no other pipeline than the shipped one. */
     public boolean isDefault() {
-        return connectorName().equals(Optional.of(PipelineChoice.DEFAULT));
+        return connectorName().equals(Optional.of(ConnectorSearch.DEFAULT));
     }
 
     /**

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The options and the report of the commands that change a connector's state. */
-public abstract class ControlCommand extends DatabaseCommand {
+public abstract class ControlCommand extends DatabaseCommand implements ConnectorArgument.ChangesConnector {
     @Mixin
     private ConnectorArgument connect = new ConnectorArgument();
 

@@ -9,7 +9,7 @@ import io.outboxcdc.cli.arguments.FailoverArguments;
 import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.health.internal.verdict.PipelineChoice;
+import io.outboxcdc.health.internal.binding.ConnectorSearch;
 import io.outboxcdc.operations.deploy.Deployment;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.deploy.Rollout;
@@ -123,7 +123,7 @@ public final class DeployCommand extends PipelineCommand {
                 Optional.ofNullable(connector)
                         .or(read::name)
                         .or(connect::configuredConnector)
-                        .orElse(PipelineChoice.DEFAULT),
+                        .orElse(ConnectorSearch.DEFAULT),
                 read.settings(),
                 database.isGiven() && !Pipeline.of(read.settings()).readsBinlog()
                         ? Optional.of(database.address())

@@ -1,7 +1,9 @@
 package io.outboxcdc.it.delivery;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.it.fixture.ConnectProxy;
 import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.DiscoveredPipelines;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -24,9 +26,14 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -105,9 +112,34 @@ class DefaultWorkerIT {
                 .contains("\"offset_flush_interval_ms\":60000", "\"exactly_once\":false");
     }
 
+    /** Each offset request restarts the worker's timer for reloading a secret. */
     @Test
     @Tag("full")
     @Order(2)
+    void theMonitorStopsAskingForOffsetsOnceTheSlotHasFollowedOne(@TempDir Path folder) throws Exception {
+        List<String> requests = new CopyOnWriteArrayList<>();
+        Map<String, String> environment = new HashMap<>(TestStacks.environment(pipeline.stack()));
+        try (ConnectProxy connect = new ConnectProxy(pipeline.stack().connectUrl(), requests::add, body -> body)) {
+            environment.put("CONNECT_URL", connect.url());
+            try (DiscoveredPipelines monitor = DiscoveredPipelines.start(folder, environment, "sample.interval=5s")) {
+                writeUntilTheNextFlush();
+                writeUntilTheNextFlush();
+
+                System.out.println(monitor.samples() + " samples: "
+                        + requests.stream().collect(groupingBy(path -> path, counting())));
+                assertThat(monitor.connectors()).isEqualTo(Map.of("outbox", "outbox"));
+                // One for the binding, one for the first sample, and one after the first flush.
+                assertThat(requests)
+                        .filteredOn(path -> path.endsWith("/offsets"))
+                        .hasSizeLessThanOrEqualTo(3);
+                assertThat(requests).filteredOn("/connectors"::equals).hasSizeLessThanOrEqualTo(monitor.samples() + 2);
+            }
+        }
+    }
+
+    @Test
+    @Tag("full")
+    @Order(3)
     void statusIsHealthyThroughoutALaterIntervalAndAStallIsStillReported(@TempDir Path folder) throws Exception {
         String position = watched.outbox().walPosition();
         String url = TestStacks.environment(pipeline.stack()).get("JDBC_URL");

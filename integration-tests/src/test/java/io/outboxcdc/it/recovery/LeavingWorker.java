@@ -1,5 +1,7 @@
 package io.outboxcdc.it.recovery;
 
+import io.outboxcdc.it.fixture.ConnectProxy;
+
 import java.io.IOException;
 import java.net.URI;
 import java.util.concurrent.atomic.AtomicBoolean;

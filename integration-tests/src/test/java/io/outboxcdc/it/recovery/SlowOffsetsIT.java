@@ -1,5 +1,6 @@
 package io.outboxcdc.it.recovery;
 
+import io.outboxcdc.it.fixture.ConnectProxy;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -25,7 +26,13 @@ class SlowOffsetsIT extends OperatedPipeline {
         try (ConnectProxy proxy =
                 new ConnectProxy(pipeline.stack().connectUrl(), this::holdOffsets, UnaryOperator.identity())) {
             Outboxctl service = Outboxctl.spawn(
-                    environment(), "slot", "recover", "--watch", "--interval=500ms", "--connect-url=" + proxy.url());
+                    environment(),
+                    "slot",
+                    "recover",
+                    "--watch",
+                    "--interval=500ms",
+                    "--connector=outbox",
+                    "--connect-url=" + proxy.url());
             try {
                 assertThat(requested).succeedsWithin(SOON);
                 dropSlot("outbox", "outbox");

@@ -84,6 +84,32 @@ public record Configuration(
         return databases.stream().filter(each -> each.name().equals(name)).findFirst();
     }
 
+    /** A copy with only this database and this cluster. */
+    public Configuration watching(DatabaseTarget database, ConnectTarget cluster) {
+        return with(httpPort, List.of(database), List.of(cluster));
+    }
+
+    public Configuration onPort(int port) {
+        return with(port, databases, clusters);
+    }
+
+    private Configuration with(int port, List<DatabaseTarget> databases, List<ConnectTarget> clusters) {
+        return new Configuration(
+                sampleInterval,
+                httpAddress,
+                port,
+                httpToken,
+                stateFile,
+                databases,
+                clusters,
+                thresholds,
+                alerts,
+                actions,
+                upkeeps,
+                audits,
+                secrets);
+    }
+
     /** The cluster of a slot's connector, if its Kafka properties are configured. */
     public Optional<ConnectTarget> clusterWithKafka(ExpectedSlot slot) {
         return ConnectTarget.of(slot, clusters)

@@ -64,6 +64,11 @@ public final class ConfigurationReader {
                         && !file.entries().getOrDefault(key, "").strip().equals("*"));
     }
 
+    /** Whether the user has named a slot's connector. Call it before {@link #read}, which adds the default connector. */
+    public static boolean namesConnector(ConfigurationFile file) {
+        return file.entries().keySet().stream().anyMatch(Option.SLOT_CONNECTOR::matches);
+    }
+
     private Configuration configuration() {
         List<Entries> databases = entries.each(Option.DATABASES);
         List<Entries> clusters = entries.each(Option.CLUSTERS);

@@ -49,7 +49,7 @@ public final class ConnectReader {
         this.target = target;
         this.client = target.client(timeout);
         this.slowClient = target.client(timeout.plus(FOR_OFFSETS));
-        this.requests = new OffsetRequests(target.url(), timeout, this::requestOffset);
+        this.requests = new OffsetRequests(target.url(), timeout, connector -> requestOffset(slowClient, connector));
     }
 
     /** All connectors by name, with freshly requested offsets. */
@@ -81,6 +81,11 @@ public final class ConnectReader {
         } catch (ConnectRestException e) {
             return Reading.unknown(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Requests the offset of any connector, watched or not. */
+    public Reading<Optional<StoredOffset>> offsetOf(ConnectorFacts connector) {
+        return requestOffset(client, connector);
     }
 
     /**
@@ -130,11 +135,11 @@ public final class ConnectReader {
         return config;
     }
 
-    private Reading<Optional<StoredOffset>> requestOffset(ConnectorFacts connector) {
+    private Reading<Optional<StoredOffset>> requestOffset(ConnectClient connect, ConnectorFacts connector) {
         String name = connector.name();
         String prefix = connector.config().getOrDefault(PREFIX, "");
         try {
-            JsonNode response = slowClient.get(ConnectClient.path(name) + "/offsets");
+            JsonNode response = connect.get(ConnectClient.path(name) + "/offsets");
             if (prefix.contains(REFERENCE)) {
                 farthest(response).ifPresent(found -> prefixes.put(name, found));
             }

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
  * @param connectors those whose offsets are read
  * @param kafka client settings; empty if Kafka is not monitored
  * @param groups the consumer groups whose lag is read
+ * @param admission which of {@code connectors} are known to be the slots' own
  */
 public record ConnectTarget(
         String name,
@@ -26,7 +27,19 @@ public record ConnectTarget(
         Optional<String> password,
         Set<String> connectors,
         Map<String, String> kafka,
-        List<String> groups) {
+        List<String> groups,
+        Admission admission) {
+
+    public ConnectTarget(
+            String name,
+            URI url,
+            Optional<String> user,
+            Optional<String> password,
+            Set<String> connectors,
+            Map<String, String> kafka,
+            List<String> groups) {
+        this(name, url, user, password, connectors, kafka, groups, Admission.ALL);
+    }
 
     /** The cluster of a slot's connector. */
     public static Optional<ConnectTarget> of(ExpectedSlot slot, List<ConnectTarget> clusters) {
@@ -37,6 +50,7 @@ public record ConnectTarget(
     /** Asks Connect for the pipeline of a slot's connector; empty if that is not deployed. */
     public Optional<Pipeline> deployed(ExpectedSlot slot) {
         return slot.connector()
+                .filter(connector -> admission.admits(connector.name()))
                 .flatMap(connector -> client(Duration.ofSeconds(10)).config(connector.name()))
                 .map(Pipeline::of);
     }
@@ -55,7 +69,11 @@ public record ConnectTarget(
     }
 
     public ConnectTarget watching(Set<String> names) {
-        return new ConnectTarget(name, url, user, password, names, kafka, groups);
+        return new ConnectTarget(name, url, user, password, names, kafka, groups, admission);
+    }
+
+    public ConnectTarget admitting(Admission other) {
+        return new ConnectTarget(name, url, user, password, connectors, kafka, groups, other);
     }
 
     @Override

@@ -64,7 +64,7 @@ public record StoredOffset(
     }
 
     /** Whether the task that stored it allowed the slot to pass it. */
-    boolean slotMayLead() {
+    public boolean slotMayLead() {
         return safeguardsOff.contains(Safeguard.GAP_DETECTION);
     }
 

@@ -56,8 +56,9 @@ final class ClusterSource implements AutoCloseable {
         try {
             // Read concurrently, because during a Kafka outage each reader waits for its timeout.
             CompletableFuture<List<GroupLag>> lags = CompletableFuture.supplyAsync(groups::read, threads);
-            Reading<Map<String, ConnectorFacts>> connectors =
-                    knownFailure.isEmpty() ? connect.read(slots) : Reading.unknown(knownFailure.get());
+            Reading<Map<String, ConnectorFacts>> connectors = knownFailure.isEmpty()
+                    ? connect.read(slots).map(all -> target.admission().filter(all, target.connectors()))
+                    : Reading.unknown(knownFailure.get());
             knownFailure = Optional.empty();
             return status(connectors, readKafka(connectors), lags.join());
         } catch (RuntimeException e) {

@@ -17,14 +17,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.stream.Stream;
 
-/** One sample of all sources. */
+/** One sample of all sources. {@code unwatched} has a notice for each connector that is not watched, but might be ours. */
 public record HealthSample(
         Instant time,
         Duration duration,
         List<DatabaseStatus> databases,
         List<SlotStatus> slots,
-        List<ClusterStatus> clusters) {
+        List<ClusterStatus> clusters,
+        List<String> unwatched) {
 
     /** Before the first sample. */
     public static final HealthSample NONE =
@@ -76,16 +78,29 @@ public record HealthSample(
         }
     }
 
+    public HealthSample(
+            Instant time,
+            Duration duration,
+            List<DatabaseStatus> databases,
+            List<SlotStatus> slots,
+            List<ClusterStatus> clusters) {
+        this(time, duration, databases, slots, clusters, List.of());
+    }
+
+    public HealthSample withUnwatched(List<String> notices) {
+        return new HealthSample(time, duration, databases, slots, clusters, notices);
+    }
+
     public Optional<DatabaseStatus> database(@Nullable String name) {
         return databases.stream().filter(each -> each.name().equals(name)).findFirst();
     }
 
-    /** The notices about all servers. With several databases, each begins with its label. */
+    /** The notices about connectors and servers. With several databases, a server's begin with its label. */
     public List<String> notices() {
-        return databases.stream()
+        Stream<String> ofServers = databases.stream()
                 .flatMap(database -> database.lastKnown().map(ServerNotices::of).orElse(List.of()).stream()
-                        .map(notice -> databases.size() > 1 ? database.name() + ": " + notice : notice))
-                .toList();
+                        .map(notice -> databases.size() > 1 ? database.name() + ": " + notice : notice));
+        return Stream.concat(unwatched.stream(), ofServers).toList();
     }
 
     public Optional<ClusterStatus> cluster(@Nullable String name) {

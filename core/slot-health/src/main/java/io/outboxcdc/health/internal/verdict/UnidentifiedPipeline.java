@@ -9,6 +9,7 @@ import io.outboxcdc.admin.internal.read.InactiveSlots;
 import io.outboxcdc.admin.internal.read.SlotNames;
 import io.outboxcdc.admin.internal.read.SlotRegistrations;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.health.internal.binding.ConnectorSearch;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -67,7 +68,7 @@ public final class UnidentifiedPipeline extends RuntimeException {
     /** A slot counts with a publication of its name, or if an outbox has registered it. Only then can it be called missing. */
     private static boolean hasEvidence(Connection connection, StatusRequest request) throws SQLException {
         CatalogReader catalog = new CatalogReader(connection);
-        TableId assumed = TableId.parse(request.table().orElse(PipelineChoice.DEFAULT));
+        TableId assumed = TableId.parse(request.table().orElse(ConnectorSearch.DEFAULT));
         List<String> names = request.slot().or(() -> SlotNames.usualSlot(request.connector())).stream()
                 .toList();
         for (String slot : new ShardReader(connection).slots(names)) {
@@ -82,6 +83,6 @@ public final class UnidentifiedPipeline extends RuntimeException {
                 }
             }
         }
-        return request.connector().equals(PipelineChoice.DEFAULT) && catalog.isOfRelay(assumed);
+        return request.connector().equals(ConnectorSearch.DEFAULT) && catalog.isOfRelay(assumed);
     }
 }

@@ -1,0 +1,33 @@
+package io.outboxcdc.health.internal.binding;
+
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.model.Shard;
+
+/**
+ * A connector's claim to a slot.
+ *
+ * @param hasOffset whether a stored offset was among the evidence
+ * @param reason why the connector is not watched, as the end of a sentence; empty text if it is
+ */
+public record Claim(ConnectorFacts connector, String slot, boolean hasOffset, Standing standing, String reason) {
+
+    public String name() {
+        return connector.name();
+    }
+
+    /** The connector's name without a shard's suffix. */
+    public String pipeline() {
+        return Shard.of(name()).base();
+    }
+
+    /** A sentence about a connector that is not watched. */
+    public String describe() {
+        return switch (standing) {
+            case CONFIRMED, PROVISIONAL -> "Connector " + name() + " reads slot " + slot + ".";
+            case FOREIGN -> "Connector " + name() + " does not read this database: " + reason + ".";
+            case DOUBTFUL, UNCONFIRMED, UNRELATED ->
+                "Cannot tell whether connector " + name() + " reads slot " + slot + " of this database: " + reason
+                        + ".";
+        };
+    }
+}

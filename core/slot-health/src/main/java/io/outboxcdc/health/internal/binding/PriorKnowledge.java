@@ -1,0 +1,14 @@
+package io.outboxcdc.health.internal.binding;
+
+import java.util.Set;
+
+/**
+ * What is known before any evidence is read.
+ *
+ * @param named the connectors or sharded pipelines that the user named
+ * @param bound the connectors that evidence has confirmed earlier
+ * @param doubted the connectors that were {@link Standing#DOUBTFUL}. A copy's original must not be taken for ours once it fails
+ */
+public record PriorKnowledge(Set<String> named, Set<String> bound, Set<String> doubted) {
+    public static final PriorKnowledge NONE = new PriorKnowledge(Set.of(), Set.of(), Set.of());
+}

@@ -1,0 +1,98 @@
+package io.outboxcdc.monitor;
+
+import io.outboxcdc.monitor.config.Configuration;
+import io.outboxcdc.monitor.internal.discovery.SlotDiscovery;
+import io.outboxcdc.service.Daemons;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs a monitor whose connectors are discovered. When they change, it restarts the monitor on the same port, because the monitor's
+ * readers and jobs are all bound to their names. The state file carries the history over.
+ */
+public final class DiscoveringMonitor implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DiscoveringMonitor.class);
+
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("slot-monitor-discovery"));
+    private final SlotDiscovery discovery;
+    private final URI url;
+    private Configuration configuration;
+    private Optional<SlotMonitor> monitor;
+
+    private DiscoveringMonitor(SlotDiscovery discovery) throws IOException {
+        this.discovery = discovery;
+        this.configuration = discovery.configuration();
+        SlotMonitor first = SlotMonitor.start(configuration, Optional.of(discovery), List.of());
+        this.monitor = Optional.of(first);
+        this.url = first.url();
+    }
+
+    /** Starts as {@link SlotMonitor#start} does, with the saved bindings and those that a first search finds. */
+    public static DiscoveringMonitor start(SlotDiscovery discovery) throws IOException {
+        Configuration given = discovery.configuration();
+        new StateFile(given.stateFile())
+                .read()
+                .ifPresent(state -> state.bindings()
+                        .ifPresentOrElse(
+                                discovery::restore,
+                                () -> discovery.restoreDefault(
+                                        state.samples().slots().keySet(),
+                                        state.restarts().keySet())));
+        discovery.searchNow();
+        DiscoveringMonitor running = new DiscoveringMonitor(discovery);
+        long millis = given.sampleInterval().toMillis();
+        Future<?> unused = running.timer.scheduleWithFixedDelay(running::search, millis, millis, TimeUnit.MILLISECONDS);
+        return running;
+    }
+
+    /** The URL of the status page. */
+    public URI url() {
+        return url;
+    }
+
+    private void search() {
+        try {
+            discovery.searchAgain();
+            restartIfOutdated();
+        } catch (IOException | RuntimeException e) {
+            // A scheduled task that throws is never run again.
+            LOG.error("Failed to follow a change of the connectors. Retrying.", e);
+        }
+    }
+
+    private synchronized void restartIfOutdated() throws IOException {
+        if (timer.isShutdown() || (monitor.isPresent() && !discovery.outdates(configuration))) {
+            return;
+        }
+        stopMonitor();
+        configuration = discovery.configuration().onPort(url.getPort());
+        monitor = Optional.of(SlotMonitor.start(configuration, Optional.of(discovery), List.of()));
+        LOG.info(
+                "Now watching the connectors {}. The slot monitor runs at {}",
+                new TreeSet<>(configuration.clusters().get(0).connectors()),
+                url);
+    }
+
+    @Override
+    public synchronized void close() {
+        timer.shutdown();
+        stopMonitor();
+    }
+
+    private void stopMonitor() {
+        monitor.ifPresent(SlotMonitor::close);
+        monitor = Optional.empty();
+    }
+}
