@@ -27,7 +27,8 @@ public record Incident(
         Notification latest,
         Optional<Instant> paged,
         List<Alert> leads,
-        Optional<PostponedAlerts> postponed) {
+        Optional<PostponedAlerts> postponed,
+        Optional<AnnouncedLimit> announced) {
 
     /** By the most urgent alert that fires now, so a disk that is about to fill precedes the slot that fills it. */
     public static final Comparator<Incident> URGENT_FIRST = Comparator.comparing(
@@ -51,6 +52,7 @@ public record Incident(
                 Notification.none(group, since),
                 Optional.empty(),
                 List.of(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -72,10 +74,11 @@ public record Incident(
         if (next.affected().isEmpty()) {
             return resolve(next, text.resolved(Duration.between(latest.since(), now), seen), now);
         }
-        News news = new News(this, next, seen.unreported(next), waiting, now);
+        Optional<AnnouncedLimit> limit = announced.map(told -> told.after(text.secondsLeft(), now));
+        News news = new News(this, next, seen.unreported(next), waiting, limit, now);
         List<Member> due = news.due();
         if (due.isEmpty()) {
-            return new Incident(next, seen, latest, paged, leads, Optional.of(waiting));
+            return new Incident(next, seen, latest, paged, leads, Optional.of(waiting), limit);
         }
         Optional<Member> paging = due.stream().filter(news::pages).findFirst();
         Member lead = paging.orElse(due.get(0));
@@ -87,7 +90,8 @@ public record Incident(
                 notification,
                 paging.isPresent() ? Optional.of(now) : paged,
                 leadsWith(lead.alert(), notification),
-                Optional.of(waiting.afterNotification(next)));
+                Optional.of(waiting.afterNotification(next)),
+                AnnouncedLimit.of(text.secondsLeft(), now));
     }
 
     private static Comparator<AlertRule> urgency() {
@@ -107,6 +111,7 @@ public record Incident(
         List<Alert> ended = leads.stream()
                 .map(lead -> new Alert(lead.rule(), lead.labels(), text, "", lead.since(), Optional.of(now)))
                 .toList();
-        return new Incident(empty, history, latest.resolution(text, now), paged, ended, Optional.empty());
+        return new Incident(
+                empty, history, latest.resolution(text, now), paged, ended, Optional.empty(), Optional.empty());
     }
 }

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -129,15 +130,24 @@ record IncidentText(AlertGroup group, SlotDependencies dependencies, Function<Al
         };
     }
 
+    /** The time left that a notification gives now. */
+    OptionalDouble secondsLeft() {
+        return nearestLimit().stream().mapToDouble(Forecast.Event::seconds).findFirst();
+    }
+
     private Optional<String> timeLeft() {
-        Optional<String> ofSlots = slots().filter(any -> group.concern() == Fault.Concern.DELIVERY)
-                .flatMap(slot -> slot.forecast().stream())
-                .min(Comparator.comparingDouble(Forecast.Event::seconds))
-                .map(Alert::forecast);
-        return ofSlots.or(() -> group.active()
-                .flatMap(member -> member.alert().detail().lines())
-                .filter(line -> line.startsWith(Alert.FORECAST))
-                .findFirst());
+        return nearestLimit().map(Alert::forecast);
+    }
+
+    private Optional<Forecast.Event> nearestLimit() {
+        return switch (group.concern()) {
+            case DELIVERY ->
+                slots().flatMap(slot -> slot.forecast().stream())
+                        .min(Comparator.comparingDouble(Forecast.Event::seconds));
+            case WAL_DISK ->
+                Optional.ofNullable(dependencies.fullDisks().get(group.subject().name()));
+            default -> Optional.empty();
+        };
     }
 
     private Stream<Slot> slots() {

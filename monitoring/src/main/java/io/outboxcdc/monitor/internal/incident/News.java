@@ -19,7 +19,13 @@ import java.util.stream.Stream;
  * @param before the incident as of the previous sample
  * @param unreported the faults that are neither reported nor explained by another
  */
-record News(Incident before, AlertGroup group, List<Member> unreported, PostponedAlerts postponed, Instant now) {
+record News(
+        Incident before,
+        AlertGroup group,
+        List<Member> unreported,
+        PostponedAlerts postponed,
+        Optional<AnnouncedLimit> limit,
+        Instant now) {
 
     /** The most urgent first; empty if no notification is due. */
     List<Member> due() {
@@ -57,8 +63,11 @@ record News(Incident before, AlertGroup group, List<Member> unreported, Postpone
                 .min(Comparator.comparing(Member::severity));
     }
 
-    /** The limits for which the last notification gave no time left. */
+    /** The limits for which the last notification gave no time left, or far too much. */
     private Stream<Member> newDeadlines() {
+        if (limit.filter(told -> told.needsCorrection(now)).isPresent()) {
+            return group.active().filter(Member::isDeadline);
+        }
         List<Alert> named = before.latest().alerts().stream()
                 .filter(alert -> !alert.clearing())
                 .toList();

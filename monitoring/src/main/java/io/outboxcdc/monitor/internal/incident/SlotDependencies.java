@@ -16,8 +16,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What incidents need to know of a sample: which slots form a pipeline, what they depend on, and whether events flow. */
-public record SlotDependencies(List<Slot> slots, Set<String> unreadableDatabases) {
+/**
+ * What incidents need to know of a sample: which slots form a pipeline, what they depend on, and whether events flow.
+ *
+ * @param fullDisks the forecasts of the WAL disks, by database
+ */
+public record SlotDependencies(
+        List<Slot> slots, Set<String> unreadableDatabases, Map<String, Forecast.Event> fullDisks) {
 
     enum Flow {
         STOPPED,
@@ -73,7 +78,14 @@ public record SlotDependencies(List<Slot> slots, Set<String> unreadableDatabases
                 healthSample.databases().stream()
                         .filter(database -> database.reading().value().isEmpty())
                         .map(HealthSample.DatabaseStatus::name)
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet()),
+                healthSample.databases().stream()
+                        .filter(database -> database.diskFullSeconds().isPresent())
+                        .collect(Collectors.toMap(
+                                HealthSample.DatabaseStatus::name,
+                                database -> new Forecast.Event(
+                                        "the WAL disk will be full",
+                                        database.diskFullSeconds().getAsDouble()))));
     }
 
     /** Whether an alert with these labels is about the slot, its connector, its database or its cluster. */

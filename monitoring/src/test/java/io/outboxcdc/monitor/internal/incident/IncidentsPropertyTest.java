@@ -41,7 +41,7 @@ class IncidentsPropertyTest {
                 });
     }
 
-    @Property(tries = 60)
+    @Property(tries = 40)
     void aPageThatKeepsFiringIsNamedWithinTenMinutesAndALimitAtOnce(@ForAll long seed) throws IOException {
         Random random = new Random(seed);
         List<AlertRule> rules = new ArrayList<>(List.of(

@@ -31,13 +31,44 @@ class PostponedNewsTest {
     @Test
     void theTimeLeftIsSentAtOnceSoonAfterAPage() {
         timeline.fail("a", "password").fire(120, "a", READER_MISSING);
-        timeline.forecast = Optional.of(new Forecast.Event("the slot is lost", 100));
 
-        timeline.fire(60, "a", SLOT_LOST_SOON).watch(20);
+        slotLostIn(100).fire(60, "a", SLOT_LOST_SOON).watch(20);
 
         assertThat(timeline.received.get(2).text()).contains("100 s", "OutboxSlotLostSoon");
         assertThat(timeline.told())
                 .containsExactly("WARNING TASK_FAILED", "PAGE READER_MISSING", "UPDATE SLOT_LOST_SOON");
+    }
+
+    @Test
+    void aLimitThatComesMuchSoonerThanAnnouncedIsCorrectedOnce() {
+        slotLostIn(3300).fire(0, "a", SLOT_LOST_SOON).watch(2);
+
+        slotLostIn(140).pass(5).pass(15);
+        assertThat(timeline.last().text()).contains("2 min 20 s");
+        assertThat(slotLostIn(0).watch(20).told()).containsExactly("PAGE SLOT_LOST_SOON", "UPDATE SLOT_LOST_SOON");
+    }
+
+    @Test
+    void neitherOneBurstNorALimitThatComesAsAnnouncedIsNews() {
+        slotLostIn(3300).fire(0, "a", SLOT_LOST_SOON);
+
+        slotLostIn(100).pass(5).pass(5);
+        for (int minutes = 55; minutes >= 0; minutes--) {
+            slotLostIn(60 * minutes).watch(1);
+        }
+
+        assertThat(timeline.told()).containsExactly("PAGE SLOT_LOST_SOON");
+    }
+
+    @Test
+    void aPageKeepsItsPlaceWhenItMovesToAnotherIncident() {
+        kafkaOutage()
+                .fire(1, "b", PUBLICATION_BROKEN)
+                .fire(60, "b", READER_MISSING)
+                .watch(5);
+        timeline.permanentFailures.add("b");
+
+        assertThat(timeline.watch(5).last().message()).contains("pipeline main/b", "OutboxReaderMissing");
     }
 
     @Test
@@ -104,6 +135,11 @@ class PostponedNewsTest {
         assertThat(timeline.last().message())
                 .startsWith("RESOLVED database main")
                 .contains("still stopped", "main/a");
+    }
+
+    private Timeline slotLostIn(int seconds) {
+        timeline.forecast = Optional.of(new Forecast.Event("the slot is lost", seconds));
+        return timeline;
     }
 
     private Timeline kafkaOutage() {

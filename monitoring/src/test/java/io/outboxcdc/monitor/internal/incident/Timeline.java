@@ -89,7 +89,7 @@ final class Timeline implements Destination<Notification> {
         incidents = Incidents.after(
                 incidents,
                 List.copyOf(firing.values()),
-                new SlotDependencies(List.of(slot("a"), slot("b"), other), Set.of()),
+                new SlotDependencies(List.of(slot("a"), slot("b"), other), Set.of(), Map.of()),
                 alert -> new Brief(alert.detail(), Brief.FOLLOW_RUNBOOK),
                 now);
         queue.take(incidents.stream().map(Incident::latest).toList());
