@@ -1,7 +1,6 @@
 package io.outboxcdc.it.guides;
 
 import io.outboxcdc.admin.connect.TaskFailure;
-import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
@@ -51,13 +50,15 @@ class LivePluginUpgradeIT {
     void bothConnectorsDeliverAcrossDatabaseRestartsAndOnlyADeletedJarFailsTheTask() throws Exception {
         Path release = ReleasedBuild.V0_8_0.home();
         ReleasedBuild.installPlugin(release, plugins);
+        // As /opt/kafka often is. The worker then knows the new jar by two paths, one of them from the former jar's
+        // link.
+        Path linked = Files.createSymbolicLink(home.resolve("plugins"), plugins);
         try (OutboxPipeline pipeline = TestStacks.start(
-                        TestHome.options().withWorkerSettings(Map.of("plugin.path", plugins.toString())));
+                        TestHome.options().withWorkerSettings(Map.of("plugin.path", linked.toString())));
                 Topics topics = new Topics(pipeline.stack())) {
             LocalStack stack = pipeline.stack();
             StockConnector stock = StockConnector.start(stack, home);
-            stock.settings().put("retriable.restart.connector.wait.ms", "1000");
-            stack.connect().put("shop", ConnectorVariant.json(stock.settings()));
+            deliverOneEach(stock, topics);
             await().atMost(SOON).until(() -> new OutboxTable(stack.postgres()).slotIsRead("debezium"));
             deliverOneEach(stock, topics);
 
@@ -117,6 +118,8 @@ class LivePluginUpgradeIT {
     private static void restartWorker(LocalStack stack) {
         stack.connectProcess().stop();
         stack.connectProcess().start();
+        // Connect reports the former state until the new task has started.
+        await().atMost(SOON).until(() -> failure(stack).isEmpty());
     }
 
     private static List<String> routerVersions(LocalStack stack) {

@@ -67,7 +67,9 @@ class SwitchWithoutTopicCreationIT {
 
             written.add(connector.insert("'a'"));
             createTheGuidesTopics(stack);
-            assertThat(connector.deploy(0)).contains("shop delivers").doesNotContain("[TOPIC_", "[DEAD_LETTERS_");
+            assertThat(connector.deploy(0))
+                    .contains("shop delivers")
+                    .doesNotContain(HEARTBEATS, "topic outbox.dead-letter");
             topics.await("outbox.dead-letter", connector.insert("NULL"), SOON);
             deliverOne(connector, topics);
             assertThat(topics.idsOf(TOPIC).stream().distinct()).isEqualTo(written);
