@@ -50,6 +50,15 @@ final class ConnectorCauses {
                         .orElseGet(() -> why(name, found.get()));
     }
 
+    /** The advice for a stopped connector with a replay pending. Resuming first could deliver new events ahead of the missing ones. */
+    static Optional<String> recoverFirst(Observation sample) {
+        return sample.registration()
+                .filter(registration -> registration.replayPending() && sample.isConnectorStopped())
+                .map(pending -> pending.recovering()
+                        ? "Wait for the running recovery, and leave the connector stopped."
+                        : "A replay is pending. Run outboxctl slot recover before you resume the connector.");
+    }
+
     static String howToStart(Observation sample) {
         String start = "Get the connector running; until then the server keeps all WAL for it.";
         if (sample.reported().isHalted()) {

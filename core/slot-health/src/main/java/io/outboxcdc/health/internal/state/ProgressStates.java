@@ -77,7 +77,11 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
         if (sample.reported().isHalted() && sample.otherSlot().isEmpty()) {
             String why = "connector " + ConnectorCauses.name(sample) + " is "
                     + sample.reported().connector() + ": it delivers nothing, and its slot retains WAL";
-            return Optional.of(new StateFinding(SlotState.STALLED_DOWNSTREAM, why, RESUME, why));
+            return Optional.of(new StateFinding(
+                    SlotState.STALLED_DOWNSTREAM,
+                    why,
+                    ConnectorCauses.recoverFirst(sample).orElse(RESUME),
+                    why));
         }
         if (unconfirmed == 0 || !sample.isStalledFor(thresholds.stalledAfter())) {
             return Optional.empty();

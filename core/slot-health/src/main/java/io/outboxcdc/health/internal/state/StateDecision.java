@@ -1,7 +1,6 @@
 package io.outboxcdc.health.internal.state;
 
 import io.outboxcdc.admin.internal.state.Reading;
-import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.Words;
 
 import java.util.Optional;
@@ -144,14 +143,7 @@ public record StateDecision(Thresholds thresholds) {
         if (sample.otherSlot().isPresent()) {
             return Optional.of(new StateFinding(SlotState.INACTIVE, why, ConnectorCauses.slotNameAdvice(sample), why));
         }
-        Optional<SlotRegistration> pending = sample.registration().filter(SlotRegistration::replayPending);
-        if (pending.isPresent() && sample.isConnectorStopped()) {
-            // Resuming first could deliver new events ahead of the missing ones.
-            String next = pending.get().recovering()
-                    ? "Wait for the running recovery, and leave the connector stopped."
-                    : "A replay is pending. Run outboxctl slot recover before you resume the connector.";
-            return Optional.of(new StateFinding(SlotState.INACTIVE, why, next, why));
-        }
-        return Optional.of(new StateFinding(SlotState.INACTIVE, why, ConnectorCauses.howToStart(sample), why));
+        String next = ConnectorCauses.recoverFirst(sample).orElseGet(() -> ConnectorCauses.howToStart(sample));
+        return Optional.of(new StateFinding(SlotState.INACTIVE, why, next, why));
     }
 }

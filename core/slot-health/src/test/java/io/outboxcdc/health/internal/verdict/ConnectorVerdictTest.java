@@ -46,6 +46,17 @@ class ConnectorVerdictTest {
         }
     }
 
+    /** A recovery uses the slot while it keeps the connector stopped. */
+    @Test
+    void aStoppedConnectorIsNotResumedWhileAReplayIsPending() {
+        Observation sample =
+                healthy().connector("STOPPED", "").registered(0).replayPending().build();
+
+        assertThat(new StateDecision(Thresholds.USUAL).of(sample).next())
+                .contains("slot recover")
+                .doesNotContain("outboxctl resume");
+    }
+
     /** Connect reports this after a config provider has failed during a reload. */
     @Test
     void aTaskThatDeliversWithoutItsConnectorIsDegraded() {
