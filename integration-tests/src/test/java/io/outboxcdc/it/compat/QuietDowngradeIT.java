@@ -37,6 +37,11 @@ class QuietDowngradeIT {
     }
 
     @Test
+    void anOffsetThatNamesItsEntryByNumberCanGoBackToo(@TempDir Path plugins) throws Exception {
+        goBackAndForth(ReleasedBuild.V0_8_0, RepairPipeline.Layout.OWN_TABLE, Map.of(), plugins);
+    }
+
+    @Test
     void anOffsetThatOmitsIdlePartitionsCanGoBackToo(@TempDir Path plugins) throws Exception {
         goBackAndForth(ReleasedBuild.V0_7_0, RepairPipeline.Layout.OWN_TABLE, Map.of(), plugins);
     }

@@ -2,11 +2,15 @@ package io.outboxcdc.it.compat;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.admin.internal.read.ConnectorOffsets;
+import io.outboxcdc.router.internal.connector.acks.AcksLabel;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
+import io.outboxcdc.sql.internal.task.AcksEntry;
 import io.outboxcdc.sql.internal.task.HoldPosition;
 import io.outboxcdc.sql.internal.task.ListPosition;
 import io.outboxcdc.sql.internal.task.OffsetFacts;
 import io.outboxcdc.sql.internal.task.OffsetKey;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,7 +23,7 @@ import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The task and the tools understand the offsets that a worker with 0.7.0 stored. {@code StoredOffsetsIT} collects such files. */
+/** The task and the tools understand the offsets that workers with earlier releases stored. {@code StoredOffsetsIT} collects such files. */
 class ReleasedOffsetsTest {
 
     @ParameterizedTest
@@ -64,6 +68,21 @@ class ReleasedOffsetsTest {
             assertThat(new OffsetFacts(offset).isOfUnfinishedSnapshot()).isEqualTo(name.equals("snapshot"));
             assertThat(new OffsetFacts(offset).systemId().orElseThrow()).containsOnlyDigits();
         }
+    }
+
+    @Test
+    void anEntryWithoutANumberStillListsTheIdlePartitions() throws IOException {
+        Map<String, Object> offset = new ConnectorOffsets(new ObjectMapper()
+                        .readTree(new File("src/test/resources/released/offsets-0.8.0-idle-partitions.json")))
+                .of("own")
+                .orElseThrow();
+
+        assertThat(AcksEntry.isNeededBy(offset)).isFalse();
+        assertThat(AcksLabel.merge(Map.of(), OffsetKey.ACKS.text(offset))
+                        .get("own.event.wide")
+                        .partitions())
+                .hasSize(72);
+        assertThat(StoredPosition.of(offset).orElseThrow().commit()).isEqualTo(31_300_960);
     }
 
     private static Map<String, Map<String, Object>> offsets(String mode) throws IOException {

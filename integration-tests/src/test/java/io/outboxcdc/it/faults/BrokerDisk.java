@@ -26,8 +26,15 @@ final class BrokerDisk {
     }
 
     static void restoreTopic(LocalStack stack, String topic) throws Exception {
+        restorePartitions(stack, topic + "-*");
+    }
+
+    /** Each pattern is a shell pattern for {@code topic-partition}. */
+    static void restorePartitions(LocalStack stack, String... patterns) throws Exception {
         stack.kafkaProcess().kill();
-        inBrokerFolder(stack, "mv data/%1$s-* \"$(mktemp -d lost.XXXX)\" && mv backup/%1$s-* data".formatted(topic));
+        for (String pattern : patterns) {
+            inBrokerFolder(stack, "mv data/%1$s \"$(mktemp -d lost.XXXX)\" && mv backup/%1$s data".formatted(pattern));
+        }
         stack.kafkaProcess().start();
     }
 

@@ -110,7 +110,7 @@ public enum OffsetKey {
             "outbox_acks",
             Type.TEXT,
             "0.4.0",
-            "The Kafka offsets that were acknowledged since the last receipt, as `topic id partition:end ...`, with commas between topics. A leading `+` refers to the entry for [idle partitions](#idle-partitions)."),
+            "The Kafka offsets that were acknowledged since the last receipt, as `topic id partition:end ...`, with commas between topics. A leading `+` and number refer to the entry for [idle partitions](#idle-partitions)."),
     PASSED(
             "outbox_passed",
             Type.TEXT,

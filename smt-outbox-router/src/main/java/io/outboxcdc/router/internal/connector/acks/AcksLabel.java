@@ -16,9 +16,9 @@ import java.util.regex.Pattern;
  *
  * @param covers the topics that the label lists
  * @param receipt the acknowledged offsets that the slot's receipt in the database already has
- * @param ofEntry whether the {@link AcksEntry} has them instead
+ * @param reference names the {@link AcksEntry} that has them instead; empty for none
  */
-public record AcksLabel(Predicate<String> covers, Map<String, TopicMarks> receipt, boolean ofEntry) {
+public record AcksLabel(Predicate<String> covers, Map<String, TopicMarks> receipt, String reference) {
 
     public static final AcksLabel OFF = new AcksLabel(topic -> false, Map.of());
 
@@ -26,14 +26,19 @@ public record AcksLabel(Predicate<String> covers, Map<String, TopicMarks> receip
     private static final Pattern PARTITION = Pattern.compile("\\b(\\d{1,9}):(\\d{1,18})\\b");
 
     public AcksLabel(Predicate<String> covers, Map<String, TopicMarks> receipt) {
-        this(covers, receipt, false);
+        this(covers, receipt, "");
+    }
+
+    /** A label that omits what the entry has. */
+    static AcksLabel after(AcksEntry entry, Predicate<String> covers) {
+        return new AcksLabel(covers, merge(Map.of(), entry.acks()), entry.reference());
     }
 
     /** The label's value; empty if the receipt already has all these offsets. */
     public String text(PartitionEnds reached) {
         StringJoiner all = new StringJoiner(",");
-        if (ofEntry) {
-            all.add(AcksEntry.REFERENCE);
+        if (!reference.isEmpty()) {
+            all.add(reference);
         }
         reached.topics.forEach((name, topic) -> {
             String partitions = covers.test(name) ? unrecorded(name, topic) : "";

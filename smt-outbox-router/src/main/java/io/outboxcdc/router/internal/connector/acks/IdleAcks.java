@@ -1,5 +1,8 @@
 package io.outboxcdc.router.internal.connector.acks;
 
+import io.outboxcdc.sql.internal.task.AcksEntry;
+
+import java.time.Clock;
 import java.util.Map;
 import java.util.function.Predicate;
 
@@ -12,10 +15,10 @@ public final class IdleAcks {
     /** The task's access to its {@link AcksEntry}. */
     public interface Store {
         /** Connect stores it with the next offset. Never blocks. */
-        void write(String acks);
+        void write(AcksEntry entry);
 
         /** What Kafka has committed. It can wait for any open transaction in the offsets topic. */
-        String read();
+        AcksEntry read();
     }
 
     /** What idle partitions may add to each offset. A pipeline with few partitions never needs the entry. */
@@ -24,23 +27,25 @@ public final class IdleAcks {
     private final LossDetector detector;
     private final Predicate<String> covers;
     private final Store store;
+    private final Clock clock;
     private String previous = "";
-    private String written = "";
-    private boolean pending;
+    private AcksEntry referenced = AcksEntry.NONE;
+    private AcksEntry written = AcksEntry.NONE;
     private boolean stopped;
 
-    public IdleAcks(LossDetector detector, Predicate<String> covers, Store store) {
+    public IdleAcks(LossDetector detector, Predicate<String> covers, Store store, Clock clock) {
         this.detector = detector;
         this.covers = covers;
         this.store = store;
+        this.clock = clock;
     }
 
     /** Call it at intervals. A partition is idle if it has had no record since the previous call. */
     public void refresh() {
-        if (!pending) {
-            writeIfIdle();
-        } else if (store.read().equals(written)) {
-            omitWritten();
+        if (written.equals(referenced) && hasManyIdlePartitions()) {
+            write(store.read());
+        } else if (!written.equals(AcksEntry.NONE)) {
+            compare(store.read());
         }
     }
 
@@ -49,28 +54,38 @@ public final class IdleAcks {
         stopped = true;
     }
 
-    private synchronized void writeIfIdle() {
+    private boolean hasManyIdlePartitions() {
         PartitionEnds ends = detector.ends(false);
         // A starting task ignores a topic without an id, so the offsets must go on listing it.
         ends.topics.values().removeIf(topic -> topic.id.isEmpty());
-        int idleBytes = detector.label().text(ends).length()
-                - after(previous).text(ends).length();
+        AcksLabel ofActive = AcksLabel.after(new AcksEntry(referenced.number(), previous), covers);
         previous = new AcksLabel(covers, Map.of()).text(ends);
-        if (idleBytes > MAX_IDLE_BYTES && !stopped) {
-            store.write(previous);
-            written = previous;
-            pending = true;
-        }
+        return detector.label().text(ends).length() - ofActive.text(ends).length() > MAX_IDLE_BYTES;
     }
 
-    private synchronized void omitWritten() {
+    private synchronized void write(AcksEntry stored) {
         if (!stopped) {
-            detector.labelWith(after(written));
+            // The clock keeps the numbers growing after a recovery has deleted the entry.
+            long number = Math.max(clock.millis(), Math.max(stored.number(), written.number()) + 1);
+            AcksEntry next = new AcksEntry(number, previous);
+            store.write(next);
+            written = next;
         }
-        pending = false;
     }
 
-    private AcksLabel after(String acks) {
-        return new AcksLabel(covers, AcksLabel.merge(Map.of(), acks), true);
+    private synchronized void compare(AcksEntry stored) {
+        if (stopped) {
+            return;
+        }
+        if (stored.number() < referenced.number()) {
+            // Kafka has lost the entry, or a worker that was frozen has overwritten it. This task still knows every
+            // acknowledgement, so the next start need not fail.
+            detector.labelWith(new AcksLabel(covers, Map.of()));
+            referenced = AcksEntry.NONE;
+            written = AcksEntry.NONE;
+        } else if (stored.equals(written) && !written.equals(referenced)) {
+            detector.labelWith(AcksLabel.after(written, covers));
+            referenced = written;
+        }
     }
 }

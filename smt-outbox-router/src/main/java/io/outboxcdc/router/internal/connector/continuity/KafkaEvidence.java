@@ -26,6 +26,9 @@ public record KafkaEvidence(String cluster, Kafka kafka, String loss, boolean an
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaEvidence.class);
 
+    private static final String ENTRY_LOST = "the entry " + AcksEntry.PARTITION_KEY
+            + " in Connect's offsets is missing or older than the stored offset requires, so events can be missing too";
+
     /** Whether every partition still has what a receipt and an offset say that it acknowledged. For a recovery, when no task runs. */
     public static boolean keepsAcknowledged(Logs logs, Optional<Receipt> receipt, Map<String, ?> offset) {
         LossDetector detector = new LossDetector(logs);
@@ -50,15 +53,19 @@ public record KafkaEvidence(String cluster, Kafka kafka, String loss, boolean an
         if (detector.isEmpty()) {
             return new KafkaEvidence(cluster, Kafka.UNPROVEN, "", true);
         }
+        String acks = offset.acksSince(
+                receipt == null || receipt.cluster().isEmpty() ? "" : ReceiptJson.of(receipt).stream());
+        if (AcksEntry.isLost(acks)) {
+            return lost(cluster, ENTRY_LOST);
+        }
         if (receipt == null || receipt.cluster().isEmpty()) {
-            return ofOffset(cluster, detector.get(), offset);
+            return ofOffset(cluster, detector.get(), acks);
         }
         if (!receipt.cluster().equals(cluster)) {
             return lost(cluster, "they went to cluster " + receipt.cluster() + ", and this is cluster " + cluster);
         }
         LossDetector kafka = detector.get();
-        ReceiptJson json = ReceiptJson.of(receipt);
-        kafka.adopt(AcksLabel.merge(json.marks(), offset.acksSince(json.stream())));
+        kafka.adopt(AcksLabel.merge(ReceiptJson.of(receipt).marks(), acks));
         boolean answered = kafka.check();
         if (reported && kafka.loss().isEmpty()) {
             if (!answered) {
@@ -74,8 +81,8 @@ public record KafkaEvidence(String cluster, Kafka kafka, String loss, boolean an
     }
 
     /** Without a receipt, as for an own table, the offset's label can show a loss but not rule one out. */
-    private static KafkaEvidence ofOffset(String cluster, LossDetector kafka, OffsetLabels offset) {
-        Map<String, TopicMarks> marks = new HashMap<>(AcksLabel.merge(Map.of(), offset.acksSince("")));
+    private static KafkaEvidence ofOffset(String cluster, LossDetector kafka, String acks) {
+        Map<String, TopicMarks> marks = new HashMap<>(AcksLabel.merge(Map.of(), acks));
         // Without its id, a recreated topic would look truncated.
         marks.values().removeIf(topic -> topic.id().isEmpty());
         kafka.adopt(marks);

@@ -8,6 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.sql.SQLException;
+import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -54,7 +55,8 @@ final class ReceiptWriter {
         this.author = author;
         this.detector = detector;
         idle = entry.filter(store -> !(isWritable() && check.registry().takesReceipts()))
-                .flatMap(store -> detector.map(kafka -> new IdleAcks(kafka, this::hasEvents, store)));
+                .flatMap(
+                        store -> detector.map(kafka -> new IdleAcks(kafka, this::hasEvents, store, Clock.systemUTC())));
         // Reading the entry can block, which must not delay the checks.
         executor = Executors.newScheduledThreadPool(idle.isPresent() ? 2 : 1, work -> {
             Thread thread = new Thread(work, "outbox-receipt-" + settings.slot());

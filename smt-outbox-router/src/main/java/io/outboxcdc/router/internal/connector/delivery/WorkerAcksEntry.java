@@ -3,7 +3,6 @@ package io.outboxcdc.router.internal.connector.delivery;
 import io.outboxcdc.router.internal.connector.acks.IdleAcks;
 import io.outboxcdc.router.internal.upstream.ConnectField;
 import io.outboxcdc.sql.internal.task.AcksEntry;
-import io.outboxcdc.sql.internal.task.OffsetKey;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceTask;
@@ -47,16 +46,16 @@ public record WorkerAcksEntry(Object writer, Method submit, OffsetStorageReader 
     }
 
     @Override
-    public void write(String acks) {
+    public void write(AcksEntry entry) {
         try {
-            submit.invoke(writer, partition, Map.of(OffsetKey.ACKS.key, acks));
+            submit.invoke(writer, partition, entry.toOffset());
         } catch (ReflectiveOperationException e) {
             throw new ConnectException("The worker's offset writer refused the entry " + partition + ".", e);
         }
     }
 
     @Override
-    public String read() {
-        return OffsetKey.ACKS.text(Objects.requireNonNullElse(reader.offset(partition), Map.of()));
+    public AcksEntry read() {
+        return AcksEntry.of(Objects.requireNonNullElse(reader.offset(partition), Map.of()));
     }
 }

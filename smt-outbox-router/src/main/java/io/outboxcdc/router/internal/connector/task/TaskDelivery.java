@@ -108,7 +108,8 @@ public final class TaskDelivery {
         Map<String, ?> stored =
                 committed.loaded(engine.isPresent() ? engine.get().reload(partition) : read(partition));
         Map<String, ?> resolved = AcksEntry.resolve(stored, () -> read(acksPartition));
-        if (AcksEntry.isNeededBy(resolved)) {
+        // A lost entry fails the start check.
+        if (AcksEntry.isNeededBy(resolved) && !AcksEntry.isLost(OffsetKey.ACKS.text(resolved))) {
             LOG.warn(
                     "Connect's offsets lack the entry {}, so the task cannot check that idle partitions still have their records. Run outboxctl verify.",
                     acksPartition);

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -110,7 +111,7 @@ class TransactionAcksTest extends MockProducer<byte[], byte[]> implements Logs {
     @Test
     void withoutAReceiptTheEntryAndTheOffsetTogetherEndAtEveryCommitMarker() throws IOException {
         DelayedEntry entry = new DelayedEntry();
-        IdleAcks idle = new IdleAcks(detector, topic -> true, entry);
+        IdleAcks idle = new IdleAcks(detector, topic -> true, entry, Clock.systemUTC());
         Random random = new Random(1);
         String label = "";
         for (int round = 0; round < 1000; round++) {
@@ -139,13 +140,13 @@ class TransactionAcksTest extends MockProducer<byte[], byte[]> implements Logs {
     @Test
     void fewIdlePartitionsNeedNoEntryAndAStoppedStreamWritesNone() throws IOException {
         DelayedEntry entry = new DelayedEntry();
-        IdleAcks idle = new IdleAcks(detector, topic -> true, entry);
+        IdleAcks idle = new IdleAcks(detector, topic -> true, entry, Clock.systemUTC());
         for (int topics : List.of(10, 100)) {
             commit(IntStream.range(0, topics).mapToObj(n -> "t" + n).toArray(String[]::new));
             idle.refresh();
             idle.refresh();
 
-            assertThat(entry.submitted).isEmpty();
+            assertThat(entry.submitted).isEqualTo(AcksEntry.NONE);
             idle.stop();
         }
     }
@@ -153,9 +154,9 @@ class TransactionAcksTest extends MockProducer<byte[], byte[]> implements Logs {
     @Test
     void theEntryCountsNeitherForARecreatedTopicNorWithoutAReference() {
         DelayedEntry entry = new DelayedEntry();
-        entry.stored = "a old 0:90 1:90";
+        entry.stored = new AcksEntry(1, "a old 0:90 1:90");
 
-        for (String label : List.of("+,a new 0:5", "a old 0:5")) {
+        for (String label : List.of("+1,a new 0:5", "a old 0:5")) {
             assertThat(AcksLabel.merge(Map.of(), OffsetKey.ACKS.text(entry.resolve(label)))
                             .get("a")
                             .partitions())
@@ -164,21 +165,21 @@ class TransactionAcksTest extends MockProducer<byte[], byte[]> implements Logs {
     }
 
     private static final class DelayedEntry implements IdleAcks.Store {
-        private String submitted = "";
-        private String stored = "";
+        private AcksEntry submitted = AcksEntry.NONE;
+        private AcksEntry stored = AcksEntry.NONE;
 
         @Override
-        public void write(String acks) {
-            submitted = acks;
+        public void write(AcksEntry entry) {
+            submitted = entry;
         }
 
         @Override
-        public String read() {
+        public AcksEntry read() {
             return stored;
         }
 
         Map<String, Object> resolve(String label) {
-            return AcksEntry.resolve(Map.of(OffsetKey.ACKS.key, label), () -> Map.of(OffsetKey.ACKS.key, stored));
+            return AcksEntry.resolve(Map.of(OffsetKey.ACKS.key, label), stored::toOffset);
         }
     }
 
