@@ -65,6 +65,7 @@ public final class PollingRelay implements AutoCloseable {
                 new Topics(admin, topics.create(), topics.deadLetter(), topics.position()),
                 counts);
         this.shards = new Shards(context, ManagementFactory.getRuntimeMXBean().getName() + " " + UUID.randomUUID());
+        counts.compute(RelayMetric.LAG_SECONDS, shards::lagSeconds);
         Configuration.Retention retention = configuration.retention();
         this.cleanUp = new CleanUp(
                 configuration.database(),

@@ -25,13 +25,16 @@ public final class BatchQuery {
      * The aggregate type and id are truncated to bound memory. Aggregates that share this much of their key wait for each other
      * after a failure.
      */
-    private static final String TYPE = "left(aggregate_type::text, 2000)";
+    static final String TYPE = "left(aggregate_type::text, 2000)";
 
-    private static final String ID = "left(aggregate_id::text, 2000)";
+    static final String ID = "left(aggregate_id::text, 2000)";
 
-    /** Parameters: the blocked types and ids. */
+    /**
+     * Parameters: the blocked types and ids. The subqueries hide their number from the planner, which would otherwise stop hashing
+     * them above {@code work_mem}, and compare each row with all of them.
+     */
     public static final String NOT_BLOCKED =
-            "(coalesce(%s, ''), coalesce(%s, '')) NOT IN (SELECT * FROM unnest(?::text[], ?::text[]))"
+            "(coalesce(%s, ''), coalesce(%s, '')) NOT IN (SELECT * FROM unnest((SELECT ?::text[]), (SELECT ?::text[])))"
                     .formatted(TYPE, ID);
 
     /** OFFSET 0 keeps the planner from converting a value once for each use. */

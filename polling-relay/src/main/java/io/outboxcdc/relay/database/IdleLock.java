@@ -17,6 +17,7 @@ public final class IdleLock {
     private final Connection connection;
     private final TableName table;
     private final int shard;
+    private Duration timeout = Duration.ZERO;
     private boolean asleep;
 
     /** Starts awake. The connection must be the shard's own and in auto-commit mode; closing it releases the lock. */
@@ -27,11 +28,12 @@ public final class IdleLock {
     }
 
     /**
-     * Makes the server close the session after this idle time. A frozen or unreachable relay would otherwise hold the
-     * lock for hours, and every writer would pay for a useless NOTIFY.
+     * Makes the server close the session if it is idle for this long while it holds the lock. A frozen or unreachable relay would
+     * otherwise hold the lock for hours, and every writer would pay for a useless NOTIFY.
      */
     public void setIdleTimeout(Duration timeout) throws SQLException {
-        Jdbc.execute(connection, "SET idle_session_timeout = " + timeout.toMillis());
+        this.timeout = timeout;
+        Jdbc.execute(connection, "SET idle_session_timeout = 0");
     }
 
     /** Whether the lock is held, so that writers notify. */
@@ -44,14 +46,17 @@ public final class IdleLock {
      * transaction. After a success, poll once more for events that were committed just before.
      */
     public boolean begin() throws SQLException {
-        asleep = callLockFunction("SELECT pg_try_advisory_lock(hashtext(?), ?)");
+        asleep = callLockFunction("""
+                SELECT locked, set_config('idle_session_timeout', CASE WHEN locked THEN '%s' ELSE '0' END, false)
+                FROM pg_try_advisory_lock(hashtext(?), ?) AS locked""".formatted(timeout.toMillis()));
         return asleep;
     }
 
     /** Releases the lock if it is held. */
     public void end() throws SQLException {
         if (asleep) {
-            callLockFunction("SELECT pg_advisory_unlock(hashtext(?), ?)");
+            callLockFunction(
+                    "SELECT pg_advisory_unlock(hashtext(?), ?), set_config('idle_session_timeout', '0', false)");
             asleep = false;
         }
     }

@@ -23,12 +23,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Reads and marks the events of one shard. It keeps no position, but always reads the unpublished rows with the lowest
  * {@code seq}, so it also finds those of a transaction that commits late. Not thread-safe.
  */
 public final class ShardRows {
+
+    /** Bounds the time that a takeover spends on a large backlog. */
+    private static final int MAX_SEARCHED_ROWS = 100_000;
 
     private final Connection connection;
     private final TableName table;
@@ -76,6 +80,45 @@ public final class ShardRows {
                 SELECT (SELECT ctid FROM %s WHERE id = given.id)
                 FROM unnest(?::uuid[]) WITH ORDINALITY AS given (id, nth) ORDER BY nth""".formatted(table.sql());
         return query(candidates, fetchLimit, ids.toArray(String[]::new), mostBytes);
+    }
+
+    /** Like {@link #readByIds}, for unpublished events. */
+    public List<EventRow> readBySeqs(List<Long> seqs, long mostBytes, long fetchLimit) throws SQLException {
+        String candidates = """
+                SELECT place FROM unnest(?::bigint[]) WITH ORDINALITY AS given (number, nth),
+                    LATERAL (SELECT ctid AS place FROM %s WHERE %s AND seq = given.number OFFSET 0) AS found
+                ORDER BY nth""".formatted(table.sql(), ofShard);
+        return query(candidates, fetchLimit, numbers(seqs), shard, mostBytes);
+    }
+
+    /** The seq of the first unpublished event of each of these aggregates that has one up to {@code maxSeq}. */
+    public Map<AggregateKey, Long> firstOf(Set<AggregateKey> aggregates, long maxSeq) throws SQLException {
+        // IS FALSE keeps the planner from turning the lookup into a join, for which it has no estimates.
+        return firstSeqs(
+                "%s WHERE %s AND seq <= ? AND (%s) IS FALSE".formatted(table.sql(), ofShard, BatchQuery.NOT_BLOCKED),
+                shard,
+                maxSeq,
+                AggregateKey.parts(aggregates, AggregateKey::type),
+                AggregateKey.parts(aggregates, AggregateKey::id));
+    }
+
+    /** For each aggregate near the start of the backlog, the seq of its first event with a failed attempt. */
+    public Map<AggregateKey, Long> failed() throws SQLException {
+        String oldest = """
+                (SELECT aggregate_type, aggregate_id, seq, attempts FROM %s WHERE %s ORDER BY seq LIMIT ?) AS oldest
+                WHERE attempts > 0""".formatted(table.sql(), ofShard);
+        return firstSeqs(oldest, shard, MAX_SEARCHED_ROWS);
+    }
+
+    private Map<AggregateKey, Long> firstSeqs(String from, Object... parameters) throws SQLException {
+        String query = "SELECT %s, %s, min(seq) FROM %s GROUP BY 1, 2".formatted(BatchQuery.TYPE, BatchQuery.ID, from);
+        return Jdbc.list(
+                        connection,
+                        query,
+                        row -> Map.entry(new AggregateKey(row.getString(1), row.getString(2)), row.getLong(3)),
+                        parameters)
+                .stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     private List<EventRow> query(String candidates, long fetchLimit, Object... parameters) throws SQLException {

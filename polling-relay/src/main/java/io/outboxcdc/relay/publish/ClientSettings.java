@@ -3,6 +3,7 @@ package io.outboxcdc.relay.publish;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.compress.Compression;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -75,6 +76,14 @@ public record ClientSettings(Map<String, String> given) {
     Duration transactionTimeout() {
         Object millis = producer("").get(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG);
         return Duration.ofMillis(Long.parseLong(String.valueOf(millis)));
+    }
+
+    /** The producer's codec, or none if only the producer can resolve the setting. */
+    Compression compression() {
+        String type = String.valueOf(producer("").get(ProducerConfig.COMPRESSION_TYPE_CONFIG));
+        return type.contains("${")
+                ? Compression.NONE
+                : Compression.of(type.strip()).build();
     }
 
     Map<String, Object> consumer(String group) {

@@ -4,8 +4,8 @@ import io.outboxcdc.relay.core.AggregateKey;
 import io.outboxcdc.relay.core.EventRow;
 import io.outboxcdc.relay.core.Letter;
 import io.outboxcdc.relay.publish.EventRecords;
-import io.outboxcdc.relay.publish.Topics;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,10 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The events of one poll, divided into publishable and failed ones. After a failed event, the later events of its
+ * The events of one poll, divided into publishable, failed and postponed ones. After the latter two, the later events of the
  * aggregate are omitted to keep their order. Not thread-safe.
  */
 final class Batch {
@@ -28,9 +31,15 @@ final class Batch {
     /** The events of one Kafka transaction. {@code rows} and {@code records} correspond by index. */
     record Part(List<EventRow> rows, List<ProducerRecord<byte[], byte[]>> records, List<Letter> letters) {}
 
+    /** Tells why a record cannot be sent to a topic and partition; empty if it can. */
+    interface Destinations {
+        Optional<String> problem(String topic, @Nullable Integer partition);
+    }
+
     private final List<EventRow> rows = new ArrayList<>();
     private final List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
     private final Map<EventRow, String> failures = new LinkedHashMap<>();
+    private final List<EventRow> postponed = new ArrayList<>();
     private final Set<AggregateKey> stopped = new HashSet<>();
     private final Map<Long, Letter> letters = new HashMap<>();
 
@@ -39,7 +48,7 @@ final class Batch {
     /**
      * If {@code holding}, also omits the events that follow a dead letter in its aggregate. The next poll queues them.
      */
-    static Batch of(List<EventRow> next, EventRecords records, Topics topics, Instant now, boolean holding) {
+    static Batch of(List<EventRow> next, EventRecords records, Destinations topics, Instant now, boolean holding) {
         Set<AggregateKey> held = new HashSet<>();
         Batch batch = new Batch();
         for (EventRow row : next) {
@@ -56,7 +65,7 @@ final class Batch {
         return batch;
     }
 
-    private void add(EventRow row, EventRecords converter, Topics topics, Instant now) {
+    private void add(EventRow row, EventRecords converter, Destinations topics, Instant now) {
         ProducerRecord<byte[], byte[]> record;
         try {
             record = converter.of(row, now);
@@ -100,30 +109,53 @@ final class Batch {
         records.subList(0, published.records().size()).clear();
     }
 
-    /** Removes the events that Kafka rejected, given by index, and the later events of their aggregates. */
+    /** Fails the events that Kafka rejected, given by index. */
     void leaveOut(Map<Integer, Exception> refused) {
-        List<EventRow> allRows = List.copyOf(rows);
-        List<ProducerRecord<byte[], byte[]>> allRecords = List.copyOf(records);
-        rows.clear();
-        records.clear();
-        Set<AggregateKey> failed = new HashSet<>();
-        for (int i = 0; i < allRows.size(); i++) {
-            EventRow row = allRows.get(i);
-            Exception why = refused.get(i);
-            if (why != null && failed.add(row.aggregate())) {
-                fail(row, why.getMessage() == null ? why.getClass().getSimpleName() : why.getMessage());
-            } else if (!failed.contains(row.aggregate())) {
-                rows.add(row);
-                records.add(allRecords.get(i));
-            }
-        }
+        removeIf((index, row) -> fails(row, Optional.ofNullable(refused.get(index))));
     }
 
-    /** The dead letters that could not be published. */
-    List<Letter> failedLetters() {
-        return failures.keySet().stream()
+    /** Fails the events for which there is an error, without sending them. */
+    void leaveOutIf(Function<ProducerRecord<byte[], byte[]>, Optional<Exception>> error) {
+        removeIf((index, row) -> fails(row, error.apply(records.get(index))));
+    }
+
+    /** Leaves these events to a retry, without counting an attempt. */
+    void postponeIf(Predicate<ProducerRecord<byte[], byte[]>> suspect) {
+        removeIf((index, row) -> suspect.test(records.get(index)) && postponed.add(row));
+    }
+
+    /** Removes the selected events, and the later events of their aggregates. */
+    private void removeIf(BiPredicate<Integer, EventRow> selected) {
+        Set<AggregateKey> removed = new HashSet<>();
+        int kept = 0;
+        for (int i = 0; i < rows.size(); i++) {
+            EventRow row = rows.get(i);
+            if (removed.contains(row.aggregate()) || selected.test(i, row)) {
+                removed.add(row.aggregate());
+            } else {
+                rows.set(kept, row);
+                records.set(kept++, records.get(i));
+            }
+        }
+        rows.subList(kept, rows.size()).clear();
+        records.subList(kept, records.size()).clear();
+    }
+
+    private boolean fails(EventRow row, Optional<Exception> error) {
+        error.ifPresent(
+                why -> fail(row, why.getMessage() == null ? why.getClass().getSimpleName() : why.getMessage()));
+        return error.isPresent();
+    }
+
+    /** The dead letters that failed or were postponed. */
+    List<Letter> unpublishedLetters() {
+        return Stream.concat(failures.keySet().stream(), postponed.stream())
                 .flatMap(row -> Stream.ofNullable(letters.get(row.seq())))
                 .toList();
+    }
+
+    List<EventRow> postponed() {
+        return Collections.unmodifiableList(postponed);
     }
 
     /** The failed events, each with its reason. */

@@ -11,28 +11,26 @@ import io.outboxcdc.relay.database.ShardRows;
 import io.outboxcdc.relay.database.ShardTable;
 import io.outboxcdc.relay.database.Statements;
 import io.outboxcdc.relay.hold.HoldChecks;
-import io.outboxcdc.relay.hold.HoldLimitException;
 import io.outboxcdc.relay.hold.Holds;
 import io.outboxcdc.relay.publish.EventRecords;
-import io.outboxcdc.relay.publish.Refusals;
+import io.outboxcdc.relay.publish.KnownRefusals;
 import io.outboxcdc.relay.publish.ShardPublisher;
 import io.outboxcdc.relay.serve.RelayMetric;
 import org.apache.kafka.common.KafkaException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Publishes one shard, from its acquisition until the first database or Kafka failure. These steps publish each event
@@ -50,11 +48,6 @@ import java.util.Set;
  */
 final class ShardSession implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ShardSession.class);
-
-    /** Limits the log lines per batch and cause, since a missing topic can fail thousands of events. */
-    private static final int MAX_LOGGED = 10;
-
     private final RelayContext context;
     private final BlockedAggregates blocked;
     private final Connection connection;
@@ -63,8 +56,10 @@ final class ShardSession implements AutoCloseable {
     private final ShardPublisher publisher;
     private final IdleLock idleLock;
     private final boolean holding;
-    private final Holds holds;
     private final ShardProgress progress;
+    private final BatchSender sender;
+    private final ShardPoller poller;
+    private final FailureLog log = new FailureLog();
 
     private ShardSession(
             RelayContext context,
@@ -87,8 +82,15 @@ final class ShardSession implements AutoCloseable {
         Statements sql = new Statements(connection, context.table());
         OptionalInt holdLimit = context.configuration().holdLimit();
         this.holding = holdLimit.isPresent();
-        this.holds = new Holds(sql, lease, layout.shards(), holdLimit.orElse(0));
+        Holds holds = new Holds(sql, lease, layout.shards(), holdLimit.orElse(0));
         this.progress = new ShardProgress(sql, lease, rows, holds, marked);
+        Configuration configuration = context.configuration();
+        this.sender = new BatchSender(
+                this::publish,
+                new KnownRefusals(configuration.kafka()),
+                configuration.pauses().longestRetry());
+        this.poller =
+                new ShardPoller(rows, holds, blocked, configuration.batches(), records.fetchLimit(), this::publish);
         // A process that froze while it locked the shard's row would keep other instances from acquiring the shard.
         sql.run("SET idle_in_transaction_session_timeout = "
                 + context.configuration().lease().toMillis());
@@ -144,6 +146,7 @@ final class ShardSession implements AutoCloseable {
             if (last.isPresent()) {
                 context.counts().add(RelayMetric.RECOVERED, session.progress.recover(last.get()));
             }
+            session.poller.resume();
             return Optional.of(session);
         } catch (SQLException | RuntimeException e) {
             publisher.close();
@@ -164,7 +167,7 @@ final class ShardSession implements AutoCloseable {
     }
 
     /**
-     * The idle timeout of the database session. It exceeds both the poll interval and the time that a takeover needs.
+     * The idle timeout of a sleeping shard's database session. It exceeds both the poll interval and the time that a takeover needs.
      */
     private static Duration idleTimeout(Configuration configuration) {
         return configuration.lease().plus(configuration.pauses().longestPoll()).multipliedBy(3);
@@ -178,69 +181,36 @@ final class ShardSession implements AutoCloseable {
      * @throws SQLException if the database failed; close the session
      */
     int publishNext() throws SQLException {
-        Configuration.Batches limit = context.configuration().batches();
-        Instant now = Instant.now();
-        Set<AggregateKey> waiting = blocked.at(now);
-        List<EventRow> next = rows.read(waiting, limit.mostRows(), limit.mostBytes(), records.fetchLimit());
-        List<EventRow> free = holds.admit(next);
-        int released = publish(
-                holds.release(
-                        waiting, limit.mostRows(), ids -> rows.readByIds(ids, limit.mostBytes(), records.fetchLimit())),
-                now);
-        publish(free, now);
-        return Math.max(next.size() + released, holds.isReleasing() ? 1 : 0);
+        return poller.poll();
     }
 
-    private int publish(List<EventRow> next, Instant now) throws SQLException {
-        Batch batch = Batch.of(next.subList(0, BatchNote.fitting(next)), records, context.topics(), now, holding);
-        publish(batch);
+    private Set<AggregateKey> publish(List<EventRow> events) throws SQLException {
+        if (events.isEmpty()) {
+            return Set.of();
+        }
+        // While Kafka is slow, the database session must not reach a sleeping shard's idle timeout.
+        idleLock.end();
+        Batch batch = Batch.of(events, records, context.topics()::problem, Instant.now(), holding);
+        sender.send(batch);
         if (holding) {
-            progress.holdUnpublished(batch.failedLetters());
+            progress.holdUnpublished(batch.unpublishedLetters());
         }
-        block(batch.failures());
-        return next.size();
+        return block(batch.failures(), batch.postponed());
     }
 
-    /**
-     * Publishes the batch in one transaction. If Kafka rejects records, it halves the batch until it finds the cause.
-     */
-    private void publish(Batch batch) throws SQLException {
-        int limit = batch.size();
-        while (!batch.isEmpty()) {
-            Batch.Part part = batch.first(limit);
-            BatchNote note;
-            try {
-                note = progress.prepare(part, holding);
-            } catch (HoldLimitException e) {
-                // The events before the dead letter that exceeds the limit are still published.
-                limit = part.rows().size() / 2;
-                if (limit == 0) {
-                    throw e;
-                }
-                continue;
-            }
-            Map<Integer, Exception> refused = publisher.publish(part.records(), note);
-            if (refused.isEmpty()) {
-                progress.mark(note);
-                count(part);
-                batch.remove(part);
-                limit = part.rows().size() * 2;
-            } else if (refused.size() == 1 || refused.values().stream().allMatch(Refusals::isOfRecordAlone)) {
-                batch.leaveOut(refused);
-            } else {
-                limit = part.rows().size() / 2;
-            }
+    private Map<Integer, Exception> publish(Batch.Part part) throws SQLException {
+        BatchNote note = progress.prepare(part, holding);
+        Map<Integer, Exception> refused = publisher.publish(part.records(), note);
+        if (refused.isEmpty()) {
+            progress.mark(note);
+            count(part);
         }
+        return refused;
     }
 
     /** The lock that asks writers to notify this shard. */
     IdleLock idleLock() {
         return idleLock;
-    }
-
-    /** The number of aggregates that are blocked by a failed event. */
-    int blockedAggregates() {
-        return blocked.at(Instant.now()).size();
     }
 
     private void count(Batch.Part part) {
@@ -249,34 +219,20 @@ final class ShardSession implements AutoCloseable {
         context.counts().add(RelayMetric.DEAD_LETTERS, part.letters().size());
     }
 
-    private void block(Map<EventRow, String> failures) throws SQLException {
-        if (failures.isEmpty()) {
-            return;
+    private Set<AggregateKey> block(Map<EventRow, String> failures, List<EventRow> postponed) throws SQLException {
+        if (!failures.isEmpty()) {
+            rows.countAttempt(failures.keySet().stream().map(EventRow::seq).toList());
+            context.counts().add(RelayMetric.FAILED_ATTEMPTS, failures.size());
         }
-        rows.countAttempt(failures.keySet().stream().map(EventRow::seq).toList());
-        context.counts().add(RelayMetric.FAILED_ATTEMPTS, failures.size());
         Instant now = Instant.now();
-        Map<String, Integer> countsByCause = new HashMap<>();
         failures.forEach((row, why) -> {
-            AggregateKey aggregate = row.aggregate();
-            blocked.block(aggregate, row.attempts() + 1, now);
-            if (countsByCause.merge(why, 1, Integer::sum) <= MAX_LOGGED) {
-                LOG.warn(
-                        "Event {} of aggregate type {} was not published, attempt {}; its aggregate is blocked: {}",
-                        row.id(),
-                        aggregate.type(),
-                        row.attempts() + 1,
-                        why);
-            }
+            blocked.block(row.aggregate(), row.seq(), row.attempts() + 1, now);
+            log.failed(row, why, now);
         });
-        countsByCause.forEach((why, events) -> {
-            if (events > MAX_LOGGED) {
-                LOG.warn(
-                        "{} more events were not published, and their aggregates are blocked: {}",
-                        events - MAX_LOGGED,
-                        why);
-            }
-        });
+        postponed.forEach(row -> blocked.postpone(row.aggregate(), row.seq(), now));
+        return Stream.concat(failures.keySet().stream(), postponed.stream())
+                .map(EventRow::aggregate)
+                .collect(Collectors.toSet());
     }
 
     @Override

@@ -131,7 +131,7 @@ final class ShardWorker implements Runnable {
             wakeUps.drainPermits();
             int found = session.publishNext();
             failuresWithoutProgress.set(0);
-            blockedAggregates = session.blockedAggregates();
+            blockedAggregates = blocked.all().size();
             if (found > 0) {
                 emptyPolls = 0;
                 session.idleLock().end();

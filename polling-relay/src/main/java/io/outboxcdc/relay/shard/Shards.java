@@ -30,6 +30,7 @@ public final class Shards implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Shards.class);
     private static final Duration STOP = Duration.ofSeconds(20);
+    private static final String NOT_RESPONDING = "the database is not responding";
 
     private final RelayContext context;
     private final String instance;
@@ -38,14 +39,13 @@ public final class Shards implements AutoCloseable {
     private boolean takenOver;
     private volatile String databaseProblem = "";
     private volatile boolean closed;
-    /** The time of the last successful lag measurement. */
-    private volatile Instant measured;
+    private volatile Lag lag = new Lag(Duration.ZERO, Instant.now());
+    private volatile long renewedNanos = System.nanoTime();
 
     /** Owns no shards until the first {@link #tick()}. */
     public Shards(RelayContext context, String instance) {
         this.context = context;
         this.instance = instance;
-        this.measured = Instant.now();
     }
 
     /**
@@ -59,6 +59,7 @@ public final class Shards implements AutoCloseable {
             requireSameShards(current);
             share(table(current));
             logPublisherChange(current);
+            renewedNanos = System.nanoTime();
             databaseProblem = "";
         } catch (RowSecurity.HiddenRowsException e) {
             // Publishing only the visible events could reorder an aggregate.
@@ -66,7 +67,7 @@ public final class Shards implements AutoCloseable {
             databaseProblem = String.valueOf(e.getMessage());
             LOG.error("Publishing is suspended. {}", databaseProblem);
         } catch (SQLException | RuntimeException | OutOfMemoryError e) {
-            databaseProblem = "the database is not responding";
+            databaseProblem = NOT_RESPONDING;
             LOG.warn("Failed to renew leases: {}", e.toString());
             disconnect();
         }
@@ -78,12 +79,22 @@ public final class Shards implements AutoCloseable {
         if (!problem.isEmpty()) {
             return problem;
         }
+        // A renewal that the database never answers fails only at the socket timeout.
+        if (System.nanoTime() - renewedNanos
+                > context.configuration().lease().multipliedBy(2).toNanos()) {
+            return NOT_RESPONDING;
+        }
         List<Integer> failing = workers.values().stream()
                 .filter(ShardWorker::isFailing)
                 .map(worker -> worker.lease().shard())
                 .sorted()
                 .toList();
         return failing.isEmpty() ? "" : "shards " + failing + " keep failing; see the relay's log for the cause";
+    }
+
+    /** The value of {@link RelayMetric#LAG_SECONDS}. */
+    public long lagSeconds() {
+        return lag.seconds(Instant.now(), context.configuration().lease());
     }
 
     /** Wakes all workers, because there may be new events. */
@@ -147,27 +158,23 @@ public final class Shards implements AutoCloseable {
     public void measure() {
         try (Connection current = context.connect()) {
             measure(current);
-            measured = Instant.now();
         } catch (SQLException | RuntimeException | OutOfMemoryError e) {
-            long unknown = Duration.between(measured, Instant.now()).toSeconds();
-            long last = context.counts().get(RelayMetric.LAG_SECONDS);
-            context.counts().set(RelayMetric.LAG_SECONDS, Math.max(unknown, last));
             LOG.warn("Failed to measure the lag: {}", e.toString());
         }
     }
 
     private void measure(Connection current) throws SQLException {
         Instant now = Instant.now();
-        long lag = 0;
+        long seconds = 0;
         int blocked = 0;
         for (ShardWorker worker : workers.values()) {
             Optional<Instant> oldest = new ShardRows(current, worker.lease().shard(), context.layout()).oldest();
-            lag = Math.max(
-                    lag,
+            seconds = Math.max(
+                    seconds,
                     oldest.map(time -> Duration.between(time, now).toSeconds()).orElse(0L));
             blocked += worker.blockedAggregates();
         }
-        context.counts().set(RelayMetric.LAG_SECONDS, lag);
+        lag = new Lag(Duration.ofSeconds(seconds), Instant.now());
         context.counts().set(RelayMetric.BLOCKED_AGGREGATES, blocked);
     }
 

@@ -1,14 +1,17 @@
 package io.outboxcdc.it.sql.relay;
 
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.relay.core.AggregateKey;
 import io.outboxcdc.relay.core.BatchNote;
 import io.outboxcdc.relay.core.EventRow;
 import io.outboxcdc.relay.database.CleanUp;
 import io.outboxcdc.relay.database.Database;
+import io.outboxcdc.relay.database.IdleLock;
 import io.outboxcdc.relay.database.Lease;
 import io.outboxcdc.relay.database.OutboxLayout;
 import io.outboxcdc.relay.database.ShardRows;
 import io.outboxcdc.relay.database.ShardTable;
+import io.outboxcdc.relay.database.Statements;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
@@ -21,6 +24,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
 
@@ -94,6 +98,47 @@ class RelayStatementsIT extends EachPostgresVersion {
                             .read(Set.of(), 40, 100_000, 1_000_000))
                     .extracting(EventRow::seq)
                     .isEqualTo(LongStream.rangeClosed(1, expected).boxed().toList());
+        }
+    }
+
+    @Test
+    void aRetryFindsTheFirstEventOfEachBlockedAggregate() throws SQLException {
+        Database source = install();
+        database.run("""
+                INSERT INTO %s (aggregate_type, aggregate_id, payload, attempts, published_at) VALUES
+                    ('a', '7', '{}', 0, now()), ('a', '7', '{}', 0, NULL), ('a', '7', '{}', 1, NULL),
+                    ('b', '7', '{}', 2, NULL), ('c', '7', '{}', 0, NULL), ('d', '7', '{}', 0, NULL)""".formatted(TABLE.sql()));
+        String shard = database.one("SELECT " + TABLE.related("shard_of").sql() + "('7', 4)");
+        AggregateKey a = new AggregateKey("a", "7");
+        AggregateKey b = new AggregateKey("b", "7");
+        try (Connection connection = source.connect()) {
+            OutboxLayout layout = OutboxLayout.read(connection, TABLE, List.of("payload"), new ArrayList<>())
+                    .orElseThrow();
+            ShardRows rows = new ShardRows(connection, Integer.parseInt(shard), layout);
+
+            assertThat(rows.failed()).isEqualTo(Map.of(a, 3L, b, 4L));
+            assertThat(rows.firstOf(Set.of(a, b, new AggregateKey("d", "7")), 5))
+                    .isEqualTo(Map.of(a, 2L, b, 4L));
+            assertThat(rows.readBySeqs(List.of(4L, 1L, 2L), 1_000, 1_000))
+                    .extracting(EventRow::seq)
+                    .containsExactly(4L, 2L);
+            assertThat(rows.read(Set.of(a, b), 10, 1_000, 1_000))
+                    .extracting(EventRow::seq)
+                    .containsExactly(5L, 6L);
+        }
+    }
+
+    @Test
+    void onlyASleepingShardHasAnIdleTimeout() throws SQLException {
+        try (Connection connection = install().connect()) {
+            Statements sql = new Statements(connection, TABLE);
+            IdleLock lock = new IdleLock(connection, TABLE, 0);
+            lock.setIdleTimeout(Duration.ofMinutes(5));
+
+            assertThat(lock.begin()).isTrue();
+            assertThat(sql.run("SHOW idle_session_timeout")).containsExactly("5min");
+            lock.end();
+            assertThat(sql.run("SHOW idle_session_timeout")).containsExactly("0");
         }
     }
 

@@ -1,0 +1,118 @@
+package io.outboxcdc.it.benchmarks;
+
+import io.outboxcdc.it.fixture.RefusedEvents;
+import io.outboxcdc.it.fixture.RelayProcess;
+import io.outboxcdc.it.fixture.RelayStack;
+import io.outboxcdc.it.fixture.ReleasedBuild;
+import io.outboxcdc.it.fixture.TestHome;
+import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.it.fixture.Topics;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Drains {@code -Drelay.events} events of 240 B with this relay and that of 0.8.0 in turn, and then beside {@code -Drelay.refused}
+ * aggregates whose events Kafka has refused. Each drain starts a new relay, and is timed from its first marked batch to its last.
+ */
+@Tag("benchmark")
+class RelayDrainBenchmarkIT {
+
+    private static final int EVENTS = Integer.getInteger("relay.events", 60_000);
+    private static final int REFUSED = Integer.getInteger("relay.refused", 30_000);
+    private static final int ROUNDS = Integer.getInteger("relay.rounds", 3);
+    private static final Duration LONG = Duration.ofMinutes(5);
+
+    private int runs;
+
+    @Test
+    void healthyEventsDrainBesideRefusedOnes(@TempDir Path folder) throws Exception {
+        Path release = ReleasedBuild.V0_8_0.home();
+        List<Double> released = new ArrayList<>();
+        List<Double> alone = new ArrayList<>();
+        List<Double> beside = new ArrayList<>();
+        try (RelayStack stack = RelayStack.start(folder)) {
+            // Warms up the broker.
+            drain(stack, TestHome.path(), folder);
+            for (int round = 0; round < ROUNDS; round++) {
+                released.add(drain(stack, release, folder));
+                alone.add(drain(stack, TestHome.path(), folder));
+            }
+            report("0.8.0", released, released);
+            report("This relay, relative to 0.8.0", alone, released);
+
+            new RefusedEvents(stack, REFUSED).write();
+            try (RelayProcess relay = start(stack, TestHome.path(), folder).awaitReady()) {
+                long begin = System.nanoTime();
+                relay.awaitMetric("outbox_relay_blocked_aggregates", REFUSED);
+                System.out.printf(
+                        Locale.ROOT,
+                        "Blocking %,d aggregates took %.0f s%n",
+                        REFUSED,
+                        (System.nanoTime() - begin) / 1e9);
+                relay.stop();
+            }
+            for (int round = 0; round < ROUNDS; round++) {
+                beside.add(drain(stack, TestHome.path(), folder));
+            }
+            report("Beside refused events, relative to none", beside, alone);
+        }
+    }
+
+    /** Returns events per second. */
+    private double drain(RelayStack stack, Path home, Path folder) throws Exception {
+        String type = "healthy" + runs;
+        String rows = "FROM outbox WHERE aggregate_type = '" + type + "'";
+        stack.outbox().execute("""
+                INSERT INTO outbox (id, aggregate_type, aggregate_id, payload)
+                SELECT gen_random_uuid(), '%s', n %% 5000, to_jsonb(repeat(md5(n::text), 7) || lpad(n::text, 14))
+                FROM generate_series(1, %s) AS n""".formatted(type, EVENTS));
+        try (RelayProcess relay = start(stack, home, folder)) {
+            await().atMost(LONG)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(() -> stack.number("SELECT count(*) " + rows + " AND published_at IS NULL") == 0);
+            relay.stop();
+        }
+        long millis =
+                stack.number("SELECT (extract(epoch FROM max(published_at) - min(published_at)) * 1000)::int " + rows);
+        try (Topics topics = new Topics(stack.parts().bootstrapServers())) {
+            assertThat(topics.idsOf("outbox.event." + type).size()).isEqualTo(EVENTS);
+        }
+        stack.outbox().execute("DELETE " + rows);
+        stack.outbox().execute("VACUUM outbox");
+        return EVENTS * 1000.0 / millis;
+    }
+
+    private RelayProcess start(RelayStack stack, Path home, Path folder) throws IOException {
+        return RelayProcess.startFrom(
+                home,
+                folder,
+                "relay" + runs++,
+                TestStacks.jdbcUrl(stack.parts().postgres()),
+                stack.parts().bootstrapServers());
+    }
+
+    private static void report(String name, List<Double> rates, List<Double> baseline) {
+        System.out.printf(
+                Locale.ROOT,
+                "%s: %.2f; median %,.0f events/s of %s%n",
+                name,
+                median(rates) / median(baseline),
+                median(rates),
+                rates.stream().map(Math::round).toList());
+    }
+
+    private static double median(List<Double> rates) {
+        return rates.stream().sorted().toList().get(rates.size() / 2);
+    }
+}
