@@ -72,6 +72,9 @@ public record SchemaPlan(
         if (relay) {
             passed.remove(REPLICATION);
             passed.put(POLLING, "on");
+        } else if (reader.isHandedOverByRelay(names.outbox())) {
+            // Its slot is not registered yet, which otherwise means an installation without replication.
+            passed.remove(REPLICATION);
         }
         passed.putAll(given);
 

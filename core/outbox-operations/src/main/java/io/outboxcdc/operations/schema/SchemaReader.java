@@ -109,6 +109,11 @@ public record SchemaReader(Connection connection) {
                         table.sql());
     }
 
+    /** Whether a cutover has given the new events of a relay's outbox to a publication. */
+    boolean isHandedOverByRelay(TableName table) throws SQLException {
+        return has(table.related("shard"), "batch") && !isPublishedByRelay(table) && hasPublication(table);
+    }
+
     boolean isUnused(TableName name) throws SQLException {
         return Sql.isTrue(connection, "SELECT to_regclass(?) IS NULL", name.sql());
     }

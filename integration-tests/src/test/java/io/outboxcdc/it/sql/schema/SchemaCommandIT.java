@@ -1,9 +1,12 @@
 package io.outboxcdc.it.sql.schema;
 
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.DocumentedBlocks;
+import io.outboxcdc.it.fixture.DocumentedSql;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Events;
+import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.it.sql.fixture.ScriptFolder;
 import io.outboxcdc.it.sql.recovery.RecoveryReadinessIT;
 import io.outboxcdc.sql.SqlScripts;
@@ -54,6 +57,34 @@ class SchemaCommandIT extends EachPostgresVersion {
 
         schema(database, "status").expect(0);
         assertThat(database.query(SLOTS)).isEmpty();
+    }
+
+    @Test
+    void theManualsSwitchFromTheRelayToTheConnectorLeavesACompleteSchema() throws Exception {
+        String page = "how-to/run-the-polling-relay.md";
+        String section = "From the relay to the connector";
+        List<String> blocks = DocumentedSql.of(page, section);
+        boolean columnLists = version.compareTo(PostgresVersion.PG15) >= 0;
+        schema(database, "apply", "--set=polling=on").expect(0);
+        database.run(blocks.get(0));
+        database.install(SqlScripts.bundled().only("40_slot.sql"));
+        database.run(columnLists ? blocks.get(1) : blocks.get(1).replaceFirst("\\(id, .*\\)", ""));
+        database.run("INSERT INTO outbox (aggregate_type, aggregate_id, payload) VALUES ('order', '7', '{}')");
+        String position = database.one("SELECT confirmed_flush_lsn FROM pg_replication_slots");
+        schema(database, "status").expect(3);
+
+        assertThat(DocumentedBlocks.in("docs/" + page, section, "sh"))
+                .singleElement()
+                .asString()
+                .contains("outboxctl schema apply");
+        schema(database, "apply").expect(0);
+
+        schema(database, "status").expect(0);
+        assertThat(database.one("SELECT count(*) FROM outbox_audit_mark")).isEqualTo("0");
+        assertThat(database.query("SELECT slot_name FROM outbox_slot")).containsExactly("outbox");
+        assertThat(database.one("SELECT confirmed_flush_lsn FROM pg_replication_slots"))
+                .as("the slot keeps the event that followed the cutover")
+                .isEqualTo(position);
     }
 
     @Test
