@@ -9,6 +9,7 @@ import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.WorkerSettings;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.operations.SynchronizedStandbys;
 
 import java.time.Duration;
 import java.util.List;
@@ -75,20 +76,22 @@ final class DeliveryCheck {
             return List.of();
         }
         String problem = connector + " is RUNNING, but its position has not advanced in " + limit.toSeconds() + " s";
-        return List.of(
-                expected
-                        ? Finding.error(
-                                "DELIVERY_STALLED",
-                                connector,
-                                problem,
-                                "Check the worker's log, " + suspects() + "the brokers and the topics.")
-                        : Finding.warning(
-                                "DELIVERY_NOT_SEEN",
-                                connector,
-                                problem + ", which is normal with a long offset.flush.interval.ms, and for an idle "
-                                        + (pipeline.readsBinlog() ? "server" : "outbox without frequent heartbeats"),
-                                "Write an event, then run outboxctl "
-                                        + (pipeline.readsBinlog() ? "tail --since 5m." : "verify.")));
+        Finding stall = expected
+                ? Finding.error(
+                        "DELIVERY_STALLED",
+                        connector,
+                        problem,
+                        "Check the worker's log, " + suspects() + "the brokers and the topics.")
+                : Finding.warning(
+                        "DELIVERY_NOT_SEEN",
+                        connector,
+                        problem + ", which is normal with a long offset.flush.interval.ms, and for an idle "
+                                + (pipeline.readsBinlog() ? "server" : "outbox without frequent heartbeats"),
+                        "Write an event, then run outboxctl "
+                                + (pipeline.readsBinlog() ? "tail --since 5m." : "verify."));
+        return List.of(request.database()
+                .flatMap(address -> pipeline.slot().map(slot -> SynchronizedStandbys.explain(stall, address, slot)))
+                .orElse(stall));
     }
 
     private Optional<Supplier<Optional<?>>> ofSlot(BiFunction<DatabaseAddress, String, Supplier<Optional<?>>> reader) {

@@ -14,6 +14,7 @@ import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Router;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.SynchronizedStandbys;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
@@ -125,7 +126,7 @@ public record Probe(
                 }
             }
         }
-        return Optional.of(Finding.error(
+        Finding missing = Finding.error(
                 "PROBE_NOT_DELIVERED",
                 "topic " + topic,
                 "probe " + marker + " did not arrive in " + topic
@@ -134,7 +135,10 @@ public record Probe(
                                 .or(destination::opaque)
                                 .map(alias -> "; transform " + alias + " may have dropped or rerouted it")
                                 .orElse(""),
-                "Check the slot's lag, the dead-letter topic and the worker's log."));
+                "Check the slot's lag, the dead-letter topic and the worker's log.");
+        return Optional.of(pipeline.slot()
+                .map(slot -> SynchronizedStandbys.explain(missing, database, slot))
+                .orElse(missing));
     }
 
     private static void insert(Connection connection, CatalogTable table, Router router, String type, String marker)

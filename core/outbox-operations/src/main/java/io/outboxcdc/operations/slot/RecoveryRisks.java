@@ -5,9 +5,9 @@ import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Facts;
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.operations.SynchronizedStandbys;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.sql.internal.task.RecoveryOption;
 
@@ -24,20 +24,11 @@ record RecoveryRisks(Connection connection, Pipeline pipeline) {
             Set.of("SHARD_NAMES", "SHARD_OVERLAP", "SHARD_COUNT", Checks.CUTOVER_PENDING);
 
     /**
-     * Selects the inactive standby slots that a failover slot waits for. A recreated slot is a failover slot, unless the old one
-     * was not.
-     */
-    private static final String UNAVAILABLE_STANDBYS = """
-            SELECT name FROM regexp_split_to_table(lower(current_setting('synchronized_standby_slots', true)), '[[:space:],"]+') AS name
-            WHERE name <> '' AND NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = name AND active)
-                AND NOT EXISTS (SELECT FROM pg_replication_slots s WHERE slot_name = ? AND to_jsonb(s) ->> 'failover' = 'false')""";
-
-    /**
      * One problem for each inactive slot in {@code synchronized_standby_slots}. Reading or advancing a failover slot would wait
      * for it indefinitely.
      */
     static List<String> unavailableStandbys(Connection connection, String slot) throws SQLException {
-        return Sql.texts(connection, UNAVAILABLE_STANDBYS, slot).stream()
+        return SynchronizedStandbys.unavailable(connection, slot).stream()
                 .map(standby -> "synchronized_standby_slots names " + standby
                         + ", which no standby is reading, so the slot could deliver nothing."
                         + " Start that standby, or remove it from the setting and reload.")
