@@ -66,22 +66,26 @@ class RelayRefusalsIT extends OnRelayStack {
 
     /** No other record shows that this one's timestamp will be refused. */
     @Test
-    void otherTopicsPassRefusalsThatCannotBePredicted() throws Exception {
+    void otherTopicsAndNewEventsPassRefusalsThatCannotBePredicted() throws Exception {
         String topic = "outbox.event.late";
         TestKafka kafka = TestKafka.of(stack.parts());
-        kafka.createTopic(topic, Map.of("message.timestamp.before.max.ms", "0"));
+        kafka.createTopic(topic, Map.of("message.timestamp.before.max.ms", "3600000"));
         outbox.execute("""
-                INSERT INTO outbox (id, aggregate_type, aggregate_id, event_type, payload)
-                SELECT gen_random_uuid(), 'late', n, type, '{}'
+                INSERT INTO outbox (id, aggregate_type, aggregate_id, event_type, payload, created_at)
+                SELECT gen_random_uuid(), 'late', n, type, '{}', now() - interval '2 hours'
                 FROM unnest('{First,Second}'::text[]) AS type, generate_series(1, 30000) AS n ORDER BY type""");
 
-        RelayProcess relay = stack.relay("late", OPTIONS).awaitReady();
+        Map<String, String> options = new HashMap<>(OPTIONS);
+        options.put("columns", "id,aggregate_type,aggregate_id,event_type,payload,headers,created_at");
+        options.put("router.table.field.event.timestamp", "created_at");
+        RelayProcess relay = stack.relay("late", options).awaitReady();
         publishHealthy("punctual");
-        publishHealthy("punctual");
+        relay.awaitMetric(BLOCKED, 30_000);
+        publishHealthy("late");
 
-        assertThat(topics.idsOf("outbox.event.punctual")).hasSize(2 * HEALTHY);
-        await().atMost(SOON).until(() -> relay.metric(BLOCKED) > 29_000);
-        kafka.configure(topic, "message.timestamp.before.max.ms", "3600000");
+        assertThat(topics.idsOf("outbox.event.punctual")).hasSize(HEALTHY);
+        assertThat(topics.idsOf(topic)).hasSize(HEALTHY);
+        kafka.configure(topic, "message.timestamp.before.max.ms", "86400000");
         awaitPublished("true");
         assertResumedInOrder(List.of(topic), 30_000);
     }
