@@ -8,6 +8,7 @@ import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.util.Assert;
@@ -34,7 +35,7 @@ final class JacksonPayloadMapper implements PayloadMapper, SmartInitializingSing
     private final Binder properties;
     private final List<JsonLibrary> present =
             Stream.of(JsonLibrary.values()).filter(JsonLibrary::isPresent).toList();
-    private final Optional<JsonLibrary> configured;
+    private final SingletonSupplier<JsonLibrary> chosen;
 
     /** Resolved late, because a mapper's modules may depend on a bean that publishes. */
     private final SingletonSupplier<PayloadMapper> delegate = SingletonSupplier.of(this::find);
@@ -42,7 +43,8 @@ final class JacksonPayloadMapper implements PayloadMapper, SmartInitializingSing
     JacksonPayloadMapper(BeanFactory beans, Binder properties) {
         this.beans = beans;
         this.properties = properties;
-        this.configured = JsonLibrary.configured(properties);
+        Optional<JsonLibrary> configured = JsonLibrary.configured(properties);
+        this.chosen = SingletonSupplier.of(() -> configured.orElseGet(this::choose));
         configured.ifPresent(library -> Assert.state(
                 library.isPresent(),
                 JsonLibrary.PROPERTY + " is " + library.propertyValue()
@@ -54,7 +56,7 @@ final class JacksonPayloadMapper implements PayloadMapper, SmartInitializingSing
     public void afterSingletonsInstantiated() {
         try {
             if (!present.isEmpty()) {
-                delegate.obtain();
+                beansOf(chosen.obtain()).getIfAvailable();
             }
         } catch (NoUniqueBeanDefinitionException e) {
             LOG.warn("JSON_MAPPER_AMBIGUOUS: converting a payload will throw, because the mapper could be any of the"
@@ -77,7 +79,7 @@ final class JacksonPayloadMapper implements PayloadMapper, SmartInitializingSing
         Assert.state(
                 !present.isEmpty(),
                 "Converting a payload needs Jackson. Add spring-boot-starter-json or define a PayloadMapper bean.");
-        return switch (configured.orElseGet(this::choose)) {
+        return switch (chosen.obtain()) {
             case JACKSON3 -> Jackson3.of(beans);
             case JACKSON2 -> Jackson2.of(beans);
         };
@@ -103,10 +105,14 @@ final class JacksonPayloadMapper implements PayloadMapper, SmartInitializingSing
         return fallback;
     }
 
-    private boolean hasBean(JsonLibrary library) {
+    private ObjectProvider<?> beansOf(JsonLibrary library) {
         Class<?> type = library == JsonLibrary.JACKSON3 ? Jackson3.type() : Jackson2.type();
+        return beans.getBeanProvider(type);
+    }
+
+    private boolean hasBean(JsonLibrary library) {
         try {
-            return beans.getBeanProvider(type).getIfAvailable() != null;
+            return beansOf(library).getIfAvailable() != null;
         } catch (NoUniqueBeanDefinitionException e) {
             return true;
         }
