@@ -75,7 +75,11 @@ public final class ConnectorArgument extends ConnectArgument {
                     claim.describe() + " Check --jdbc-url, or name the connector with --connector or OUTBOX_CONNECTOR.";
             // A command that asks for confirmation changes something too.
             boolean changes = running.userObject() instanceof ChangesConnector || running.findOption("--yes") != null;
+            // No operator is there to notice that the server is a copy.
+            boolean unattended =
+                    changes && running.commandLine().getParseResult().hasMatchedOption("--watch");
             if (claim.standing() == Standing.FOREIGN
+                    || unattended
                     || (changes && !claim.standing().allowsCommands())) {
                 throw new CommandFailure(doubt);
             }

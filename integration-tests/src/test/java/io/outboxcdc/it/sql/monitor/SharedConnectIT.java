@@ -146,6 +146,27 @@ class SharedConnectIT extends EachPostgresVersion {
         }
     }
 
+    /** A backup has the original's identifier, and lacks its slots. */
+    @Test
+    void aRestoredCopyLeavesTheOriginalsConnectorAloneEvenOnceThatHasFailed() throws Exception {
+        database.apply();
+        Map<String, Object> offset = offsetAt("outbox");
+        database.run("SELECT pg_drop_replication_slot('outbox')");
+        connect.put("outbox", readme(Map.of()), "RUNNING", offset);
+        assertThat(run("slot", "recover", "--watch").expect(1).errors()).contains("outbox", "--connector");
+        try (DiscoveredPipelines monitor = DiscoveredPipelines.start(folder, environment())) {
+            eventually(() -> assertThat(monitor.notices()).contains("OUTBOX_CONNECTOR=outbox"));
+        }
+        connect.put("outbox", readme(Map.of()), "FAILED", offset);
+
+        try (DiscoveredPipelines monitor = DiscoveredPipelines.start(folder, environment(), "action.stop=on")) {
+            monitor.awaitSamples(3);
+
+            assertThat(monitor.connectors()).isEmpty();
+            assertThat(connect.requests(CHANGES)).isEmpty();
+        }
+    }
+
     /** After {@code pg_upgrade}, the offset has the former server's identifier. */
     @Test
     void aBoundConnectorStaysOursWhenTheIdentifiersDiffer() throws Exception {
