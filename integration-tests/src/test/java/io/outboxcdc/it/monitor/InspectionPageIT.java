@@ -38,7 +38,7 @@ import java.util.UUID;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The monitor's overview, lists and lookups in a browser. It saves screenshots in {@code target}, the README's among them. */
+/** The monitor's overview, lists and lookups in a browser. It saves screenshots in {@code target}. */
 @Tag("full")
 @RequiresProgram("chromium")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
