@@ -133,9 +133,7 @@ class RelayRefusalsIT extends OnRelayStack {
         outbox.execute("""
                 INSERT INTO outbox (id, aggregate_type, aggregate_id, event_type, payload)
                 SELECT gen_random_uuid(), '%s', 'healthy' || n, 'Healthy', '{}' FROM generate_series(1, %s) AS n""".formatted(type, HEALTHY));
-        long begin = System.nanoTime();
         awaitPublished("event_type = 'Healthy'");
-        System.out.println("TEMP healthy " + type + " " + (System.nanoTime() - begin) / 1000000);
     }
 
     private static void awaitPublished(String condition) {
