@@ -91,6 +91,10 @@ final class Batch {
         return rows.size();
     }
 
+    boolean beginsWithRetry() {
+        return !rows.isEmpty() && rows.get(0).attempts() > 0;
+    }
+
     /** The first events, to be published together. */
     Part first(int most) {
         int size = Math.min(most, rows.size());

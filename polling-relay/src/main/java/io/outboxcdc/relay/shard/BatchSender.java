@@ -57,7 +57,8 @@ final class BatchSender {
         batch.leaveOutIf(known::predict);
         Set<String> refusing = new HashSet<>();
         int refusals = 0;
-        int limit = batch.size();
+        // A retry will probably fail again, so its transactions start small and grow, which saves the halving.
+        int limit = batch.beginsWithRetry() ? 1 : batch.size();
         while (!batch.isEmpty()) {
             Batch.Part part = batch.first(limit);
             Map<Integer, Exception> refused;

@@ -49,6 +49,7 @@ class BatchSenderTest implements BatchSender.Transactions {
     private final List<EventRow> written = new ArrayList<>();
     private final List<EventRow> published = new ArrayList<>();
     private int aborted;
+    private int attempts;
 
     @Test
     void aBatchOfOversizedEventsCostsFewTransactionsAndPostponesNoHealthyEvent() throws SQLException {
@@ -61,6 +62,17 @@ class BatchSenderTest implements BatchSender.Transactions {
         assertThat(published).hasSize(200);
         assertThat(batch.failures()).hasSize(1_800);
         assertThat(aborted).isLessThan(20);
+    }
+
+    @Test
+    void retriesThatFailAgainCostThreeTransactions() throws SQLException {
+        attempts = 1;
+        for (int n = 1_000; n < 3_000; n++) {
+            write("order", n, LARGE);
+        }
+
+        assertThat(send().failures()).hasSize(2_000);
+        assertThat(aborted).isEqualTo(3);
     }
 
     @Test
@@ -104,6 +116,7 @@ class BatchSenderTest implements BatchSender.Transactions {
         for (int round = 0; round < 100; round++) {
             written.clear();
             published.clear();
+            attempts = round % 2;
             int oneIn = 2 + random.nextInt(20);
             for (int n = 0; n < 200; n++) {
                 String refused = random.nextBoolean() ? LARGE : INVALID;
@@ -133,7 +146,7 @@ class BatchSenderTest implements BatchSender.Transactions {
                 written.size() + 1,
                 id,
                 new AggregateKey(type, key),
-                0,
+                attempts,
                 Instant.EPOCH,
                 List.of(id, type, key, payload),
                 Map.of()));
