@@ -3,13 +3,13 @@
 set -euo pipefail
 
 sql() {
-  psql -X -q -v ON_ERROR_STOP=1 "$@"
+  psql -X -qAt -v ON_ERROR_STOP=1 "$@"
 }
 
 slot_is_lost() {
-  [ -n "$(sql -At -c "SELECT to_regclass('public.outbox_slot')")" ] &&
-    [ -n "$(sql -At -c "SELECT slot_name FROM public.outbox_slot LEFT JOIN pg_replication_slots AS slot USING (slot_name)
-                        WHERE slot.slot_name IS NULL OR slot.wal_status = 'lost'")" ]
+  [ -n "$(sql -c "SELECT to_regclass('public.outbox_slot')")" ] &&
+    [ -n "$(sql -c "SELECT slot_name FROM public.outbox_slot LEFT JOIN pg_replication_slots AS slot USING (slot_name)
+                    WHERE slot.slot_name IS NULL OR slot.wal_status = 'lost'")" ]
 }
 
 until pg_isready -q; do sleep 1; done

@@ -38,11 +38,12 @@ class ComposeChangesIT {
     static void upgradeTheVolumesOfARelease() throws Exception {
         stack = new ComposeStack();
         String release = "cd '" + ReleasedBuild.V0_8_0.home() + "'\n";
-        stack.run(release + "docker compose build; " + UP);
+        stack.run(release + "docker compose build; docker compose up -d connector monitor");
         assertAllEventsArriveOnce();
         stack.run(release + "docker compose stop connect");
         write();
-        stack.run(release + "docker compose down -t 30 --remove-orphans");
+        // Unlike "down", this also removes the anonymous volumes.
+        stack.run(release + "docker compose rm --stop --force -v");
 
         stack.run(UP);
     }
