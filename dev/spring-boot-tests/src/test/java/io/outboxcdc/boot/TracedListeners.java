@@ -2,6 +2,7 @@ package io.outboxcdc.boot;
 
 import io.outboxcdc.spring.OutboxPublisher;
 import jakarta.persistence.EntityManager;
+import jakarta.persistence.PersistenceContext;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -26,7 +27,7 @@ abstract class TracedListeners extends ListenerFixture {
     static class Listener extends Recording {
         private final Set<String> seen = ConcurrentHashMap.newKeySet();
 
-        @Autowired
+        @PersistenceContext
         EntityManager entities;
 
         @Autowired
