@@ -121,7 +121,7 @@ class DefaultWorkerIT {
         Map<String, String> environment = new HashMap<>(TestStacks.environment(pipeline.stack()));
         try (ConnectProxy connect = new ConnectProxy(pipeline.stack().connectUrl(), requests::add, body -> body)) {
             environment.put("CONNECT_URL", connect.url());
-            try (DiscoveredPipelines monitor = DiscoveredPipelines.start(folder, environment, "sample.interval=5s")) {
+            try (DiscoveredPipelines monitor = DiscoveredPipelines.start(folder, environment)) {
                 writeUntilTheNextFlush();
                 writeUntilTheNextFlush();
 

@@ -39,11 +39,12 @@ class LonePipelineIT {
             pipeline.database.execute("""
                     SELECT pg_drop_replication_slot('outbox'); DROP PUBLICATION outbox; DELETE FROM outbox_slot;
                     CREATE TABLE events (LIKE outbox INCLUDING DEFAULTS); CREATE PUBLICATION dbz_publication FOR TABLE events""");
+            pipeline.database.execute("SELECT pg_create_logical_replication_slot('debezium', 'pgoutput')");
             pipeline.stack.connect().put("shop", ConnectorVariant.json(switched(pipeline)));
             eventually(
                     () -> assertThat(pipeline.database.slotIsRead("debezium")).isTrue());
             awaitDelivery(pipeline, "events");
-            eventually(() -> assertThat(pipeline.stack.connect().offsets("shop").orElseThrow())
+            eventually(() -> assertThat(pipeline.stack.connect().offsets("shop").orElse(""))
                     .contains("lsn"));
             fail(pipeline, "shop", "debezium");
             try (DiscoveredPipelines monitor = DiscoveredPipelines.start(folder.resolve("switched"), environment)) {
