@@ -78,9 +78,10 @@ public final class ConnectorArgument extends ConnectArgument {
             // No operator is there to notice that the server is a copy.
             boolean unattended =
                     changes && running.commandLine().getParseResult().hasMatchedOption("--watch");
-            if (claim.standing() == Standing.FOREIGN
-                    || unattended
-                    || (changes && !claim.standing().allowsCommands())) {
+            // A running task may be delivering the original's events, which a new offset could skip.
+            boolean mayChange = claim.standing().allowsCommands()
+                    && !claim.connector().reported().taskRuns();
+            if (claim.standing() == Standing.FOREIGN || unattended || (changes && !mayChange)) {
                 throw new CommandFailure(doubt);
             }
             running.commandLine().getErr().println("warning: " + doubt);

@@ -154,6 +154,8 @@ class SharedConnectIT extends EachPostgresVersion {
         database.run("SELECT pg_drop_replication_slot('outbox')");
         connect.put("outbox", readme(Map.of()), "RUNNING", offset);
         assertThat(run("slot", "recover", "--watch").expect(1).errors()).contains("outbox", "--connector");
+        assertThat(run("slot", "recover", "--yes").expect(1).errors()).contains("outbox", "--connector");
+        assertThat(run("restart").expect(1).errors()).contains("outbox", "--connector");
         try (DiscoveredPipelines monitor = DiscoveredPipelines.start(folder, environment())) {
             eventually(() -> assertThat(monitor.notices()).contains("OUTBOX_CONNECTOR=outbox"));
         }
