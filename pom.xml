@@ -916,6 +916,8 @@
             </goals>
             <configuration>
               <skip>${library.skip}</skip>
+              <!-- A library names its module only in its manifest, so its sources belong on the class path. -->
+              <legacyMode>true</legacyMode>
               <doclint>none</doclint>
               <quiet>true</quiet>
               <detectOfflineLinks>false</detectOfflineLinks>
