@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -19,6 +20,9 @@ import java.util.stream.Stream;
 
 /** A connector in its Connect cluster. */
 public final class ConnectorArgument extends ConnectArgument {
+    /** Without an answer only the names decide, so a slow source must not be taken for an unavailable one. */
+    private static final Duration EVIDENCE_TIMEOUT = Duration.ofSeconds(15);
+
     /** Caches the connectors, because each has an HTTP client with its own threads. */
     private final Map<String, SlotConnector> connectors = new HashMap<>();
 
@@ -41,6 +45,11 @@ public final class ConnectorArgument extends ConnectArgument {
         return named().orElseGet(this::onlyConnector);
     }
 
+    /** Like {@link #name}, for a command that must report an outage quickly. A slow source may leave the choice unchecked. */
+    public String likelyName() {
+        return named().orElseGet(() -> find(StatusObserver.OUTAGE));
+    }
+
     public SlotConnector slotReader() {
         return slotReader(name());
     }
@@ -52,20 +61,24 @@ public final class ConnectorArgument extends ConnectArgument {
 
     private String onlyConnector() {
         if (onlyConnector == null) {
-            CommandSpec running = Objects.requireNonNull(command).commandLine().getCommandSpec();
-            // These options describe a pipeline that need not be any connector's.
-            boolean described = Stream.of("--slot", "--table", "--connector-config")
-                    .anyMatch(running.commandLine().getParseResult()::hasMatchedOption);
-            onlyConnector = described ? ConnectorSearch.DEFAULT : choose(running);
+            onlyConnector = find(EVIDENCE_TIMEOUT);
         }
         return onlyConnector;
     }
 
-    private String choose(CommandSpec running) {
+    private String find(Duration timeout) {
+        CommandSpec running = Objects.requireNonNull(command).commandLine().getCommandSpec();
+        // These options describe a pipeline that need not be any connector's.
+        boolean described = Stream.of("--slot", "--table", "--connector-config")
+                .anyMatch(running.commandLine().getParseResult()::hasMatchedOption);
+        return described ? ConnectorSearch.DEFAULT : choose(running, timeout);
+    }
+
+    private String choose(CommandSpec running, Duration timeout) {
         PipelineChoice choice = PipelineChoice.find(
                 isGiven() ? Optional.of(target(Set.of(), Map.of())) : Optional.empty(),
                 DatabaseArgument.of(running),
-                StatusObserver.OUTAGE);
+                timeout);
         if (choice.names().size() > 1) {
             throw new CommandFailure("There are several pipelines: " + String.join(", ", choice.names())
                     + ". Choose one with --connector or OUTBOX_CONNECTOR.");

@@ -10,6 +10,7 @@ import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.arguments.TimeoutArgument;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.Interruption;
+import io.outboxcdc.health.internal.state.SlotState;
 import io.outboxcdc.health.internal.verdict.StatusObserver;
 import io.outboxcdc.health.internal.verdict.StatusRequest;
 import io.outboxcdc.health.internal.verdict.UnidentifiedPipeline;
@@ -94,14 +95,14 @@ public final class StatusCommand extends PipelineCommand {
                 address,
                 cluster,
                 client,
-                connect.name(),
+                connect.likelyName(),
                 Optional.ofNullable(slot),
                 Optional.ofNullable(table),
                 timeout.value(),
                 accepted);
         while (true) {
             try (StatusObserver observer = new StatusObserver(request)) {
-                return observe(observer);
+                return observe(observer, request.connector());
             } catch (UnidentifiedPipeline e) {
                 interruption.endsInOrder();
                 int exitCode = StatusReport.print(output, e);
@@ -114,7 +115,7 @@ public final class StatusCommand extends PipelineCommand {
         }
     }
 
-    private int observe(StatusObserver observer) throws InterruptedException {
+    private int observe(StatusObserver observer, String connector) throws InterruptedException {
         interruption.endsInOrder();
         int exitCode = Interruption.EXIT_CODE;
         int samples = 0;
@@ -128,6 +129,7 @@ public final class StatusCommand extends PipelineCommand {
             }
             Optional<StatusObserver.Status> status = observer.sample(limit);
             if (status.isPresent()) {
+                confirmBeforeReportingLoss(status.get(), connector);
                 exitCode = StatusReport.print(output, status.get());
                 if (!watch || output.out().checkError()) {
                     break;
@@ -135,5 +137,16 @@ public final class StatusCommand extends PipelineCommand {
             }
         } while (!interruption.await(StatusObserver.INTERVAL));
         return exitCode;
+    }
+
+    /** Another team's connector of the same name has an offset that fits no slot here. */
+    private void confirmBeforeReportingLoss(StatusObserver.Status status, String connector) {
+        boolean mismatch = status.slots().stream()
+                .map(shard -> shard.finding().state())
+                .anyMatch(state -> state == SlotState.OFFSET_GAP || state == SlotState.OFFSET_AHEAD);
+        if (mismatch && !connect.name().equals(connector)) {
+            throw new CommandFailure("Connector " + connect.name() + " reads this database, not " + connector
+                    + ". Rerun the command with --connector " + connect.name() + ".");
+        }
     }
 }

@@ -19,7 +19,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 import static io.outboxcdc.it.fixture.DiscoveredPipelines.eventually;
@@ -144,6 +146,21 @@ class SharedConnectIT extends EachPostgresVersion {
             assertThat(monitor.alerts()).doesNotContain("OutboxOffsetGap", "OutboxOffsetAhead");
             assertThat(database.one("SELECT owes_events FROM outbox_slot")).isEqualTo("f");
         }
+    }
+
+    @Test
+    void aSlowAnswerDoesNotMakeAnotherServersConnectorOurs() throws Exception {
+        database.apply();
+        connect.put("outbox", readme(Map.of("database.dbname", "${env:NAME}")), "RUNNING", OF_ANOTHER_SERVER);
+
+        for (String command : List.of("status --wait 1s", "restart")) {
+            connect.delayNextOffsets(Duration.ofSeconds(5));
+            assertThat(Outboxctl.run(environment(), command.split(" ", -1))
+                            .expect(1)
+                            .errors())
+                    .contains("outbox", "--connector");
+        }
+        assertThat(connect.requests(CHANGES)).isEmpty();
     }
 
     /** A backup has the original's identifier, and lacks its slots. */

@@ -32,16 +32,18 @@ public final class ConnectorSearch {
     private final DatabaseAddress database;
     private final Set<String> addresses;
     private final ConnectReader connect;
+    private final Duration timeout;
     private final OffsetLooks looks = new OffsetLooks();
 
     /** The result of a search. */
     public record Result(ServerEvidence server, List<Claim> claims) {}
 
-    /** The timeout applies to each request to Connect. */
+    /** The timeout applies to each request to Connect or the database. */
     public ConnectorSearch(DatabaseAddress database, ConnectTarget cluster, Duration timeout) {
         this.database = database;
         this.addresses = EvidenceReader.addresses(database, cluster.url());
         this.connect = new ConnectReader(cluster.watching(Set.of()), timeout);
+        this.timeout = timeout;
     }
 
     /** The cluster's connectors, without their offsets. */
@@ -50,7 +52,8 @@ public final class ConnectorSearch {
     }
 
     public Connection connect() throws SQLException {
-        return database.connect(Map.of("loginTimeout", "3", "socketTimeout", "3"));
+        String seconds = Long.toString(timeout.toSeconds());
+        return database.connect(Map.of("loginTimeout", seconds, "socketTimeout", seconds));
     }
 
     /** Whether the connector has the default name, or reads the default slot. */
