@@ -14,11 +14,14 @@ public enum JvmProfile {
     /** Larger heaps and the optimizing compiler, for measuring throughput. */
     THROUGHPUT("512m", "768m", "-XX:+UseG1GC"),
 
-    /** Fixed heaps, so that no contender pays for growing them. The benchmark reads them over JMX, on the loopback address. */
+    /**
+     * Fixed heaps, so that no contender pays for growing them. The young generation is fixed too: G1 would shrink it, and its
+     * frequent pauses would decide the latency's tail. The benchmark reads the heaps over JMX, on the loopback address.
+     */
     BENCHMARK(
             "1g",
             "1g",
-            "-XX:+UseG1GC -Xms1g -XX:+AlwaysPreTouch -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Djava.rmi.server.hostname=127.0.0.1");
+            "-XX:+UseG1GC -Xms1g -Xmn600m -XX:+AlwaysPreTouch -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Djava.rmi.server.hostname=127.0.0.1");
 
     private final String brokerHeap;
     private final String workerHeap;

@@ -55,7 +55,14 @@ class BenchPipelineIT {
         Set<String> all = Set.of("ours", "stock-tuned", "stock-default", "relay", "raw-slot");
         Set<String> connectors = Set.of("ours", "stock-tuned", "stock-default");
         for (String cost : Set.of(
-                "transactions_per_second", "markers_per_second", "offset_records_per_second", "broker_cpu_percent")) {
+                "transactions_per_second",
+                "markers_per_second",
+                "offset_records_per_second",
+                "broker_cpu_percent",
+                "broker_pauses",
+                "broker_pause_ms",
+                "worker_pauses",
+                "worker_pause_ms")) {
             assertThat(contenders.remove(cost)).as(cost).isEqualTo(connectors);
         }
         assertThat(contenders.remove("broker_cpu_seconds_per_million")).containsAll(all);

@@ -1,6 +1,7 @@
 package io.outboxcdc.bench.pipeline;
 
 import io.outboxcdc.stack.LocalStack;
+import io.outboxcdc.stack.StackProcess;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -99,6 +100,10 @@ final class BenchCluster {
                                 .flatMap(process -> process.info().totalCpuDuration())
                                 .stream())
                 .reduce(Duration.ZERO, Duration::plus);
+    }
+
+    List<Long> pids() {
+        return stack.brokers().stream().map(StackProcess::pid).toList();
     }
 
     private Admin admin() {

@@ -1,5 +1,6 @@
 package io.outboxcdc.bench.pipeline;
 
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -21,10 +22,10 @@ final class Latency {
 
     private Latency() {}
 
-    /** Measures the latency and, if {@code cluster} is given, the load on its brokers. */
+    /** Measures the latency and, if {@code cluster} is given, the load on its brokers, and their pauses and the worker's. */
     static Measurement measure(
             Trial trial, Scenario scenario, int seconds, ExecutorService threads, Optional<BenchCluster> cluster)
-            throws SQLException, InterruptedException, ExecutionException {
+            throws IOException, SQLException, InterruptedException, ExecutionException {
         // The contender is streaming once its backlog has arrived.
         trial.receive(trial.backlog(), id -> {}, () -> {});
         // The first second, in which connections open, is not measured.
@@ -33,10 +34,20 @@ final class Latency {
         if (cluster.isEmpty()) {
             return time(trial, scenario, perSecond, events, threads);
         }
+        List<Long> brokers = cluster.get().pids();
+        List<Long> worker = List.of(trial.jvm().orElseThrow().pid());
+        Pauses brokersBefore = Pauses.of(brokers);
+        Pauses workerBefore = Pauses.of(worker);
         try (ClusterCost cost = new ClusterCost(cluster.get(), scenario.shape)) {
             Measurement timed = time(trial, scenario, perSecond, events, threads);
             Map<Figure, Double> figures = new EnumMap<>(timed.figures());
             figures.putAll(cost.after(events));
+            Pauses ofBrokers = Pauses.of(brokers).since(brokersBefore);
+            Pauses ofWorker = Pauses.of(worker).since(workerBefore);
+            figures.put(Figure.BROKER_PAUSES, (double) ofBrokers.count());
+            figures.put(Figure.BROKER_PAUSE_MS, (double) ofBrokers.millis());
+            figures.put(Figure.WORKER_PAUSES, (double) ofWorker.count());
+            figures.put(Figure.WORKER_PAUSE_MS, (double) ofWorker.millis());
             return new Measurement(figures, timed.latencies());
         }
     }

@@ -1,8 +1,5 @@
 package io.outboxcdc.bench.pipeline;
 
-import com.sun.tools.attach.AttachNotSupportedException;
-import com.sun.tools.attach.VirtualMachine;
-
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
@@ -13,9 +10,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import javax.management.remote.JMXConnector;
-import javax.management.remote.JMXConnectorFactory;
-import javax.management.remote.JMXServiceURL;
 
 /** Samples a JVM's heap after forced collections. Resident memory would only show the configured heap size. */
 final class LiveHeap {
@@ -27,11 +21,7 @@ final class LiveHeap {
 
     /** The live heap of the trial's JVM, in MiB. */
     static double now(Trial trial) throws IOException, InterruptedException {
-        try {
-            return sample(trial.jvm().orElseThrow(), new CountDownLatch(0)) / MIB;
-        } catch (AttachNotSupportedException e) {
-            throw new IOException("cannot attach to the worker", e);
-        }
+        return sample(trial.jvm().orElseThrow(), new CountDownLatch(0)) / MIB;
     }
 
     static Map<Figure, Double> peakOfDrain(Trial trial, ExecutorService threads)
@@ -46,21 +36,16 @@ final class LiveHeap {
         return Map.of(Figure.PEAK_HEAP_MIB, peak.get() / MIB);
     }
 
-    @SuppressWarnings("BanJNDI") // the address comes from our own child process
-    private static long sample(ProcessHandle jvm, CountDownLatch drained)
-            throws IOException, AttachNotSupportedException, InterruptedException {
-        VirtualMachine machine = VirtualMachine.attach(Long.toString(jvm.pid()));
-        try (JMXConnector jmx = JMXConnectorFactory.connect(new JMXServiceURL(machine.startLocalManagementAgent()))) {
+    private static long sample(ProcessHandle process, CountDownLatch drained) throws IOException, InterruptedException {
+        try (AttachedJvm jvm = new AttachedJvm(process.pid())) {
             MemoryMXBean memory = ManagementFactory.newPlatformMXBeanProxy(
-                    jmx.getMBeanServerConnection(), ManagementFactory.MEMORY_MXBEAN_NAME, MemoryMXBean.class);
+                    jvm.beans(), ManagementFactory.MEMORY_MXBEAN_NAME, MemoryMXBean.class);
             long peak = 0;
             do {
                 memory.gc();
                 peak = Math.max(peak, memory.getHeapMemoryUsage().getUsed());
             } while (!drained.await(INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
             return peak;
-        } finally {
-            machine.detach();
         }
     }
 }
