@@ -1,5 +1,6 @@
 package io.outboxcdc.it.monitor;
 
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.DiscoveredPipelines;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
@@ -25,6 +27,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -61,7 +64,11 @@ class SharedWorkerIT {
         }
 
         boolean hasFailed() {
-            return stack.connect().status(connector).orElseThrow().toString().contains("FAILED");
+            return status().contains("FAILED");
+        }
+
+        String status() {
+            return stack.connect().status(connector).orElseThrow().toString();
         }
     }
 
@@ -117,6 +124,45 @@ class SharedWorkerIT {
         }
     }
 
+    /** While the original's task has failed, a copy looks like a server that was restored in place. */
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void recoveringACopyByMistakeCostsItsOriginalNoEvent(boolean ownTable, boolean copyHasMissingEvent)
+            throws Exception {
+        Team original = deploy(team("outbox", ownTable ? withOwnTable("original") : installed("original")), Map.of());
+        fail(original);
+        List<UUID> waiting = new ArrayList<>();
+        if (copyHasMissingEvent) {
+            waiting.add(write(original));
+        }
+        BaseBackup.take(original.server(), folder.resolve("copy"));
+        Team copy = team("outbox", server("copy"));
+        waiting.add(write(original));
+        // The copy's new slot then lies between the waiting events and the end of the original's WAL.
+        for (int segment = 0; segment < 4; segment++) {
+            original.server().run("SELECT pg_logical_emit_message(false, 'filler', '')", "SELECT pg_switch_wal()");
+        }
+        copy.server().run("SELECT pg_logical_emit_message(false, 'filler', '')", "SELECT pg_switch_wal()");
+
+        assertThat(recover(copy).everything()).contains("Resuming connector outbox");
+
+        try (Topics topics = new Topics(stack.bootstrapServers())) {
+            String topic = "outbox.event." + original.topic();
+            // A recovery would also repair a silent gap, so it runs only if the task asks for it.
+            if (original.hasFailed()) {
+                assertThat(original.status()).contains("OFFSET_GAP");
+                recover(original).expect(0);
+            }
+            eventually(() -> assertThat(topics.idsOf(topic)).containsSubsequence(waiting));
+        }
+    }
+
+    private static CommandResult recover(Team team) {
+        Map<String, String> environment = new HashMap<>(team.environment());
+        environment.put("KAFKA_BOOTSTRAP_SERVERS", stack.bootstrapServers());
+        return Outboxctl.run(environment, "slot", "recover", "--yes", "--accept-loss");
+    }
+
     private void assertEachRestartsOnlyItsOwn(Team first, Team second) throws Exception {
         for (Team team : List.of(first, second)) {
             try (DiscoveredPipelines monitor = monitor(team)) {
@@ -129,8 +175,7 @@ class SharedWorkerIT {
                     .containsExactly(team.connector());
         }
         for (Team team : List.of(first, second)) {
-            team.server().run("SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots");
-            eventually(() -> assertThat(team.hasFailed()).isTrue());
+            fail(team);
         }
         try (DiscoveredPipelines monitor = monitor(second)) {
             assertDelivers(second);
@@ -145,6 +190,11 @@ class SharedWorkerIT {
         }
     }
 
+    private static void fail(Team team) throws SQLException {
+        team.server().run("SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots");
+        eventually(() -> assertThat(team.hasFailed()).isTrue());
+    }
+
     private DiscoveredPipelines monitor(Team team, String... options) throws Exception {
         return DiscoveredPipelines.start(folder.resolve("monitor-" + team.connector()), team.environment(), options);
     }
@@ -156,6 +206,16 @@ class SharedWorkerIT {
     private TestServer installed(String name) throws IOException, SQLException {
         TestServer server = server(name);
         install(server);
+        return server;
+    }
+
+    private TestServer withOwnTable(String name) throws IOException, SQLException {
+        TestServer server = server(name);
+        server.run(
+                "CREATE ROLE outbox_cdc LOGIN REPLICATION",
+                "CREATE TABLE outbox (id uuid PRIMARY KEY, aggregate_type text, aggregate_id text, event_type text, payload text, headers text)",
+                "CREATE PUBLICATION outbox FOR TABLE outbox",
+                "SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
         return server;
     }
 
@@ -188,13 +248,18 @@ class SharedWorkerIT {
     }
 
     private static void assertDelivers(Team team) throws SQLException {
+        UUID id = write(team);
+        try (Topics topics = new Topics(stack.bootstrapServers())) {
+            topics.await("outbox.event." + team.topic(), id, SOON);
+        }
+    }
+
+    private static UUID write(Team team) throws SQLException {
         UUID id = UUID.randomUUID();
         team.server()
                 .run(
                         "INSERT INTO outbox (id, aggregate_type, aggregate_id, event_type, payload) VALUES ('%s', '%s', '1', 'Placed', '{}')"
                                 .formatted(id, team.topic()));
-        try (Topics topics = new Topics(stack.bootstrapServers())) {
-            topics.await("outbox.event." + team.topic(), id, SOON);
-        }
+        return id;
     }
 }

@@ -173,7 +173,7 @@ public record RecoveryPlan(
         return foreign && facts.connector() == ConnectorStatus.RUNNING && facts.slot() != SlotStatus.ACTIVE
                 ? Optional.of(
                         "the connector is running with an offset that is not from this server, so it may be reading another one."
-                                + " Check --jdbc-url. If this is the right server, stop the connector and rerun the command.")
+                                + " Check --jdbc-url and --connector. Only if both are right, stop the connector and rerun the command.")
                 : Optional.empty();
     }
 

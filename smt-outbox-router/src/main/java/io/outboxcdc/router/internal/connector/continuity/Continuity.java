@@ -11,6 +11,7 @@ import io.outboxcdc.router.internal.connector.continuity.ServerSnapshot.Slot;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition.Kind;
 import io.outboxcdc.sql.internal.task.GapRule;
+import io.outboxcdc.sql.internal.task.ListPosition;
 import io.outboxcdc.sql.internal.task.Receipt;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
@@ -103,7 +104,18 @@ record Continuity(
             return new Wait(
                     TaskCode.SERVER_READ_ONLY, "the server is a standby that has not replayed the stored offset yet");
         }
+        if (startsEmptyList(offset.get()) && slot.confirmed() < offset.get().commit()) {
+            return new Fail(
+                    TaskCode.OFFSET_GAP,
+                    "is older than the slot that the last recovery created, so that recovery may have run on a copy of this server");
+        }
         return withOffset(slot.confirmed(), offset.get(), labels.fork(server));
+    }
+
+    /** Such an offset is the start of a recovery's new slot. A list with events must also be found in this database. */
+    private boolean startsEmptyList(StoredPosition offset) {
+        return offset.kind() == Kind.START
+                && ListPosition.of(stored).filter(list -> list.events() == 0).isPresent();
     }
 
     private Decision withoutOffset(long slot) {

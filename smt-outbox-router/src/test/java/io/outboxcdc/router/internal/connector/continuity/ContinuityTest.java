@@ -10,6 +10,7 @@ import io.outboxcdc.router.internal.connector.continuity.SlotOutline.End;
 import io.outboxcdc.router.internal.connector.continuity.SlotOutline.Mark;
 import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import io.outboxcdc.sql.internal.task.GapRule;
+import io.outboxcdc.sql.internal.task.ListPosition;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.Receipt;
 import io.outboxcdc.sql.internal.task.SlotRow;
@@ -178,6 +179,24 @@ class ContinuityTest {
         assertThat(decide(offset("COMMIT", 4), 4))
                 .isInstanceOfSatisfying(
                         Fail.class, fail -> assertThat(fail.code()).isEqualTo(TaskCode.OFFSET_OF_ANOTHER_SERVER));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        // listed events, slot, start
+        "0, 4, 400",
+        // The recovery ran on a copy of this server, so transactions 3 and 4 are in no list.
+        "0, 2, 0",
+        // A list with events is looked up on this server, whose copy of the slot may lag after a failover.
+        "5, 2, 400"
+    })
+    void theOffsetOfAnEmptyRecoveryListSkipsNothingInAnOlderSlot(long events, long slot, long start)
+            throws SQLException {
+        Map<String, Object> offset = new HashMap<>(SourceOffset.startingAt(Map.of(), 400, LATER));
+        OffsetKey.SYSTEM_ID.put(offset, system);
+        new ListPosition("list", 1, 0, events, 0).addTo(offset);
+
+        assertThat(position(decide(offset, slot))).isEqualTo(start);
     }
 
     @Test
