@@ -17,6 +17,7 @@
     <!-- Its installed POM keeps the parent, whose profiles choose the PostgreSQL binaries for the user's platform. -->
     <library.skip>false</library.skip>
     <library.module>local.stack</library.module>
+    <sbom.skip>false</sbom.skip>
   </properties>
 
   <dependencies>
@@ -126,6 +127,18 @@
   </dependencies>
 
   <build>
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <configuration>
+            <!-- The worker's libraries, which the distribution ships for demo and up. -->
+            <includeProvidedScope>true</includeProvidedScope>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

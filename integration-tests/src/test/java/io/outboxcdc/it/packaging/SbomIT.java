@@ -86,6 +86,20 @@ class SbomIT {
         assertThat(classes(folder.resolve(program + ".jar"))).containsExactlyElementsOf(ofLibraries);
     }
 
+    /** The distribution ships them for {@code demo} and {@code up}. */
+    @ParameterizedTest
+    @CsvSource({"local-broker, kafka", "local-stack, runtime/connect"})
+    void theJarsOfTheLocalBrokerAndWorkerAreListed(String module, String libraries) throws IOException {
+        Path folder = TestHome.path().resolve("dev").resolve(module).resolve("target");
+        Set<String> listed = new TreeSet<>(jars(bill(folder, module)));
+        listed.add(module + "-" + TestHome.projectVersion() + ".jar");
+        try (Stream<Path> jars = Files.list(folder.resolve(libraries))) {
+            assertThat(jars.map(jar -> jar.getFileName().toString()))
+                    .isNotEmpty()
+                    .isSubsetOf(listed);
+        }
+    }
+
     private static List<Component> bill(Path folder, String name) throws IOException {
         Path file = folder.resolve(name + "-" + TestHome.projectVersion() + ".cdx.json");
         Prerequisite.require(Files.exists(file), file + " is missing. Build with -Pquality and without -Dquick.");
