@@ -31,6 +31,8 @@ class AgentTracingIT extends TracedListeners {
 
     static final class Main {
         public static void main(String[] properties) {
+            // The agent prints its spans to standard error. From another stream, a log line could land inside them.
+            System.setOut(System.err);
             Application.on(System.getenv("JDBC_URL"), properties)
                     .sources(Listener.class, PublisherContract.Phases.class)
                     .run();

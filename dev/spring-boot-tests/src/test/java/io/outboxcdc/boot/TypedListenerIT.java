@@ -114,11 +114,9 @@ class TypedListenerIT extends ListenerFixture {
 
     @Test
     void listenerAndPublisherUseThePreferredJackson() {
-        start(
-                Forwarding.class,
-                "outbox.sql.init=without-slot",
-                OptionalLibraries.WITH_JACKSON2,
-                JsonMapperIT.PREFER_JACKSON2);
+        // Spring Boot 3 knows only Jackson 2, and rejects that name for it.
+        String preference = Application.IS_BOOT_4 ? JsonMapperIT.PREFER_JACKSON2 : "outbox.json-mapper=jackson2";
+        start(Forwarding.class, "outbox.sql.init=without-slot", OptionalLibraries.WITH_JACKSON2, preference);
 
         send("k", "Shipped", "{\"order-id\": 7}");
 
