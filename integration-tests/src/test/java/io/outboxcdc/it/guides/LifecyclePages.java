@@ -46,7 +46,10 @@ record LifecyclePages(Path folder, Map<String, String> environment, LocalStack s
                 .contains("slot billing_outbox");
 
         run(String.join("", steps.subList(0, 3)));
-        runKafkaTools(steps.subList(3, steps.size()));
+        // Separately, because kafka-topics.sh ends the JVM that runs Kafka's commands.
+        for (String step : steps.subList(3, steps.size())) {
+            runKafkaTools(List.of(step));
+        }
 
         assertThat(new OutboxTable(stack.postgres())
                         .number("SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'billing_outbox'"))
