@@ -55,7 +55,7 @@ class InstallUnderWorkerIT {
         "current, 0.7.0",
         "0.8.0, current 0.8.0",
         "0.7.0, current 0.7.0",
-        "0.8.0, current 0.7.0 0.10.0",
+        "0.8.0, current 0.7.0 0.99.0",
         "0.7.0, 0.8.0 current current"
     })
     void theRunningReleaseSurvivesAndTheLastInstalledOneLoadsNext(String running, String installed) throws Exception {

@@ -68,6 +68,11 @@ class UpgradeUnderLoadIT {
     @Test
     @Tag("ci")
     void holdsCheckpointsAndFindingsSurviveTogether() throws Exception {
+        assertAuditedPipelineSurvives(ReleasedBuild.V0_9_0);
+    }
+
+    @Test
+    void theFirstFormatOfIdlePartitionsSurvives() throws Exception {
         assertAuditedPipelineSurvives(ReleasedBuild.V0_8_0);
     }
 

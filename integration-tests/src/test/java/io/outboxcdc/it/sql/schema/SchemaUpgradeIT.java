@@ -73,13 +73,15 @@ public class SchemaUpgradeIT extends EachPostgresVersion {
         "0.6.0,command",
         "0.7.0,command",
         "0.8.0,command",
+        "0.9.0,command",
         "0.1.0,scripts",
         "0.3.0,scripts",
         "0.4.0,scripts",
         "0.5.0,scripts",
         "0.6.0,scripts",
         "0.7.0,scripts",
-        "0.8.0,scripts"
+        "0.8.0,scripts",
+        "0.9.0,scripts"
     })
     void anInstallationKeepsItsSettings(String release, String means) throws Exception {
         SqlScripts scripts =
@@ -161,7 +163,7 @@ public class SchemaUpgradeIT extends EachPostgresVersion {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"})
+    @CsvSource({"0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0"})
     void olderScriptsOverANewerInstallationAreNoticed(String release) throws Exception {
         database.apply();
 
