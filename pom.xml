@@ -63,7 +63,7 @@
     <debezium.version>3.8.0.Final</debezium.version>
     <!-- The previous minor version, for the upgrade test. -->
     <debezium-earlier.version>3.7.1.Final</debezium-earlier.version>
-    <kafka.version>4.3.1</kafka.version>
+    <kafka.version>4.3.2</kafka.version>
     <!-- The last minor version without KAFKA-20734: see docs/internals/design-choices.md#kafka-transactions. -->
     <kafka-broker.version>4.2.2</kafka-broker.version>
     <slf4j.version>1.7.36</slf4j.version>

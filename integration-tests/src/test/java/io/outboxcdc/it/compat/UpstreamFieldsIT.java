@@ -53,7 +53,7 @@ class UpstreamFieldsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"3.7.2", "3.8.1", "3.9.2", "4.0.2", "4.1.1", "4.2.2", "4.3.1", "4.4.0"})
+    @ValueSource(strings = {"3.7.2", "3.8.1", "3.9.2", "4.0.2", "4.1.1", "4.2.2", "4.3.2", "4.4.0"})
     void connectHasEveryField(String version) throws Exception {
         Set<ConnectField> fields = EnumSet.allOf(ConnectField.class);
         if (version.compareTo("4.1") < 0) {
@@ -72,7 +72,7 @@ class UpstreamFieldsIT {
                 "binlog-" + guarded, "copy", "artifact=io.debezium:debezium-connector-binlog:" + guarded);
         Set<DebeziumField> fields = EnumSet.allOf(DebeziumField.class);
 
-        assertThat(missing(fields, postgres, binlog, connect("4.3.1"), mariaDb()))
+        assertThat(missing(fields, postgres, binlog, connect("4.3.2"), mariaDb()))
                 .isEmpty();
     }
 
