@@ -281,6 +281,15 @@ $ownership$;
 
 CALL public.outbox_adopt(ARRAY['public.outbox_slot', 'public.outbox_slot_log'], ARRAY['public.outbox_lock()']);
 
+-- The log has no primary key. Without a replica identity, a publication of all tables would make maintenance fail to prune it.
+DO $identity$
+BEGIN
+    IF EXISTS (SELECT FROM pg_class WHERE oid = 'public.outbox_slot_log'::regclass AND relreplident = 'd') THEN
+        ALTER TABLE public.outbox_slot_log REPLICA IDENTITY FULL;
+    END IF;
+END
+$identity$;
+
 -- first_registered_at tells which rows predate the pipeline; registered_at cannot, because a slot recovery resets it. A slot that
 -- was recovered before this column existed gets -infinity, so that no row counts as older than the pipeline.
 ALTER TABLE public.outbox_slot ADD COLUMN IF NOT EXISTS first_registered_at timestamptz;

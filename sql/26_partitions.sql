@@ -265,6 +265,8 @@ BEGIN
             WHEN created_at < (SELECT pg_xact_commit_timestamp(xmin) FROM pg_attribute WHERE attrelid = %s AND attnum = -1) THEN NULL
             ELSE pg_xact_commit_timestamp(xmin) END AS original_commit
         FROM %s AS event WHERE %s ORDER BY created_at, cmin::text::bigint, ctid', source::oid, source, kept);
+    -- The copy has no primary key, and a later publication of all tables must not prevent deletes from it.
+    ALTER TABLE public.outbox_reduced_copy REPLICA IDENTITY FULL;
     EXECUTE format('DROP TABLE %s', source);
     EXECUTE format('ALTER TABLE public.outbox_reduced_copy RENAME TO %I', sealed);
     PERFORM public.outbox_show_partition(sealed);
@@ -356,6 +358,22 @@ REVOKE ALL ON FUNCTION public.outbox_make_partitions(text), public.outbox_close_
     public.outbox_detach_partition(name), public.outbox_drop_partitions(), public.outbox_note_kept(name, text),
     public.outbox_reduce_partition(name), public.outbox_show_partition(name) FROM PUBLIC;
 GRANT SELECT ON public.outbox_partition TO outbox_monitor;
+
+-- Partitions that were reduced before 0.10.0 have no replica identity.
+DO $identity$
+DECLARE
+    reduced regclass;
+BEGIN
+    FOR reduced IN
+        SELECT c.oid FROM public.outbox_partition p
+        JOIN pg_class c ON c.oid = to_regclass(format('public.%I', p.partition_name))
+        JOIN pg_attribute ON attrelid = c.oid AND attname = 'original_xmin'
+        WHERE p.dropped_at IS NULL AND c.relreplident = 'd'
+    LOOP
+        EXECUTE format('ALTER TABLE %s REPLICA IDENTITY FULL', reduced);
+    END LOOP;
+END
+$identity$;
 
 -- Create the initial partitions, so that the outbox accepts inserts.
 DO $first$
