@@ -11,7 +11,7 @@
 
   <artifactId>test-evidence</artifactId>
   <name>Outbox CDC: evidence of failed tests</name>
-  <description>Keeps the servers' logs of a failed test, and ends a test JVM that hangs.</description>
+  <description>Keeps the servers' logs of a failed test, ends a test JVM that hangs, and records which tests have passed.</description>
 
   <dependencies>
     <dependency>

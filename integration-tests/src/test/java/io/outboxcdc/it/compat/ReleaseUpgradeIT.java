@@ -48,6 +48,7 @@ import static org.awaitility.Awaitility.await;
 
 /** A pipeline that a release installed and ran is upgraded one component at a time, in the order of the tests. */
 @Tag("ci")
+@Tag("more-variants")
 @RequiresProgram({"git", "tar", "mvn"})
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ParameterizedClass

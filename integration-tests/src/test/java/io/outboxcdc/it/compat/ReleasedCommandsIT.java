@@ -33,6 +33,7 @@ import static org.awaitility.Awaitility.await;
 
 /** The commands keep the JSON keys and exit codes of each release that has them, and continue from what its commands stored. */
 @Tag("ci")
+@Tag("more-variants")
 @RequiresProgram({"git", "tar", "mvn"})
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ParameterizedClass

@@ -21,8 +21,8 @@ import java.time.Duration;
 import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Fills the WAL disk under load during a Kafka outage, with and without a WAL limit. No event may be lost. */
 @Tag("faults")
@@ -83,7 +83,7 @@ class FullDiskIT {
     @ParameterizedTest
     @EnumSource(Profile.class)
     void withoutALimitTheDatabaseStopsAndContinuesWhenThereIsRoom(Profile profile) throws Exception {
-        assumeThat(volume.isMounted()).isTrue();
+        assumeTrue(volume.isMounted(), "Missing: the privilege to mount a file system.");
         try (TestServer server = start();
                 ServiceAddress address = ServiceAddress.leadingTo(server.port());
                 FaultStack stack = FaultStack.startOn(address.postgres(), profile);

@@ -45,7 +45,8 @@ record PgUpgrade(Path oldPrograms, Path newPrograms) {
         Path folder = Path.of(PROGRAMS.replace("%s", version.name().substring("PG".length())));
         assumeTrue(
                 Files.isExecutable(folder.resolve("pg_upgrade")),
-                "No pg_upgrade in " + folder + ". Set -Dpostgres.programs, with %s for the major version.");
+                "Missing: pg_upgrade. It is not in " + folder
+                        + ". Set -Dpostgres.programs, with %s for the major version.");
         return folder;
     }
 }

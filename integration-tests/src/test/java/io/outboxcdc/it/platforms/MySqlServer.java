@@ -35,7 +35,7 @@ public final class MySqlServer implements AutoCloseable {
         boolean mysql = flavor == Flavor.MYSQL;
         // On Debian, mysqld on the PATH is MariaDB.
         String program = mysql ? System.getProperty("mysqld", "") : "mariadbd";
-        assumeTrue(!program.isEmpty(), "Pass the path of MySQL's server in -Dmysqld");
+        assumeTrue(!program.isEmpty(), "Missing: MySQL. Pass the path of its server in -Dmysqld.");
         String data = "--datadir=" + folder.resolve("data");
         // A starting server deletes every temporary table in this folder, including those of other servers.
         String temporary = "--tmpdir=" + folder;

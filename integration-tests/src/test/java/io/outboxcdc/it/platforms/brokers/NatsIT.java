@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** NATS JetStream, and the engine's behaviour that is the same with any broker. */
 @Tag("full")
 @RequiresProgram(value = "nats-server", installedInCi = false)
-@EnabledIfSystemProperty(named = ServerPipeline.HOME, matches = ".+")
+@EnabledIfSystemProperty(named = ServerPipeline.HOME, matches = ".+", disabledReason = "Missing: Debezium Server.")
 class NatsIT extends BrokerContract {
 
     @Override

@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** RabbitMQ with quorum queues. */
 @Tag("full")
 @RequiresProgram(value = "rabbitmq-server", installedInCi = false)
-@EnabledIfSystemProperty(named = ServerPipeline.HOME, matches = ".+")
+@EnabledIfSystemProperty(named = ServerPipeline.HOME, matches = ".+", disabledReason = "Missing: Debezium Server.")
 class RabbitMqIT extends BrokerContract {
 
     @Override

@@ -16,7 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** The files, tables and offset that earlier releases wrote for Debezium Server work with the current router. */
 @Tag("full")
 @RequiresProgram(value = "rabbitmq-server", installedInCi = false)
-@EnabledIfSystemProperty(named = ServerPipeline.HOME, matches = ".+")
+@EnabledIfSystemProperty(named = ServerPipeline.HOME, matches = ".+", disabledReason = "Missing: Debezium Server.")
 class ServerUpgradeIT {
 
     private static final String EVERY_THIRD_INVALID =
