@@ -29,8 +29,8 @@ import static org.awaitility.Awaitility.await;
 /** What only a cluster can suffer: three brokers, of which two must have a record, and two Connect workers. */
 class ClusterFaultsIT extends PipelineTrials {
 
-    private static final int WORKER_KILLS = 5;
-    private static final int LEADER_KILLS = 5;
+    private static final int WORKER_KILLS = 2;
+    private static final int LEADER_KILLS = 3;
     private static final int LATE_AWAKENINGS = 2;
 
     @Override

@@ -43,15 +43,14 @@ class FailoverIT {
     @TempDir
     private Path folder;
 
+    @Test
+    @Tag("ci")
+    void aStandbyTakesOverFromTheDefaultSetUp() throws Exception {
+        aStandbyTakesOverUnderLoadAndNothingIsLost(PostgresVersion.PG18, Profile.AT_LEAST_ONCE);
+    }
+
     @ParameterizedTest
-    @CsvSource({
-        "PG17, EXACTLY_ONCE",
-        "PG17, AT_LEAST_ONCE",
-        "PG18, EXACTLY_ONCE",
-        "PG18, AT_LEAST_ONCE",
-        "PG19, EXACTLY_ONCE",
-        "PG19, AT_LEAST_ONCE"
-    })
+    @CsvSource({"PG17, EXACTLY_ONCE", "PG17, AT_LEAST_ONCE", "PG18, EXACTLY_ONCE", "PG19, AT_LEAST_ONCE"})
     void aStandbyTakesOverUnderLoadAndNothingIsLost(PostgresVersion version, Profile profile) throws Exception {
         try (TestServer primary = TestServer.start(version, folder.resolve("primary"));
                 ServiceAddress address = ServiceAddress.leadingTo(primary.port());

@@ -15,8 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Nobody reads the slot until as many events wait as thirty minutes bring; the worker has a heap of 768 MB. A slot
  * does not know how long its WAL took to be written, so one more writer makes up the number as fast as it can.
  */
-@Tag("faults")
-@Tag("alone")
+@Tag("benchmark")
 class LongOutageIT {
 
     private static final Duration OUTAGE = Duration.ofMinutes(30);

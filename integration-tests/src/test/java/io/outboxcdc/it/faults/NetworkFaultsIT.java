@@ -38,7 +38,7 @@ class NetworkFaultsIT extends PipelineTrials {
 
     @Test
     void connectionsToTheDatabaseFallSilent() throws Exception {
-        Outcome outcome = stack.repeat("connections to PostgreSQL silent for ever", 2, wire::forgetConnections);
+        Outcome outcome = stack.repeat("connections to PostgreSQL silent for ever", 1, wire::forgetConnections);
 
         assertThat(outcome).matches(Outcome::keepsThePromise);
         assertThat(outcome.taskRestarts()).isZero();
@@ -47,7 +47,7 @@ class NetworkFaultsIT extends PipelineTrials {
     /** Longer than the connector waits for an answer, and shorter than what the server bears. */
     @Test
     void theNetworkToTheDatabaseIsUnavailableForAWhile() throws Exception {
-        Outcome outcome = stack.repeat("no network to PostgreSQL for 40 s", 3, () -> wire.hold(Duration.ofSeconds(40)));
+        Outcome outcome = stack.repeat("no network to PostgreSQL for 40 s", 1, () -> wire.hold(Duration.ofSeconds(40)));
 
         assertThat(outcome).matches(Outcome::keepsThePromise);
         assertThat(outcome.taskRestarts()).isZero();

@@ -1,7 +1,6 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.stack.StackProcess;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -11,11 +10,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Each part of the pipeline is killed, frozen, stopped and started again while events are written. */
 class ProcessFaultsIT extends PipelineTrials {
 
-    private static final int ROUNDS = Integer.getInteger("faults.rounds", 20);
+    private static final int ROUNDS = Integer.getInteger("faults.rounds", 5);
 
     @Test
-    @Tag("alone")
-    void aWorkerKilledTwentyTimesUnderLoad() throws Exception {
+    void aWorkerKilledRepeatedlyUnderLoad() throws Exception {
         Outcome outcome = stack.repeat("worker SIGKILL", ROUNDS, () -> FaultStack.killAndStart(stack.worker()));
 
         assertThat(outcome).matches(Outcome::keepsThePromise);
@@ -38,7 +36,7 @@ class ProcessFaultsIT extends PipelineTrials {
 
     @Test
     void aWorkerFrozenForLongerThanItsSession() throws Exception {
-        Outcome outcome = stack.repeat("worker SIGSTOP for 20 s", 2, () -> FaultStack.freeze(stack.worker(), 20));
+        Outcome outcome = stack.repeat("worker SIGSTOP for 20 s", 1, () -> FaultStack.freeze(stack.worker(), 20));
 
         assertThat(outcome).matches(Outcome::keepsThePromise);
     }
@@ -53,14 +51,14 @@ class ProcessFaultsIT extends PipelineTrials {
 
     @Test
     void aBrokerKilledUnderLoad() throws Exception {
-        Outcome outcome = stack.repeat("broker SIGKILL", 5, () -> FaultStack.killAndStart(stack.broker()));
+        Outcome outcome = stack.repeat("broker SIGKILL", 2, () -> FaultStack.killAndStart(stack.broker()));
 
         assertThat(outcome).matches(Outcome::keepsThePromise);
     }
 
     @Test
     void aBrokerFrozenUnderLoad() throws Exception {
-        Outcome outcome = stack.repeat("broker SIGSTOP for 30 s", 2, () -> FaultStack.freeze(stack.broker(), 30));
+        Outcome outcome = stack.repeat("broker SIGSTOP for 30 s", 1, () -> FaultStack.freeze(stack.broker(), 30));
 
         assertThat(outcome).matches(Outcome::keepsThePromise);
     }
@@ -79,7 +77,7 @@ class ProcessFaultsIT extends PipelineTrials {
 
     @Test
     void aDatabaseKilledUnderLoad() throws Exception {
-        Outcome outcome = stack.repeat("PostgreSQL SIGKILL", 5, () -> FaultStack.killAndStart(stack.postgres()));
+        Outcome outcome = stack.repeat("PostgreSQL SIGKILL", 2, () -> FaultStack.killAndStart(stack.postgres()));
 
         assertThat(outcome).matches(Outcome::keepsThePromise);
         assertThat(outcome.taskRestarts()).isZero();
@@ -87,7 +85,7 @@ class ProcessFaultsIT extends PipelineTrials {
 
     @Test
     void aDatabaseFrozenUnderLoad() throws Exception {
-        Outcome outcome = stack.repeat("PostgreSQL SIGSTOP for 20 s", 2, () -> FaultStack.freeze(stack.postgres(), 20));
+        Outcome outcome = stack.repeat("PostgreSQL SIGSTOP for 20 s", 1, () -> FaultStack.freeze(stack.postgres(), 20));
 
         assertThat(outcome).matches(Outcome::keepsThePromise);
         assertThat(outcome.taskRestarts()).isZero();

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.faults;
 
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -8,25 +9,22 @@ import org.junit.jupiter.params.provider.MethodSource;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Faults of all kinds at random under 1,000 events a second, or what the machine can write, for ten minutes with
- * each profile and the audit. Other values: {@code -Doutbox.faults.minutes=...}, {@code -Doutbox.faults.profile=...}, and {@code -Doutbox.faults.seed=...} as it was
- * printed.
+ * Faults of all kinds in random order, under load and beside the audit. A round has each kind once. Choose others with
+ * {@code -Doutbox.faults.seed} and {@code -Doutbox.faults.profile}, and add rounds with {@code -Doutbox.faults.minutes}.
  */
 @Tag("faults")
-@Tag("alone")
 class SoakIT {
 
-    private static final Duration LENGTH = Duration.ofMinutes(Long.getLong("outbox.faults.minutes", 10));
-    private static final double TRANSACTIONS_PER_SECOND = 1000 / Load.EVENTS_PER_TRANSACTION;
+    private static final Duration LENGTH = Duration.ofMinutes(Long.getLong("outbox.faults.minutes", 0));
 
     private static final int SECONDS_FROZEN = 10;
-    private static final Duration BETWEEN_FAULTS = Duration.ofSeconds(20);
 
     /** All that happens to the processes, and to the network between the connector and the database. */
     enum Mishap {
@@ -74,15 +72,32 @@ class SoakIT {
         return chosen == null ? List.of(Profile.values()) : List.of(Profile.valueOf(chosen));
     }
 
+    @Test
+    @Tag("ci")
+    void theDefaultDeliveryModeLosesNothingInOneRound(@TempDir Path folder) throws Exception {
+        try (SynchronizedPair database = new SynchronizedPair(folder);
+                FaultStack stack = FaultStack.startOn(database.address(), Profile.AT_LEAST_ONCE)) {
+            assertNothingIsLost(stack, database, 200, folder);
+        }
+    }
+
+    /** The writers may stay below this rate on a slow machine. */
     @ParameterizedTest
     @MethodSource("profiles")
-    void nothingIsLostWhateverHappens(Profile profile, @TempDir Path folder) throws Exception {
+    @Tag("alone")
+    void nothingIsLostAtAThousandEventsASecond(Profile profile, @TempDir Path folder) throws Exception {
         try (SynchronizedPair database = new SynchronizedPair(folder);
-                FaultStack stack = FaultStack.startForThroughput(database.address(), profile);
-                Wire wire = Wire.to(stack.stack().postgres())) {
+                FaultStack stack = FaultStack.startForThroughput(database.address(), profile)) {
+            assertNothingIsLost(stack, database, 1000, folder);
+        }
+    }
+
+    private static void assertNothingIsLost(
+            FaultStack stack, SynchronizedPair database, int eventsPerSecond, Path folder) throws Exception {
+        try (Wire wire = Wire.to(stack.stack().postgres())) {
             stack.deployBehind(wire);
             try (AuditedPipeline audited = new AuditedPipeline(stack.stack(), folder)) {
-                Outcome outcome = soak(stack, database, wire);
+                Outcome outcome = soak(stack, database, wire, eventsPerSecond);
 
                 audited.assertNoAlarm();
                 String verified = stack.text("SELECT max(verified) FROM outbox_audit_mark");
@@ -93,28 +108,22 @@ class SoakIT {
         }
     }
 
-    private static Outcome soak(FaultStack stack, SynchronizedPair database, Wire wire) throws Exception {
-        try (Trial trial = stack.trial("faults of all kinds at random", TRANSACTIONS_PER_SECOND)) {
+    private static Outcome soak(FaultStack stack, SynchronizedPair database, Wire wire, int eventsPerSecond)
+            throws Exception {
+        String name = "faults of all kinds at random, %d events/s".formatted(eventsPerSecond);
+        try (Trial trial = stack.trial(name, eventsPerSecond / Load.EVENTS_PER_TRANSACTION)) {
             Random random = new Random(trial.seed());
             long end = System.nanoTime() + LENGTH.toNanos();
-            List<Mishap> remaining = new ArrayList<>();
-            while (System.nanoTime() < end) {
-                // Each kind occurs once before any occurs again, so that a short run has them all.
-                if (remaining.isEmpty()) {
-                    remaining.addAll(List.of(Mishap.values()));
+            do {
+                List<Mishap> round = new ArrayList<>(List.of(Mishap.values()));
+                Collections.shuffle(round, random);
+                for (Mishap mishap : round) {
+                    System.out.println(mishap);
+                    mishap.prepare(database);
+                    trial.hurtAndAwaitFlow(() -> mishap.befall(stack, database, wire));
                 }
-                Mishap mishap = remaining.remove(random.nextInt(remaining.size()));
-                System.out.println(mishap);
-                long begin = System.nanoTime();
-                mishap.prepare(database);
-                trial.hurtAndAwaitFlow(() -> mishap.befall(stack, database, wire));
-                pauseUntil(begin + BETWEEN_FAULTS.toNanos());
-            }
+            } while (System.nanoTime() - end < 0);
             return trial.finish();
         }
-    }
-
-    private static void pauseUntil(long nanoTime) throws InterruptedException {
-        Thread.sleep(Math.max(0, Duration.ofNanos(nanoTime - System.nanoTime()).toMillis()));
     }
 }

@@ -186,7 +186,7 @@ final class Trial implements AutoCloseable {
         for (StackProcess part : parts) {
             String file = "%s-%s-%d-%s.log"
                     .formatted(name, profile.label(), recoveries.size(), part.name())
-                    .replace(' ', '-');
+                    .replaceAll("[^\\w.]+", "-");
             Files.copy(part.log(), folder.resolve(file), StandardCopyOption.REPLACE_EXISTING);
         }
     }
