@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.MaintenanceCounts;
 import io.outboxcdc.health.internal.metric.Measurement;
@@ -7,17 +8,19 @@ import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
 import io.outboxcdc.health.internal.state.Remedy;
 import io.outboxcdc.health.internal.state.ServerFacts;
-import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
-import io.outboxcdc.monitor.internal.incident.Brief;
+import io.outboxcdc.monitor.alert.Diagnosis;
+import io.outboxcdc.monitor.inspect.EventIdFilter;
+import io.outboxcdc.monitor.internal.incident.SlotDependencies;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.stream.Stream;
+
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.LOCATION;
 
 /**
  * Writes an alert's detail: the finding and the remedy or, once it is resolved, the current state. Secrets from the
@@ -27,9 +30,6 @@ final class AlertDetails {
 
     /** Matches positions, numbers and generated ids, which vary between samples while the cause stays the same. */
     private static final String VARYING = "[0-9A-F]+/[0-9A-F]+|[0-9A-Fa-f-]*[0-9][0-9A-Fa-f-]*";
-
-    private static final String SERVER = "Server ";
-    private static final String BROKERS = "Brokers ";
 
     private final Set<String> secrets;
     private final Duration writerAge;
@@ -54,47 +54,44 @@ final class AlertDetails {
         ClusterDetails clusters = new ClusterDetails(healthSample);
         return new AlertEngine.Details() {
             @Override
-            public String of(AlertRule rule, Map<String, String> labels, boolean over) {
-                if (labels.containsKey("slot")) {
-                    return withoutSecrets(located(slots.of(rule, labels, over), healthSample, labels, over));
-                }
-                return withoutSecrets(
-                        labels.containsKey("database")
-                                ? located(databases.of(rule, labels, over), healthSample, labels, over)
-                                : brokersOf(rule, labels, over) + clusters.of(rule, labels, over));
+            public Diagnosis of(AlertRule rule, Map<String, String> labels, boolean over) {
+                Diagnosis found = labels.containsKey("slot")
+                        ? slots.of(rule, labels, over)
+                        : labels.containsKey("database")
+                                ? databases.of(rule, labels, over)
+                                : clusters.of(rule, labels, over);
+                return found.with(LOCATION, over ? Optional.empty() : location(rule, labels, healthSample))
+                        .namingEvents(quotesEvent(rule, labels, healthSample))
+                        .map(AlertDetails.this::withoutSecrets);
             }
 
             @Override
             public String reason(AlertRule rule, Map<String, String> labels) {
-                String reason = labels.containsKey("slot") ? slots.reason(rule, labels) : clusters.reason(rule, labels);
+                String reason = labels.containsKey("slot") ? slots.reason(rule, labels) : clusters.reason(labels);
                 return withoutSecrets(reason).replaceAll(VARYING, "");
             }
         };
     }
 
-    /** The short form of the sample's alerts, for notifications. */
-    Function<Alert, Brief> briefs(HealthSample healthSample) {
-        return alert -> {
-            Brief brief = new AlertBriefs(healthSample).of(alert);
-            return new Brief(brief.what(), withoutSecrets(brief.step()));
-        };
-    }
-
-    /** Whether this line of a detail precedes the finding. */
-    static boolean isPreamble(String line) {
-        return line.startsWith(SERVER) || line.startsWith(BROKERS) || line.equals(Alert.CAUSE_CHANGED);
-    }
-
-    private String brokersOf(AlertRule rule, Map<String, String> labels, boolean over) {
-        String address = brokers.getOrDefault(labels.getOrDefault("cluster", ""), "");
-        return rule == AlertRule.KAFKA_UNREADABLE && !over && !address.isEmpty() ? BROKERS + address + ".\n" : "";
+    /** Whether the alert can quote a task's failure that names an event. */
+    private static boolean quotesEvent(AlertRule rule, Map<String, String> labels, HealthSample healthSample) {
+        Stream<ConnectorFacts> ofSlots = healthSample.slots().stream()
+                .filter(slot -> labels.containsKey("slot") || rule.isAboutServerWal())
+                .filter(slot -> SlotDependencies.isAbout(labels, slot.expected()))
+                .flatMap(slot -> slot.observation().connectorFacts().stream());
+        Optional<ConnectorFacts> named = ClusterDetails.connector(healthSample, labels);
+        return Stream.concat(ofSlots, named.stream())
+                .flatMap(EventIdFilter::failuresNamingEvents)
+                .findAny()
+                .isPresent();
     }
 
     /** Names the server and the slot's database, since the label {@code database} is only a name in the configuration. */
-    private String located(String detail, HealthSample healthSample, Map<String, String> labels, boolean over) {
-        String server = servers.get(labels.get("database"));
-        if (server == null || over) {
-            return detail;
+    private Optional<String> location(AlertRule rule, Map<String, String> labels, HealthSample healthSample) {
+        if (rule == AlertRule.KAFKA_UNREADABLE) {
+            return Optional.ofNullable(brokers.get(labels.get("cluster")))
+                    .filter(address -> !address.isEmpty())
+                    .map(address -> "Brokers " + address + ".");
         }
         String slot = labels.getOrDefault("slot", "");
         String database = healthSample
@@ -103,11 +100,9 @@ final class AlertDetails {
                 .flatMap(facts -> databaseOf(facts, slot))
                 .map(", database "::concat)
                 .orElse("");
-        List<String> lines = new ArrayList<>(detail.lines().toList());
-        lines.add(
-                detail.startsWith(Alert.FORECAST) ? 1 : 0,
-                SERVER + server + database + (slot.isEmpty() ? "" : ", slot " + slot) + ".");
-        return String.join("\n", lines);
+        return Optional.ofNullable(labels.get("database"))
+                .map(servers::get)
+                .map(server -> "Server " + server + database + (slot.isEmpty() ? "" : ", slot " + slot) + ".");
     }
 
     /** Empty for a physical or missing slot. */

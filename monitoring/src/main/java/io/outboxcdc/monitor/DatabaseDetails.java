@@ -1,37 +1,46 @@
 package io.outboxcdc.monitor;
 
 import io.outboxcdc.admin.internal.health.CommandHints;
+import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.MaintenanceCounts;
-import io.outboxcdc.health.internal.metric.Metric;
 import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
 import io.outboxcdc.health.internal.sample.SlotStatus;
 import io.outboxcdc.health.internal.state.EscalationPolicy;
+import io.outboxcdc.health.internal.state.Forecast;
+import io.outboxcdc.health.internal.state.RelayFacts;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.ServerFacts.Holder;
-import io.outboxcdc.health.internal.state.StateFinding;
 import io.outboxcdc.health.internal.state.WalCleanup;
 import io.outboxcdc.health.internal.state.WalHolder;
 import io.outboxcdc.monitor.alert.Alert;
+import io.outboxcdc.monitor.alert.Diagnosis;
+import io.outboxcdc.monitor.internal.incident.Fault;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
-/** Alert details for a database server, limited to the subject of the rule. */
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.BACKGROUND;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.ERROR;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FORECAST;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.STEP;
+
+/** Diagnoses the alerts of a database server, limited to the subject of the rule. */
 record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts> upkeep, Duration writerAge) {
 
     private static final int HOLDERS = 3;
 
-    String of(AlertRule rule, Map<String, String> labels, boolean over) {
+    Diagnosis of(AlertRule rule, Map<String, String> labels, boolean over) {
         return healthSample
                 .database(labels.get("database"))
-                .map(database -> over ? now(rule, database) : found(rule, database))
-                .orElse("");
+                .map(database -> over ? Diagnosis.of(FINDING, now(rule, database)) : found(rule, database))
+                .orElse(Diagnosis.NONE);
     }
 
     private String now(AlertRule rule, DatabaseStatus database) {
@@ -41,52 +50,95 @@ record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts>
                 .orElseGet(() -> ResolvedDatabaseDetails.of(rule, database, writerAge));
     }
 
-    private String found(AlertRule rule, DatabaseStatus database) {
-        List<String> sentences = new ArrayList<>();
-        database.reading().reason().ifPresent(reason -> sentences.add(Words.sentence("It cannot be read: " + reason)));
-        if (rule == AlertRule.CHECKPOINT_BLOCKED) {
-            database.lastKnown().flatMap(WalCleanup::unblock).ifPresent(sentences::add);
-        } else if (rule.isAboutServerWal()) {
-            if (rule == AlertRule.DISK_NEARLY_FULL) {
-                database.lastKnown().ifPresent(facts -> sentences.add(room(facts)));
-            }
-            full(database).ifPresent(sentences::add);
-            database.lastKnown()
-                    .ifPresent(facts -> sentences.addAll(held(
-                            database,
-                            facts,
-                            rule.metrics().contains(Metric.WAL_HELD_BY_OTHERS_BYTES)
-                                    ? healthSample.otherHolders(database)
-                                    : facts.holders())));
-        }
-        if (rule.metrics().contains(Metric.RELAY_OLDEST_EVENT_SECONDS)) {
-            database.lastKnown()
-                    .flatMap(ServerFacts::relay)
-                    .ifPresent(relay -> sentences.add(relay.value()
-                            .map(facts -> facts.describe() + " " + facts.next())
-                            .orElse(Words.sentence("The backlog cannot be read: "
-                                    + relay.reason().orElse("")))));
-        }
+    private Diagnosis found(AlertRule rule, DatabaseStatus database) {
+        Optional<ServerFacts> server = database.lastKnown();
+        return switch (rule) {
+            case DATABASE_UNREADABLE ->
+                Diagnosis.of(STEP, "Check that the server is running and accepts the monitor's login.")
+                        .with(ERROR, database.reading().reason().map(Words::sentence));
+            case CHECKPOINT_BLOCKED -> Diagnosis.NONE.with(STEP, server.flatMap(WalCleanup::unblock));
+            case RELAY_LATE, RELAY_VERY_LATE ->
+                server.flatMap(ServerFacts::relay).map(DatabaseDetails::relay).orElse(Diagnosis.NONE);
+            case UPKEEP_FAILING ->
+                Diagnosis.of(STEP, "Fix that cause; the monitor retries by itself.")
+                        .with(
+                                ERROR,
+                                Optional.ofNullable(upkeep.get(database.name()))
+                                        .flatMap(MaintenanceCounts::failure)
+                                        .map(why -> Words.sentence("The last maintenance run failed: " + why)));
+            case INBOX_PARKED ->
+                Diagnosis.of(FINDING, "Later messages with the same keys are blocked.")
+                        .with(STEP, "Run outboxctl inbox list.");
+            case PREFLIGHT ->
+                Diagnosis.NONE
+                        .with(FINDING, database.preflight().stream().findFirst())
+                        .with(BACKGROUND, database.preflight().stream().skip(1).collect(Collectors.joining("\n")));
+            default -> server.map(facts -> wal(rule, database, facts)).orElse(Diagnosis.NONE);
+        };
+    }
 
-        if (rule == AlertRule.UPKEEP_FAILING) {
-            Optional.ofNullable(upkeep.get(database.name()))
-                    .flatMap(MaintenanceCounts::failure)
-                    .ifPresent(why -> sentences.add(Words.sentence("The last maintenance run failed: " + why)));
-        }
-        if (rule == AlertRule.INBOX_PARKED) {
-            sentences.add("Later messages with the same keys are blocked. Run outboxctl inbox list.");
-        }
-        if (rule == AlertRule.PREFLIGHT) {
-            sentences.addAll(database.preflight());
-        }
-        return String.join("\n", sentences);
+    private static Diagnosis relay(Reading<RelayFacts> relay) {
+        return relay.value()
+                .map(facts -> Diagnosis.of(FINDING, facts.describe()).with(STEP, facts.next()))
+                .orElse(Diagnosis.of(
+                        ERROR,
+                        Words.sentence(
+                                "The backlog cannot be read: " + relay.reason().orElse(""))));
     }
 
     static Optional<String> full(DatabaseStatus database) {
-        return database.diskFullSeconds().isEmpty()
-                ? Optional.empty()
-                : Optional.of(Alert.FORECAST + "the WAL disk will be full in "
-                        + Words.duration(database.diskFullSeconds().getAsDouble()) + ".");
+        return database.diskFullSeconds().stream()
+                .mapToObj(seconds -> Alert.forecast(new Forecast.Event("the WAL disk will be full", seconds)))
+                .findFirst();
+    }
+
+    private Diagnosis wal(AlertRule rule, DatabaseStatus database, ServerFacts facts) {
+        Optional<String> limit =
+                EscalationPolicy.limitAdvice(facts, database.diskFullSeconds().orElse(Double.POSITIVE_INFINITY));
+        Diagnosis found = Diagnosis.of(FINDING, rule == AlertRule.DISK_NEARLY_FULL ? room(facts) : "")
+                .with(FORECAST, full(database));
+        if (rule == AlertRule.DISK_NEARLY_FULL
+                || (rule == AlertRule.DISK_FULL_IN_MINUTES
+                        && EscalationPolicy.isImminent(database.diskFullSeconds()))) {
+            found = found.with(
+                    STEP,
+                    "Add space to the WAL disk now."
+                            + (limit.isPresent()
+                                    ? " If you cannot, set the WAL limit from the monitor's page, which can cost the slot."
+                                    : ""));
+        }
+        List<Holder> among =
+                Fault.of(rule) == Fault.OTHER_HOLDER ? healthSample.otherHolders(database) : facts.holders();
+        // A much smaller holder is not the cause, and naming it would cast doubt on a healthy slot.
+        List<Holder> largest = among.stream()
+                .filter(holder -> holder.retainedBytes() > among.get(0).retainedBytes() / 2
+                        || database.retention(holder).isCostly())
+                .limit(HOLDERS)
+                .toList();
+        List<WalHolder> holders = WalHolder.of(largest, facts, writerAge);
+        for (int i = 0; i < holders.size(); i++) {
+            found = found.and(heldBy(holders.get(i), i == 0, database, facts));
+        }
+        return found.with(STEP, limit);
+    }
+
+    /** A monitored slot has a more specific remedy than other holders. The step for a further holder begins with its name. */
+    private Diagnosis heldBy(WalHolder holder, boolean first, DatabaseStatus database, ServerFacts facts) {
+        String held = "WAL is held by " + holder.who()
+                + holder.slot()
+                        .flatMap(slot -> AlertDetails.databaseOf(facts, slot))
+                        .map(" of database "::concat)
+                        .orElse("")
+                + ".";
+        Optional<SlotStatus> watched = holder.slot().flatMap(name -> healthSample.slot(database.name(), name));
+        Diagnosis steps = watched.map(slot ->
+                        Diagnosis.NONE.with(slot.finding().remedy()).map(CommandHints.of(slot.expected())::complete))
+                .orElse(Diagnosis.NONE.with(holder.remedy()));
+        return (first ? steps.with(FINDING, held) : Diagnosis.of(STEP, held + "\n" + steps.text()))
+                .with(
+                        BACKGROUND,
+                        watched.map(slot -> "Slot " + slot.expected().slot() + " is "
+                                + slot.finding().describe()));
     }
 
     private static String room(ServerFacts facts) {
@@ -94,41 +146,5 @@ record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts>
                 + Words.bytes(facts.wal().diskTotal().orElse(0)) + "; "
                 + Words.bytes(facts.wal().diskFree().orElse(0)) + " are free, and "
                 + Words.bytes(facts.heldBytes()) + " are retained WAL.";
-    }
-
-    private List<String> held(DatabaseStatus database, ServerFacts facts, List<Holder> among) {
-        List<String> sentences = new ArrayList<>();
-        // A much smaller holder is not the cause, and naming it would cast doubt on a healthy slot.
-        List<Holder> largest = among.stream()
-                .filter(holder -> holder.retainedBytes() > among.get(0).retainedBytes() / 2
-                        || database.retention(holder).isCostly())
-                .limit(HOLDERS)
-                .toList();
-        for (WalHolder holder : WalHolder.of(largest, facts, writerAge)) {
-            String where = holder.slot()
-                    .flatMap(slot -> AlertDetails.databaseOf(facts, slot))
-                    .map(" of database "::concat)
-                    .orElse("");
-            sentences.add("WAL is held by " + holder.who() + where + ".");
-            sentences.add(next(database, holder));
-        }
-        EscalationPolicy.limitAdvice(facts, database.diskFullSeconds().orElse(Double.POSITIVE_INFINITY))
-                .ifPresent(sentences::add);
-        return sentences;
-    }
-
-    /** The remedy for retained WAL. A monitored slot has a more specific one than other holders. */
-    private String next(DatabaseStatus database, WalHolder holder) {
-        return holder.slot()
-                .flatMap(name -> healthSample.slot(database.name(), name))
-                .map(DatabaseDetails::advice)
-                .orElse(holder.next());
-    }
-
-    private static String advice(SlotStatus slot) {
-        StateFinding finding = slot.finding();
-        return CommandHints.of(slot.expected())
-                .complete("Slot " + slot.expected().slot() + " is " + finding.describe() + " " + finding.next())
-                .strip();
     }
 }

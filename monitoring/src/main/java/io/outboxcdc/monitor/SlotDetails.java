@@ -4,6 +4,7 @@ import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.Measurement;
@@ -13,32 +14,35 @@ import io.outboxcdc.health.internal.sample.SlotStatus;
 import io.outboxcdc.health.internal.state.DebeziumServerAdvice;
 import io.outboxcdc.health.internal.state.Failover;
 import io.outboxcdc.health.internal.state.Mismatch.Skipped;
+import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.OutboxFacts;
 import io.outboxcdc.health.internal.state.Remedy;
 import io.outboxcdc.health.internal.state.Retention;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.SlotState;
-import io.outboxcdc.health.internal.state.StateFinding;
 import io.outboxcdc.health.internal.verdict.AuditStage;
 import io.outboxcdc.monitor.alert.Alert;
+import io.outboxcdc.monitor.alert.Diagnosis;
+import io.outboxcdc.monitor.internal.incident.Fault;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
-/** Alert details for a slot and its outbox: the rule's finding, then the slot's state if it is unhealthy. */
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.BACKGROUND;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.EVENT_IDS;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FORECAST;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.STEP;
+
+/** Diagnoses the alerts of a slot and its outbox: the rule's own finding and step, then those of the slot's state. */
 record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
 
-    String of(AlertRule rule, Map<String, String> labels, boolean over) {
+    Diagnosis of(AlertRule rule, Map<String, String> labels, boolean over) {
         return slot(labels)
-                .map(slot -> CommandHints.of(slot.expected())
-                        .complete(
-                                over
-                                        ? missed(rule, slot) + "Now: " + Remedy.paragraphs(state(slot))
-                                        : found(rule, slot)))
-                .orElse(over ? "The slot was dropped, or is no longer watched." : "");
+                .map(slot ->
+                        (over ? ended(rule, slot) : found(rule, slot)).map(CommandHints.of(slot.expected())::complete))
+                .orElse(Diagnosis.of(FINDING, over ? "The slot was dropped, or is no longer watched." : ""));
     }
 
     /** Why the slot is in the state that the rule is about. */
@@ -52,133 +56,182 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
         return healthSample.slot(labels.get("database"), labels.get("slot"));
     }
 
-    /** Advice for a resolved alert. After some faults, events can still be missing although the slot is healthy again. */
-    private static String missed(AlertRule rule, SlotStatus slot) {
-        if (!slot.expected().servesOutbox()) {
+    /** After some faults, events can still be missing although the slot is healthy again. */
+    private static Diagnosis ended(AlertRule rule, SlotStatus slot) {
+        String missed = slot.observation().usesDebeziumServer()
+                ? "Events may be missing unless they were replayed. " + DebeziumServerAdvice.RECOVER
+                : "Events may be missing, including some from before this alert. Run outboxctl verify without --since"
+                        + " and replay the lost events. Add --at-least-once if events were already replayed.";
+        Fault fault = Fault.of(rule);
+        return Diagnosis.of(
+                        FINDING,
+                        slot.expected().servesOutbox() && fault.losesEvents() && fault != Fault.MISSING_EVENTS
+                                ? missed
+                                : "")
+                .with(FINDING, "Now: " + slot.finding().describe())
+                .with(FINDING, held(slot))
+                .with(FINDING, slot.measures().forecast().first().map(Alert::forecast))
+                .with(slot.finding().remedy());
+    }
+
+    private Diagnosis found(AlertRule rule, SlotStatus slot) {
+        Diagnosis own = own(rule, slot)
+                .with(FORECAST, slot.measures().forecast().first().map(Alert::forecast));
+        String state = slot.finding().describe();
+        Diagnosis withState = own.with(FINDING, state).with(BACKGROUND, held(slot));
+        return switch (Fault.of(rule)) {
+            // The advice for any other state, such as to start the connector, could make the loss permanent.
+            case SLOT_LOSS, OFFSET_AHEAD -> skipsEvents(slot) ? withState.and(steps(slot)) : withState;
+            case PUBLICATION -> withState.with(slot.finding().remedy());
+            case STANDBY, CRITICAL_RETENTION, WRAPAROUND, SLOT_LIMIT, STALL, RETENTION ->
+                (slot.finding().state() == SlotState.OK && own.first(FINDING).isPresent() ? own : withState)
+                        .and(steps(slot));
+            default ->
+                slot.finding().state() == SlotState.OK
+                        ? own
+                        : own.with(BACKGROUND, state)
+                                .with(BACKGROUND, held(slot))
+                                .with(slot.finding().remedy());
+        };
+    }
+
+    /** The slot's remedies, the most urgent first. With minutes left, only a higher limit is sure to work in time. */
+    static Diagnosis steps(SlotStatus slot) {
+        Observation sample = slot.observation();
+        // If the slot, a pause or Kafka comes first, a restart would fail, lose events, or be refused.
+        Optional<TaskFailure> failure = sample.connectorFacts()
+                .flatMap(ConnectorFacts::firstFailure)
+                .filter(any -> !skipsEvents(slot) && !sample.reported().isHalted() && !sample.isKafkaDown());
+        return Diagnosis.NONE
+                .with(STEP, slot.timeAdvice())
+                .with(STEP, failure.map(SlotDetails::remedy))
+                .with(slot.finding().remedy())
+                .map(CommandHints.of(slot.expected())::complete);
+    }
+
+    private static String remedy(TaskFailure failure) {
+        return failure.fix()
+                .filter(any -> !failure.retriable() || failure.isAccessDenied())
+                .orElse(
+                        failure.retriable()
+                                ? "Run outboxctl restart, unless the task has been restarted by then."
+                                : "Fix that cause, then run outboxctl restart.");
+    }
+
+    private static boolean skipsEvents(SlotStatus slot) {
+        return slot.finding().state().impact() == SlotState.Impact.SKIPS_EVENTS;
+    }
+
+    /** Empty if the state already says how much WAL the slot retains. */
+    private static String held(SlotStatus slot) {
+        Retention retention = slot.observation().retention();
+        SlotState state = slot.finding().state();
+        if (state == SlotState.MISSING
+                || state == SlotState.RETAINING_WAL
+                || (state == SlotState.OK && retention.isOverdue())) {
             return "";
         }
+        return "It holds "
+                + (retention.isOverdue()
+                        ? retention.describe()
+                        : Words.bytes(slot.measures().retainedBytes()) + " of WAL")
+                + ".";
+    }
+
+    /** What the slot's state does not cover. */
+    private Diagnosis own(AlertRule rule, SlotStatus slot) {
+        ExpectedSlot expected = slot.expected();
+        double value = Measurement.ofSlot(
+                        measurements, rule.metrics().iterator().next(), expected)
+                .orElse(0.0);
+        long count = Math.round(value);
+        boolean standalone = slot.observation().usesDebeziumServer();
+        Optional<ServerFacts> server = healthSample.lastKnown(expected);
+        AuditFacts audit =
+                server.map(facts -> facts.audits().get(expected.slot())).orElse(AuditFacts.notAudited(""));
         return switch (rule) {
-            case SLOT_MISSING, SLOT_LOST, OFFSET_GAP, OFFSET_AHEAD, PUBLICATION_BROKEN ->
-                slot.observation().usesDebeziumServer()
-                        ? "Events may be missing unless they were replayed. " + DebeziumServerAdvice.RECOVER + "\n"
-                        : "Events may be missing, including some from before this alert. Run outboxctl verify without --since"
-                                + " and replay the lost events. Add --at-least-once if events were already replayed.\n";
-            default -> "";
-        };
-    }
-
-    private String found(AlertRule rule, SlotStatus slot) {
-        List<String> sentences = new ArrayList<>();
-        if (rule.metrics().contains(Metric.LOST_ETA_SECONDS)) {
-            slot.measures().forecast().first().map(Alert::forecast).ifPresent(sentences::add);
-        }
-        for (Metric metric : rule.metrics()) {
-            Measurement.ofSlot(measurements, metric, slot.expected())
-                    .flatMap(value -> figure(metric, value, slot))
-                    .ifPresent(sentences::add);
-        }
-        if (rule.metrics().contains(Metric.SKIPPED_BYTES) && slot.finding().state() != SlotState.OFFSET_AHEAD) {
-            slot.observation().mismatch().skipped().map(Skipped::describe).ifPresent(sentences::add);
-        }
-        if (rule.metrics().contains(Metric.OWES_EVENTS) && slot.observation().usesDebeziumServer()) {
-            sentences.add(
-                    "The slot may have skipped events, and retention is suspended. " + DebeziumServerAdvice.RECOVER);
-        } else if (rule.metrics().contains(Metric.OWES_EVENTS)) {
-            sentences.add("The slot may have skipped events, and retention is suspended. Run outboxctl slot recover "
-                    + slot.expected().slot() + ", which replays those that Kafka lacks.");
-        }
-        Optional<ServerFacts> server = healthSample.lastKnown(slot.expected());
-        Optional<AuditFacts> audit =
-                server.map(facts -> facts.audits().get(slot.expected().slot()));
-        if (rule == AlertRule.EVENTS_MISSING) {
-            audit.filter(found -> found.missing().count() > 0)
-                    .map(found -> AuditStage.missing(found, slot.expected()))
-                    .ifPresent(sentences::add);
-        } else if (rule == AlertRule.AUDIT_STALLED) {
-            audit.map(AuditFacts::obstacle)
-                    .filter(cause -> !cause.isEmpty())
-                    .ifPresent(cause -> sentences.add("Retention keeps unaudited rows. Cause: " + cause + "."));
-        } else if (rule == AlertRule.EVENTS_DUPLICATED) {
-            audit.filter(found -> found.duplicated().count() > 0)
-                    .map(AuditStage::duplicated)
-                    .ifPresent(sentences::add);
-        }
-        if (rule.metrics().contains(Metric.OUTBOX_PARTITIONS_AHEAD_RATIO)) {
-            server.map(facts -> facts.outboxes().get(slot.expected().slot()))
-                    .map(SlotDetails::partitions)
-                    .ifPresent(sentences::add);
-        }
-        if (rule.metrics().contains(Metric.FAILOVER_READY)) {
-            server.map(facts ->
-                            Failover.problems(slot.expected(), slot.measures().facts(), facts))
-                    .ifPresent(problems -> sentences.add(String.join("; ", problems) + "."));
-        }
-        if (slot.finding().state() != SlotState.OK || sentences.isEmpty()) {
-            sentences.add(state(slot));
-        }
-        if (rule.metrics().contains(Metric.LOST_ETA_SECONDS)
-                && slot.finding().state() == SlotState.OK
-                && !slot.observation().isSlotActive()) {
-            sentences.add(slot.finding().describe() + " Run its client now, or raise max_slot_wal_keep_size.");
-        }
-        if (rule.metrics().contains(Metric.LOST_ETA_SECONDS)) {
-            // Only the sentence: the alert may also offer to drop the slot, and its statements are run together.
-            slot.timeAdvice().flatMap(advice -> advice.lines().findFirst()).ifPresent(sentences::add);
-        }
-        if (rule == AlertRule.READER_MISSING) {
-            slot.observation()
-                    .connectorFacts()
-                    .flatMap(ConnectorFacts::firstFailure)
-                    .filter(failure -> !failure.retriable())
-                    .flatMap(TaskFailure::fix)
-                    .ifPresent(sentences::add);
-        }
-        return sentences.stream().flatMap(String::lines).distinct().collect(Collectors.joining("\n"));
-    }
-
-    private static String state(SlotStatus slot) {
-        StateFinding finding = slot.finding();
-        List<String> sentences = new ArrayList<>();
-        sentences.add(finding.describe());
-        Retention retention = slot.observation().retention();
-        String held = retention.isOverdue()
-                ? retention.describe()
-                : Words.bytes(slot.measures().retainedBytes()) + " of WAL";
-        if (finding.state() != SlotState.MISSING && !finding.cause().contains(held)) {
-            sentences.add("It holds " + held + ".");
-        }
-        slot.measures().forecast().first().map(Alert::forecast).ifPresent(sentences::add);
-        if (!finding.next().isEmpty()) {
-            sentences.add(finding.next());
-        }
-        return String.join("\n", sentences);
-    }
-
-    /** Describes a metric that neither the slot's state nor the forecast covers. */
-    private static Optional<String> figure(Metric metric, double value, SlotStatus slot) {
-        return switch (metric) {
-            case DEAD_LETTERS_RECENTLY ->
-                Optional.of(Words.count(Math.round(value), "row") + " in the last ten minutes"
-                        + (slot.finding().state().flows() ? "; other rows flow." : ".")
-                        + " outboxctl deadletters list shows the reasons.");
+            case DEAD_LETTERS, DEAD_LETTERS_MANY ->
+                advise(
+                        Words.count(count, "row") + " in the last ten minutes"
+                                + (slot.finding().state().flows() ? "; other rows flow." : "."),
+                        "outboxctl deadletters list shows the reasons.");
             case DEAD_LETTERS_UNRESOLVED ->
-                Optional.of(Words.count(Math.round(value), "letter") + " to redrive or discard. "
-                        + (slot.observation().usesDebeziumServer()
-                                ? DebeziumServerAdvice.REDRIVE
-                                : "Run outboxctl deadletters list."));
-            case HELD_AGGREGATES ->
-                Optional.of(Words.count(Math.round(value), "held aggregate") + ". Run outboxctl deadletters list.");
-            case RECOVERY_SERVICE_UP ->
-                Optional.of(
-                        "A lost slot would not be recovered. Start outboxctl slot recover --watch again, or read its log.");
-            case HEARTBEAT_OVERDUE_SECONDS -> Optional.of("The next heartbeat is " + Words.duration(value) + " late.");
-            case LAG_SECONDS -> Optional.of("The lag is " + Words.duration(value) + ".");
-            case SPILLED_RECENTLY_BYTES ->
-                Optional.of(Words.bytes(Math.round(value)) + " in the last ten minutes, for large transactions.");
-            case CATALOG_XMIN_AGE_TRANSACTIONS ->
-                Optional.of("It retains the catalog rows of the last " + Math.round(value) + " transactions.");
-            default -> Optional.empty();
+                advise(
+                        Words.count(count, "letter") + " to redrive or discard.",
+                        standalone ? DebeziumServerAdvice.REDRIVE : "Run outboxctl deadletters list.");
+            case AGGREGATES_HELD ->
+                advise(Words.count(count, "held aggregate") + ".", "Run outboxctl deadletters list.");
+            case RECOVERY_SERVICE_GONE ->
+                advise(
+                        "A lost slot would not be recovered.",
+                        "Start outboxctl slot recover --watch again, or read its log.");
+            case HEARTBEAT_OLD, HEARTBEAT_DEAD ->
+                advise("The next heartbeat is " + Words.duration(value) + " late.", "");
+            case LAG_HIGH, LAG_VERY_HIGH -> advise("The lag is " + Words.duration(value) + ".", "");
+            case SPILL_STORM ->
+                advise(
+                        Words.bytes(count) + " in the last ten minutes, for large transactions.",
+                        "Raise logical_decoding_work_mem, or use smaller transactions.");
+            case CATALOG_XMIN_OLD, CATALOG_XMIN_VERY_OLD ->
+                advise("It retains the catalog rows of the last " + count + " transactions.", "");
+            case SLOT_LOST_SOON, SLOT_LOST_IN_HOURS ->
+                slot.finding().state() == SlotState.OK && !slot.observation().isSlotActive()
+                        ? advise(slot.finding().describe(), "Run its client now, or raise max_slot_wal_keep_size.")
+                        : Diagnosis.NONE;
+            case OFFSET_AHEAD ->
+                Diagnosis.NONE.with(
+                        FINDING,
+                        slot.observation()
+                                .mismatch()
+                                .skipped()
+                                .filter(any -> slot.finding().state() != SlotState.OFFSET_AHEAD)
+                                .map(Skipped::describe));
+            case PUBLICATION_BROKEN ->
+                Diagnosis.of(
+                        STEP,
+                        "Unless you intend this, stop the connector, so that new events do not overtake the skipped ones.");
+            case EVENTS_OWED ->
+                advise(
+                        "The slot may have skipped events, and retention is suspended.",
+                        standalone
+                                ? DebeziumServerAdvice.RECOVER
+                                : "Run outboxctl slot recover " + expected.slot()
+                                        + ", which replays those that Kafka lacks.");
+            case EVENTS_MISSING ->
+                advise(
+                                "Kafka lacks " + audit.missing().counted("event") + ".",
+                                AuditStage.loss(audit, expected).fix())
+                        .with(EVENT_IDS, ids(audit.missing()));
+            case EVENTS_DUPLICATED ->
+                advise(audit.duplicated().counted("duplicated event") + " in the last hour.", "Run outboxctl doctor.")
+                        .with(EVENT_IDS, ids(audit.duplicated()));
+            case AUDIT_STALLED ->
+                advise("Retention keeps unaudited rows.", "Fix that cause; the monitor retries by itself.")
+                        .with(FINDING, audit.obstacle().isEmpty() ? "" : "Cause: " + audit.obstacle() + ".");
+            case PARTITIONS_SHORT, PARTITIONS_END_SOON ->
+                Diagnosis.of(STEP, "Run outboxctl maintain" + CommandHints.option("--table", expected.table()) + ".")
+                        .with(FINDING, slot.observation().outbox().map(SlotDetails::partitions));
+            case FAILOVER_NOT_READY ->
+                Diagnosis.of(STEP, Diagnosis.FOLLOW_RUNBOOK)
+                        .with(
+                                FINDING,
+                                server.map(facts ->
+                                        String.join(
+                                                        "; ",
+                                                        Failover.problems(
+                                                                expected,
+                                                                slot.measures().facts(),
+                                                                facts)) + "."));
+            default -> Diagnosis.NONE;
         };
+    }
+
+    private static Diagnosis advise(String finding, String step) {
+        return Diagnosis.of(FINDING, finding).with(STEP, step);
+    }
+
+    private static String ids(AuditFacts.Events events) {
+        return "Event ids: " + Remedy.inline(String.join(", ", events.ids())).replaceAll("\\p{Cf}", "?") + ".";
     }
 
     private static String partitions(OutboxFacts outbox) {

@@ -253,8 +253,7 @@ public final class SlotMonitor implements AutoCloseable {
                 (rule, labels) -> alerts.stream()
                         .anyMatch(
                                 alert -> alert.rule() == rule && alert.labels().equals(labels)));
-        List<Incident> changed = Incidents.after(
-                incidents, alerts, SlotDependencies.of(healthSample), details.briefs(healthSample), now);
+        List<Incident> changed = Incidents.after(incidents, alerts, SlotDependencies.of(healthSample), now);
         incidents = changed.stream().filter(Incident::open).toList();
         view = view.after(
                         healthSample,

@@ -38,8 +38,8 @@ class AlertDetailsTest {
     @Test
     void aDeadLetterAlertDoesNotClaimDeliveryWhileTheSlotIsInactive() {
         assertThat(said(healthy().inactive(), AlertRule.DEAD_LETTERS, SLOT, false))
-                .startsWith("1 row in the last ten minutes. outboxctl deadletters list")
-                .contains("INACTIVE")
+                .startsWith("1 row in the last ten minutes.")
+                .containsSubsequence("INACTIVE", "outboxctl deadletters list", "Get the connector running")
                 .doesNotContain("flow");
     }
 
@@ -72,7 +72,7 @@ class AlertDetailsTest {
     @Test
     void aResolvedAlertShowsTheCurrentStateWithoutAdvice() {
         assertThat(said(healthy(), AlertRule.SLOT_INACTIVE, SLOT, true))
-                .isEqualTo("Now: OK, the connector is up to date. It holds 0 bytes of WAL.");
+                .isEqualTo("Now: OK, the connector is up to date.\nIt holds 0 bytes of WAL.");
     }
 
     @Test
@@ -118,7 +118,8 @@ class AlertDetailsTest {
                 healthy().taskFailure("PSQLException: Connection refused.").kafkaDown();
 
         assertThat(said(failed, AlertRule.TASK_FAILED, connector, false))
-                .isEqualTo("PSQLException: Connection refused.");
+                .contains("PSQLException: Connection refused.")
+                .doesNotContain("Kafka");
         assertThat(said(failed, AlertRule.KAFKA_UNREADABLE, Map.of("cluster", "main"), false))
                 .startsWith("Kafka does not answer")
                 .contains("Kafka Connect can reach it", "connect.main.kafka.*")
@@ -165,7 +166,7 @@ class AlertDetailsTest {
     }
 
     private static String said(SampleBuilder sample, AlertRule rule, Map<String, String> labels, boolean over) {
-        return details(sample).of(rule, labels, over);
+        return details(sample).of(rule, labels, over).text();
     }
 
     private static AlertEngine.Details details(SampleBuilder sample) {

@@ -7,6 +7,7 @@ import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.SampleBuilder;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
+import io.outboxcdc.monitor.alert.Diagnosis;
 import io.outboxcdc.monitor.internal.incident.Incident;
 import io.outboxcdc.monitor.internal.incident.Incidents;
 import io.outboxcdc.monitor.internal.incident.SlotDependencies;
@@ -148,7 +149,7 @@ class NotificationTextTest {
             List<Measurement> measured = TestSamples.measure(sample);
             Instant now = NOW.plusSeconds(second);
             List<Alert> alerts = engine.evaluate(now, measured, details.of(sample, measured, Map.of()));
-            incidents = Incidents.after(incidents, alerts, SlotDependencies.of(sample), details.briefs(sample), now);
+            incidents = Incidents.after(incidents, alerts, SlotDependencies.of(sample), now);
         }
 
         assertThat(incidents).singleElement().satisfies(incident -> {
@@ -175,10 +176,10 @@ class NotificationTextTest {
                 .labels()
                 .forEach(name -> labels.put(
                         name, Map.of("database", "shop", "cluster", "main").getOrDefault(name, "outbox")));
-        String detail =
+        Diagnosis detail =
                 details.of(sample, TestSamples.measure(sample), Map.of()).of(rule, labels, false);
         Alert alert = new Alert(rule, labels, detail, "", NOW, Optional.empty());
-        return Incidents.after(List.of(), List.of(alert), SlotDependencies.of(sample), details.briefs(sample), NOW)
+        return Incidents.after(List.of(), List.of(alert), SlotDependencies.of(sample), NOW)
                 .get(0)
                 .latest()
                 .text();

@@ -46,7 +46,7 @@ class ReleasedStateTest {
         for (int minute = 1; minute <= 30; minute++) {
             Instant now = state.written().orElseThrow().plusSeconds(60L * minute);
             List<Alert> alerts = engine.evaluate(now, measured, details.of(sample, measured, Map.of()));
-            incidents = Incidents.after(incidents, alerts, SlotDependencies.of(sample), details.briefs(sample), now);
+            incidents = Incidents.after(incidents, alerts, SlotDependencies.of(sample), now);
         }
 
         assertThat(page.rule()).isEqualTo(AlertRule.READER_MISSING);

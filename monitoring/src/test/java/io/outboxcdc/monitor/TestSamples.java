@@ -13,11 +13,14 @@ import io.outboxcdc.health.internal.sample.SlotStatus.Measures;
 import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.SampleBuilder;
+import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.StateDecision;
 import io.outboxcdc.health.internal.state.Thresholds;
 import io.outboxcdc.health.internal.state.TimeLag;
 
+import java.lang.reflect.RecordComponent;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
@@ -36,7 +39,45 @@ public final class TestSamples {
     }
 
     static HealthSample of(SampleBuilder builder, Forecast forecast, OptionalDouble diskFullSeconds) {
-        Observation observation = builder.build();
+        return of(builder.build(), forecast, diskFullSeconds);
+    }
+
+    /** With a component of the server's facts replaced, such as its {@code audits}. */
+    static HealthSample of(SampleBuilder builder, String component, Object value) {
+        Observation sample = builder.build();
+        ServerFacts server = with(sample.server().value().orElseThrow(), component, value);
+        return of(with(sample, "server", Reading.known(server)), Forecast.NONE, OptionalDouble.empty());
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <T extends Record> T with(T original, String component, Object value) {
+        try {
+            List<Object> values = new ArrayList<>();
+            List<Class<?>> types = new ArrayList<>();
+            for (RecordComponent each : original.getClass().getRecordComponents()) {
+                values.add(
+                        each.getName().equals(component)
+                                ? value
+                                : each.getAccessor().invoke(original));
+                types.add(each.getType());
+            }
+            return (T) original.getClass()
+                    .getConstructor(types.toArray(Class<?>[]::new))
+                    .newInstance(values.toArray());
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Neither the database nor Connect answers. */
+    static HealthSample unreadable() {
+        return of(
+                SampleBuilder.healthy().connectDown("refused").unreadable("refused"),
+                Forecast.NONE,
+                OptionalDouble.empty());
+    }
+
+    private static HealthSample of(Observation observation, Forecast forecast, OptionalDouble diskFullSeconds) {
         Measures measures = new Measures(
                 observation.slot(), 0, 0, 0, new TimeLag(0, false), 0, 0, OptionalDouble.empty(), forecast, 0);
         SlotStatus slot = new SlotStatus(
@@ -49,7 +90,10 @@ public final class TestSamples {
                 .orElse(Map.of());
         ClusterStatus cluster = new ClusterStatus(
                 "main",
-                Reading.known(connectors),
+                observation
+                        .connectFailure()
+                        .map(Reading::<Map<String, ConnectorFacts>>unknown)
+                        .orElse(Reading.known(connectors)),
                 connectors,
                 List.of("outbox"),
                 observation.kafka().map(kafka -> kafka.map(facts -> Map.of("outbox", facts))),

@@ -11,7 +11,6 @@ import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.Links;
 import io.outboxcdc.monitor.alert.WebhookReceiver;
 import io.outboxcdc.monitor.config.Configuration;
-import io.outboxcdc.monitor.internal.incident.Brief;
 import io.outboxcdc.monitor.internal.incident.Incident;
 import io.outboxcdc.monitor.internal.incident.Incidents;
 import io.outboxcdc.monitor.internal.incident.SlotDependencies;
@@ -145,12 +144,8 @@ class WebhookSafetyTest {
                 "",
                 Instant.EPOCH,
                 Optional.empty()));
-        List<Incident> incidents = Incidents.after(
-                List.of(),
-                alerts,
-                SlotDependencies.of(HealthSample.NONE),
-                alert -> new Brief(detail, Brief.FOLLOW_RUNBOOK),
-                Instant.EPOCH);
+        List<Incident> incidents =
+                Incidents.after(List.of(), alerts, SlotDependencies.of(HealthSample.NONE), Instant.EPOCH);
 
         webhook.send("shop", alerts);
         new IncidentWebhook(webhook).send("shop", List.of(incidents.get(0).latest()));

@@ -15,11 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.CLEARING;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FORECAST;
+
 /**
  * A firing or resolved alert.
  *
  * @param labels identify its subject
- * @param detail the finding and the remedy or, once resolved, the current state; one statement per line, without secrets
+ * @param detail the finding and the remedy or, once resolved, the current state; without secrets
  * @param reason its cause; the alert is resent when that changes
  * @param since when its condition became true
  * @param resolved when its condition cleared; empty while it fires
@@ -27,33 +30,39 @@ import java.util.Set;
 public record Alert(
         AlertRule rule,
         Map<String, String> labels,
-        String detail,
+        Diagnosis detail,
         String reason,
         Instant since,
         Optional<Instant> resolved)
         implements Deliverable<Alert> {
 
-    static final String CLEARING = "The condition has been clear since ";
-
-    public static final String CAUSE_CHANGED = "The cause has changed.";
-
-    /** Begins a detail whose first line says more exactly what the rule's summary says. */
-    public static final String FORECAST = "At the current rate, ";
+    public Alert(
+            AlertRule rule,
+            Map<String, String> labels,
+            String text,
+            String reason,
+            Instant since,
+            Optional<Instant> resolved) {
+        this(rule, labels, Diagnosis.stored(text), reason, since, resolved);
+    }
 
     public static String forecast(Forecast.Event event) {
-        return FORECAST + event.what() + " in " + Words.duration(event.seconds()) + ".";
+        return "At the current rate, " + event.what() + " in " + Words.duration(event.seconds()) + ".";
     }
 
     /** The most urgent fact, without a full stop. */
     public String headline() {
-        return detail.startsWith(FORECAST) && resolved.isEmpty()
-                ? detail.lines().findFirst().orElseThrow().replaceFirst("\\.$", "")
-                : rule.summary();
+        return ownForecast().map(text -> text.substring(0, text.length() - 1)).orElse(rule.summary());
+    }
+
+    /** The forecast, if it says more exactly what the rule's summary says. */
+    private Optional<String> ownForecast() {
+        return detail.first(FORECAST).filter(any -> rule.isForecast() && resolved.isEmpty() && !clearing());
     }
 
     /** Whether its condition has ended, and it only waits to resolve. */
     public boolean clearing() {
-        return detail.startsWith(CLEARING);
+        return detail.first(CLEARING).isPresent();
     }
 
     @Override
@@ -76,18 +85,12 @@ public record Alert(
         Set<String> said = new HashSet<>();
         List<Alert> shortened = new ArrayList<>();
         for (Alert alert : alerts) {
-            // Within one alert, two remedies can need the same statement.
-            List<String> lines = alert.detail
-                    .lines()
-                    .filter(line -> !said.contains(alert.labels + line))
-                    .toList();
-            lines.forEach(line -> said.add(alert.labels + line));
-            shortened.add(alert.saying(String.join("\n", lines)));
+            shortened.add(alert.saying(alert.detail.filter(part -> said.add(alert.labels + part.text()))));
         }
         return shortened;
     }
 
-    private Alert saying(String other) {
+    public Alert saying(Diagnosis other) {
         return new Alert(rule, labels, other, reason, since, resolved);
     }
 
@@ -102,12 +105,12 @@ public record Alert(
 
     /** The summary, the finding and the remedy. */
     public String describe() {
-        return text().startsWith(FORECAST) ? text() : Remedy.paragraphs(rule.summary() + ".\n" + text());
+        return ownForecast().isPresent() ? text() : Remedy.paragraphs(rule.summary() + ".\n" + text());
     }
 
     /** The text after the summary: the finding and the remedy, or the time at which it resolved. */
     public String text() {
-        String found = Remedy.paragraphs(detail);
+        String found = Remedy.paragraphs(detail.text());
         return resolved.map(end -> ("It ended at " + end.truncatedTo(ChronoUnit.SECONDS) + ". " + found).strip())
                 .orElse(found);
     }

@@ -17,6 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.CLEARING;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
+
 /**
  * Decides which alerts fire. A condition must hold for its rule's duration before the alert fires, and stay clear for a while
  * before it resolves, so a value that oscillates around a threshold causes one alert. Not thread-safe.
@@ -47,7 +50,7 @@ public final class AlertEngine {
     public record Track(
             AlertRule rule,
             Map<String, String> labels,
-            String detail,
+            Diagnosis detail,
             Instant holding,
             Optional<Instant> gone,
             boolean firing,
@@ -57,7 +60,7 @@ public final class AlertEngine {
             return Alert.key(rule, labels);
         }
 
-        private Alert alert(String text, Optional<Instant> resolved) {
+        private Alert alert(Diagnosis text, Optional<Instant> resolved) {
             return new Alert(rule, labels, text, reason.told(), holding, resolved);
         }
 
@@ -71,16 +74,16 @@ public final class AlertEngine {
         }
     }
 
-    /** Supplies the detail text of alerts. */
+    /** Supplies what alerts say. */
     @FunctionalInterface
     public interface Details {
 
         /**
-         * The finding and the remedy or, for a resolved alert, the current state. One statement per line.
+         * The finding and the remedy or, for a resolved alert, the current state.
          *
          * @param labels what the alert is about
          */
-        String of(AlertRule rule, Map<String, String> labels, boolean over);
+        Diagnosis of(AlertRule rule, Map<String, String> labels, boolean over);
 
         /** The cause, for a condition whose causes have different remedies. The text must not vary while the cause stays the same. */
         default String reason(AlertRule rule, Map<String, String> labels) {
@@ -142,7 +145,7 @@ public final class AlertEngine {
             }
             Instant gone = track.goneSince(now);
             if (Duration.between(gone, now).compareTo(settings.resolveAfter()) >= 0) {
-                String standing = details.of(track.rule(), track.labels(), true);
+                Diagnosis standing = details.of(track.rule(), track.labels(), true);
                 alerts.add(track.alert(standing, Optional.of(gone)));
             } else {
                 after.put(track.key(), track.withGone(Optional.of(gone)));
@@ -158,11 +161,12 @@ public final class AlertEngine {
     }
 
     /** The alert's text. Once the condition has cleared, it omits the earlier remedy, which would mislead. */
-    private static String detail(Track track, Details details) {
+    private static Diagnosis detail(Track track, Details details) {
         return track.gone()
-                .map(since -> Alert.CLEARING + since.truncatedTo(ChronoUnit.SECONDS) + ".\n"
-                        + details.of(track.rule(), track.labels(), true))
-                .orElseGet(() -> (track.reason().changed() ? Alert.CAUSE_CHANGED + "\n" : "") + track.detail());
+                .map(since -> details.of(track.rule(), track.labels(), true)
+                        .with(CLEARING, Diagnosis.CLEAR_SINCE + since.truncatedTo(ChronoUnit.SECONDS) + "."))
+                .orElseGet(
+                        () -> track.detail().with(FINDING, track.reason().changed() ? "The cause has changed." : ""));
     }
 
     /** Whether the condition's source is unreadable, in which case the last finding remains in effect. */
@@ -189,7 +193,7 @@ public final class AlertEngine {
         Reason reason = before.filter(Track::firing)
                 .map(track -> track.reason().after(found, now))
                 .orElseGet(() -> Reason.of(found, now));
-        String detail = details.of(rule, subject.labels(), false);
+        Diagnosis detail = details.of(rule, subject.labels(), false);
         return new Track(rule, subject.labels(), detail, since, Optional.empty(), firing, reason);
     }
 }

@@ -6,34 +6,50 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.service.Answer;
 import io.outboxcdc.sql.internal.task.TaskCode;
 
 import java.io.IOException;
-import java.util.List;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Removes event ids from the status, for a request without the token. Counts and error codes stay. */
-final class EventIdFilter {
+/**
+ * Removes event ids from a sample's texts, for a request without the token. It looks for the sample's own values, so it does not
+ * depend on the sentences around them. Alerts can outlive a sample, and omit their ids themselves.
+ */
+public final class EventIdFilter {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-
-    /** The list in a text of the audit. The match is greedy, because an id can contain any character. */
-    private static final Pattern AUDITED_IDS = Pattern.compile("(?s)(\\d (?:duplicated )?events?) \\(.*\\)");
-
     private static final Pattern NAMES_EVENT = Pattern.compile("(?i)\\b(event|row|id)\\b");
 
-    private final List<String> failures;
+    /** A text comes before those that it begins with. */
+    private final Map<String, String> replacements = new TreeMap<>(Comparator.reverseOrder());
 
     EventIdFilter(HealthSample healthSample) {
-        failures = healthSample.clusters().stream()
+        healthSample.clusters().stream()
                 .flatMap(cluster -> cluster.lastKnown().values().stream())
-                .flatMap(connector -> connector.tasks().stream())
+                .flatMap(EventIdFilter::failuresNamingEvents)
+                .forEach(failure -> replacements.put(
+                        failure,
+                        TaskCode.of(failure).map(code -> code + ": ").orElse("") + "the details need the token"));
+        healthSample.databases().stream()
+                .flatMap(database -> database.lastKnown().stream())
+                .flatMap(server -> server.audits().values().stream())
+                .flatMap(audit -> Stream.of(audit.missing(), audit.duplicated()))
+                .filter(events -> !events.ids().isEmpty())
+                .forEach(events -> replacements.put(events.listed(), ""));
+    }
+
+    public static Stream<String> failuresNamingEvents(ConnectorFacts connector) {
+        return connector.tasks().stream()
                 .flatMap(task -> task.failure().stream())
                 .map(TaskFailure::cause)
-                .filter(NAMES_EVENT.asPredicate())
-                .toList();
+                .filter(NAMES_EVENT.asPredicate());
     }
 
     Answer applyTo(Answer answer) throws IOException {
@@ -58,10 +74,9 @@ final class EventIdFilter {
 
     private String withoutIds(String text) {
         String result = text;
-        for (String failure : failures) {
-            result = result.replace(
-                    failure, TaskCode.of(failure).map(code -> code + ": ").orElse("") + "the details need the token");
+        for (Map.Entry<String, String> entry : replacements.entrySet()) {
+            result = result.replace(entry.getKey(), entry.getValue());
         }
-        return AUDITED_IDS.matcher(result).replaceAll("$1");
+        return result;
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.failsafe.RateLimiter;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
 import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.monitor.alert.Diagnosis;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.serve.Pages;
 import io.outboxcdc.monitor.serve.View;
@@ -108,14 +109,7 @@ public final class Inspection implements ReadOnlyServer.Site, AutoCloseable {
     /** The answer and the filter must be of the same sample. */
     private Answer withoutIds(Request request) throws IOException {
         View view = pages.view().get();
-        return new EventIdFilter(view.healthSample())
-                .applyTo(new Pages(
-                                () -> view,
-                                pages.clock(),
-                                pages.started(),
-                                pages.longestSilence(),
-                                pages.tokenConfigured())
-                        .at(request));
+        return new EventIdFilter(view.healthSample()).applyTo(pages.at(request, view, Diagnosis::withoutIds));
     }
 
     private Answer read(Callable<Object> query) {

@@ -1,6 +1,7 @@
 package io.outboxcdc.monitor.serve;
 
 import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.monitor.alert.Diagnosis;
 import io.outboxcdc.service.Answer;
 import io.outboxcdc.service.ReadOnlyServer;
 import io.outboxcdc.service.Request;
@@ -13,6 +14,7 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Serves the monitor's page, metrics and status.
@@ -38,9 +40,13 @@ public record Pages(
     /** The detail has the charts of all pipelines, unless the parameter {@code pipeline} selects one. */
     @Override
     public Answer at(Request request) throws IOException {
+        return at(request, view.get(), UnaryOperator.identity());
+    }
+
+    /** Answers from this view. {@code visible} selects what the reader may see of an alert. */
+    public Answer at(Request request, View now, UnaryOperator<Diagnosis> visible) throws IOException {
         String path = request.path();
         Optional<String> pipeline = Optional.ofNullable(request.query().get("pipeline"));
-        View now = view.get();
         return switch (path) {
             case "/metrics" -> Answer.metrics(Exposition.of(now.measurements()), request.accept());
             case "/api/status" -> status(now);
@@ -49,7 +55,7 @@ public record Pages(
             default -> {
                 Optional<ChartRange> range = ChartRange.of(path, DETAIL);
                 yield range.isPresent()
-                        ? Answer.ok(JSON, StatusJson.detail(now, range.get(), pipeline, tokenConfigured))
+                        ? Answer.ok(JSON, StatusJson.detail(now, range.get(), pipeline, tokenConfigured, visible))
                         : page(path);
             }
         };

@@ -19,13 +19,13 @@ import io.outboxcdc.health.internal.state.ServerFacts.Holder;
 import io.outboxcdc.health.internal.state.TimeSeries.Point;
 import io.outboxcdc.health.internal.verdict.Stage;
 import io.outboxcdc.monitor.alert.Alert;
+import io.outboxcdc.monitor.alert.Diagnosis;
 import io.outboxcdc.monitor.internal.incident.Incident;
 import io.outboxcdc.monitor.internal.incident.Scope;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.UnaryOperator;
 
 /** The last sample as JSON. The status is a stable API, while the detail is only for the monitor's page. */
 final class StatusJson {
@@ -114,11 +114,22 @@ final class StatusJson {
      * @param pipeline the key of the one pipeline to chart. Without it, all are charted and ended alerts are omitted, because
      *     scripts search this text for the names of firing ones
      */
-    static String detail(View view, ChartRange range, Optional<String> pipeline, boolean tokenConfigured) {
+    static String detail(
+            View view,
+            ChartRange range,
+            Optional<String> pipeline,
+            boolean tokenConfigured,
+            UnaryOperator<Diagnosis> visible) {
         ObjectNode detail = JSON.createObjectNode();
         detail.put("time", view.healthSample().time().toEpochMilli());
         Overview overview = new Overview(view);
         health(detail, view);
+        view.health().pipelines().forEach((key, stages) -> {
+            for (int i = 0; i < stages.size(); i++) {
+                ((ObjectNode) detail.path("pipelines").path(key).path(i))
+                        .put("brief", stages.get(i).brief());
+            }
+        });
         detail.put("token_configured", tokenConfigured);
         detail.set("notices", JSON.valueToTree(view.healthSample().notices()));
         detail.set("receiver_failures", JSON.valueToTree(view.receiverFailures()));
@@ -183,7 +194,7 @@ final class StatusJson {
                     .map(Holder::describe)
                     .forEach(holders::add);
         }
-        incidents(detail, view);
+        incidents(detail, view, visible);
         ArrayNode resolved = detail.putArray("resolved");
         for (Alert alert : pipeline.isPresent() ? view.resolved() : List.<Alert>of()) {
             ObjectNode json = resolved.addObject()
@@ -196,7 +207,7 @@ final class StatusJson {
     }
 
     /** Adds the open incidents, the most urgent first, and their alerts, causes first. */
-    private static void incidents(ObjectNode detail, View view) {
+    private static void incidents(ObjectNode detail, View view, UnaryOperator<Diagnosis> visible) {
         Overview overview = new Overview(view);
         ArrayNode incidents = detail.putArray("incidents");
         ArrayNode alerts = detail.putArray("alerts");
@@ -209,12 +220,13 @@ final class StatusJson {
                     .put("since", incident.latest().since().toEpochMilli());
             incident.group().affected().stream().map(Scope::name).forEach(json.putArray("pipelines")::add);
             List<Alert> firing = incident.group().alerts();
-            Set<String> clearing =
-                    firing.stream().filter(Alert::clearing).map(Alert::key).collect(Collectors.toSet());
-            for (Alert alert : Alert.withoutRepeats(firing)) {
-                alert(alerts.addObject(), alert, overview)
+            List<Alert> shown = Alert.withoutRepeats(firing.stream()
+                    .map(alert -> alert.saying(visible.apply(alert.detail())))
+                    .toList());
+            for (int i = 0; i < firing.size(); i++) {
+                alert(alerts.addObject(), shown.get(i), overview)
                         .put("incident", incident.id())
-                        .put("clearing", clearing.contains(alert.key()));
+                        .put("clearing", firing.get(i).clearing());
             }
         }
     }
@@ -226,6 +238,7 @@ final class StatusJson {
         json.put("about", String.join(" ", alert.labels().values()));
         json.put("since", alert.since().toEpochMilli());
         json.put("detail", alert.text());
+        json.put("description", alert.describe());
         json.put("subject", overview.subject(alert));
         json.put("command", overview.command(alert));
         overview.pipelines(alert.labels()).forEach(json.putArray("pipelines")::add);

@@ -52,11 +52,6 @@ function advice(text, className) {
   return blocks.map(block => block.sql ? commandBox(block.text) : element("p", className, block.text));
 }
 
-/** A forecast is both an alert's summary and the start of its detail. */
-function afterSummary(alert) {
-  return alert.detail.replace(alert.summary + ". ", "");
-}
-
 function time(value) {
   return new Date(value).toLocaleString([], { dateStyle: "medium", timeStyle: "long", hourCycle: "h23" });
 }
@@ -118,9 +113,9 @@ function incidentCard(incident, alerts) {
   names.append(...[...byName.values()].map(alert => runbook(alert, alert.clearing ? "quiet" : alert.severity === "page" ? "bad" : "middling")));
   const details = element("details");
   details.dataset.key = incident.id;
-  details.append(element("summary", "quiet", "Details"), ...alerts.flatMap(alert => advice(alert.summary + ". " + afterSummary(alert))));
+  details.append(element("summary", "quiet", "Details"), ...alerts.flatMap(alert => advice(alert.description)));
   card.append(names, ...alerts[0].clearing ? advice("The condition has ended, and the alert is about to resolve.")
-    : alerts[0].command ? [commandBox(alerts[0].command)] : advice(afterSummary(alerts[0])), details);
+    : alerts[0].command ? [commandBox(alerts[0].command)] : advice(alerts[0].detail), details);
   return card;
 }
 
@@ -145,11 +140,6 @@ function showVerdict(health, reason) {
   if (verdict.textContent !== text) verdict.textContent = text;
 }
 
-/** The start of a stage's text. Its cause and repair are in the alerts. */
-function brief(stage) {
-  return stage.health === "FAILING" ? stage.detail.split(/\. | \(/)[0].replace(/^(task FAILED: [A-Z_]+):.*/, "$1") : stage.detail;
-}
-
 function showHeadline(detail, rows, alerts) {
   if ((selected ?? detail).verdict === "HEALTHY" && detail.receiver_failures.length) return showVerdict("DEGRADED", "alerts are not delivered");
   if ((selected ?? detail).verdict === "HEALTHY" && alerts.length) {
@@ -163,7 +153,7 @@ function showHeadline(detail, rows, alerts) {
     return showVerdict(detail.verdict, troubled ? troubled + " of " + rows.length + (rows.length > detail.overview.length ? " slots" : " pipelines") : "");
   }
   const worst = selected.parts.flatMap(part => detail.pipelines[part]).find(stage => stage.health === selected.verdict);
-  const reason = worst ? worst.name + " (" + brief(worst) + ")" : detail.conditions.find(each => each.health === selected.verdict)?.summary;
+  const reason = worst ? worst.name + " (" + worst.brief + ")" : detail.conditions.find(each => each.health === selected.verdict)?.summary;
   showVerdict(selected.verdict, selected.verdict === "HEALTHY" ? "" : reason);
 }
 
@@ -174,7 +164,7 @@ function showStages(detail) {
       const [style, label] = HEALTH[stage.health];
       const item = element("li", style);
       item.title = stage.detail;
-      item.append(element("strong", "", stage.name + ": " + label), element("p", "", brief(stage)));
+      item.append(element("strong", "", stage.name + ": " + label), element("p", "", stage.brief));
       strip.append(item);
     }
     return selected.parts.length > 1 ? [element("p", "quiet", part), strip] : [strip];

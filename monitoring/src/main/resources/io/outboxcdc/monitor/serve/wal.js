@@ -36,7 +36,7 @@ function walRow(slot, qualified) {
     element("td", "state " + (slot.state === "OK" ? "good" : HEALTH[slot.health][0]), slot.state),
     retainedCell(slot),
     titledCell("Time left", slot.eta_seconds !== null && slot.eta_seconds < 3600 ? "state bad" : "", slot.eta_seconds === null ? "–" : duration(slot.eta_seconds)),
-    element("td", "why", slot.cause.split(". ")[0]));
+    element("td", "why", slot.cause));
   return row;
 }
 

@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.STEP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class AlertEngineTest {
@@ -128,11 +130,12 @@ class AlertEngineTest {
         AlertEngine next = new AlertEngine(SETTINGS);
         next.restore(engine.save(), Duration.ofSeconds(30));
 
-        List<Alert> later =
-                next.evaluate(BEGIN.plusSeconds(600), disk(0, Double.POSITIVE_INFINITY), (rule, labels, over) -> "");
-        next.evaluate(BEGIN.plusSeconds(700), disk(0, Double.POSITIVE_INFINITY), (rule, labels, over) -> "");
-        List<Alert> still =
-                next.evaluate(BEGIN.plusSeconds(800), disk(0, Double.POSITIVE_INFINITY), (rule, labels, over) -> "");
+        List<Alert> later = next.evaluate(
+                BEGIN.plusSeconds(600), disk(0, Double.POSITIVE_INFINITY), (rule, labels, over) -> Diagnosis.NONE);
+        next.evaluate(
+                BEGIN.plusSeconds(700), disk(0, Double.POSITIVE_INFINITY), (rule, labels, over) -> Diagnosis.NONE);
+        List<Alert> still = next.evaluate(
+                BEGIN.plusSeconds(800), disk(0, Double.POSITIVE_INFINITY), (rule, labels, over) -> Diagnosis.NONE);
 
         assertThat(List.of(later, still))
                 .allSatisfy(alerts -> assertThat(alerts)
@@ -145,10 +148,10 @@ class AlertEngineTest {
     void anAlertIsMarkedAsClearingOnlyWhileItClears() {
         at(0, state(SlotState.LOST));
 
-        assertThat(at(5, state(SlotState.OK)).get(0).detail())
+        assertThat(at(5, state(SlotState.OK)).get(0).detail().text())
                 .isEqualTo("The condition has been clear since 2026-03-01T12:00:05Z.\nnow");
-        assertThat(at(10, state(SlotState.UNKNOWN)).get(0).detail()).isEqualTo("found");
-        assertThat(at(15, state(SlotState.LOST)).get(0).detail()).isEqualTo("found");
+        assertThat(at(10, state(SlotState.UNKNOWN)).get(0).detail().text()).isEqualTo("found");
+        assertThat(at(15, state(SlotState.LOST)).get(0).detail().text()).isEqualTo("found");
     }
 
     @Test
@@ -193,7 +196,7 @@ class AlertEngineTest {
         AlertEngine next = new AlertEngine(SETTINGS);
         next.restore(engine.save(), Duration.ofSeconds(30));
 
-        assertThat(next.evaluate(BEGIN.plusSeconds(300), lag(100), (rule, labels, over) -> ""))
+        assertThat(next.evaluate(BEGIN.plusSeconds(300), lag(100), (rule, labels, over) -> Diagnosis.NONE))
                 .hasSize(1);
     }
 
@@ -226,8 +229,8 @@ class AlertEngineTest {
     private Alert alert(long second, String found) {
         return engine.evaluate(BEGIN.plusSeconds(second), state(SlotState.LOST), new AlertEngine.Details() {
                     @Override
-                    public String of(AlertRule rule, Map<String, String> labels, boolean over) {
-                        return "what to do";
+                    public Diagnosis of(AlertRule rule, Map<String, String> labels, boolean over) {
+                        return Diagnosis.of(STEP, "what to do");
                     }
 
                     @Override
@@ -245,7 +248,7 @@ class AlertEngineTest {
         AlertEngine next = new AlertEngine(SETTINGS);
         next.restore(engine.save(), Duration.ofHours(3));
 
-        assertThat(next.evaluate(BEGIN.plusSeconds(10_800), lag(100), (rule, labels, over) -> ""))
+        assertThat(next.evaluate(BEGIN.plusSeconds(10_800), lag(100), (rule, labels, over) -> Diagnosis.NONE))
                 .isEmpty();
     }
 
@@ -254,7 +257,8 @@ class AlertEngineTest {
         AlertEngine quiet = new AlertEngine(new AlertEngine.Settings(
                 Duration.ZERO, Map.of("OutboxLagHigh", Duration.ZERO), Set.of("OutboxLagHigh")));
 
-        assertThat(quiet.evaluate(BEGIN, lag(100), (rule, labels, over) -> "")).isEmpty();
+        assertThat(quiet.evaluate(BEGIN, lag(100), (rule, labels, over) -> Diagnosis.NONE))
+                .isEmpty();
     }
 
     @Test
@@ -276,7 +280,10 @@ class AlertEngineTest {
     }
 
     private List<Alert> at(long second, List<Measurement> measurements) {
-        return engine.evaluate(BEGIN.plusSeconds(second), measurements, (rule, labels, over) -> over ? "now" : "found");
+        return engine.evaluate(
+                BEGIN.plusSeconds(second),
+                measurements,
+                (rule, labels, over) -> Diagnosis.of(FINDING, over ? "now" : "found"));
     }
 
     private static List<Measurement> lag(double seconds) {

@@ -8,18 +8,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.BACKGROUND;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FORECAST;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.STEP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class AlertTest {
 
     private static final String STATE = "INACTIVE, the connector is stopped. It holds 2 GB of WAL.";
+    private static final Diagnosis HEARTBEAT =
+            Diagnosis.of(FINDING, "The latest heartbeat is 11 min old.").with(BACKGROUND, STATE);
 
     @Test
     void alertsAboutOneSlotDoNotRepeatDetails() {
         List<Alert> alerts = List.of(
-                alert(AlertRule.SLOT_INACTIVE_LONG, "outbox", STATE),
-                alert(AlertRule.HEARTBEAT_DEAD, "outbox", "The latest heartbeat is 11 min old.\n" + STATE),
-                alert(AlertRule.SLOT_INACTIVE_LONG, "billing", STATE));
+                alert(AlertRule.SLOT_INACTIVE_LONG, "outbox", Diagnosis.of(BACKGROUND, STATE)),
+                alert(AlertRule.HEARTBEAT_DEAD, "outbox", HEARTBEAT),
+                alert(AlertRule.SLOT_INACTIVE_LONG, "billing", Diagnosis.of(BACKGROUND, STATE)));
 
         List<Alert> together = Alert.withoutRepeats(alerts);
 
@@ -33,23 +39,23 @@ class AlertTest {
 
     @Test
     void aSingleAlertHasAllDetailsInOneLine() {
-        assertThat(alert(AlertRule.HEARTBEAT_DEAD, "outbox", "The latest heartbeat is 11 min old.\n" + STATE)
-                        .text())
+        assertThat(alert(AlertRule.HEARTBEAT_DEAD, "outbox", HEARTBEAT).text())
                 .isEqualTo("The latest heartbeat is 11 min old. " + STATE);
     }
 
     @Test
     void aForecastLeadsAndEachStatementKeepsItsLine() {
-        String detail =
-                "At the current rate, the disk is full in 3 min.\nRun:\nCHECKPOINT;\nOr:\nSELECT 1;\nCHECKPOINT;";
-
+        Diagnosis detail = Diagnosis.of(STEP, "Run:\nCHECKPOINT;")
+                .with(STEP, "Or:\nSELECT 1;\nCHECKPOINT;")
+                .with(FORECAST, "The disk is full in 3 min.");
         Alert alert = Alert.withoutRepeats(List.of(alert(AlertRule.DISK_FULL_IN_HOURS, "crm", detail)))
                 .get(0);
 
-        assertThat(alert.line()).endsWith("{slot=crm}: " + detail.replaceFirst("\n", " "));
+        assertThat(alert.line())
+                .endsWith("{slot=crm}: The disk is full in 3 min. Run:\nCHECKPOINT;\nOr:\nSELECT 1;\nCHECKPOINT;");
     }
 
-    private static Alert alert(AlertRule rule, String slot, String detail) {
+    private static Alert alert(AlertRule rule, String slot, Diagnosis detail) {
         return new Alert(rule, Map.of("slot", slot), detail, "", Instant.EPOCH, Optional.empty());
     }
 }

@@ -24,6 +24,7 @@ import io.outboxcdc.health.internal.state.WalCleanup;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
+import io.outboxcdc.monitor.alert.Diagnosis;
 import org.postgresql.replication.LogSequenceNumber;
 
 import java.time.Duration;
@@ -98,7 +99,7 @@ final class Engine {
         List<Alert> raised = alerts.evaluate(
                 now,
                 Measurements.of(healthSample, new Measurements.Extras(new KafkaHistory())),
-                (rule, labels, over) -> "");
+                (rule, labels, over) -> Diagnosis.NONE);
         firing = raised.stream()
                 .filter(alert -> alert.resolved().isEmpty())
                 .map(Alert::rule)

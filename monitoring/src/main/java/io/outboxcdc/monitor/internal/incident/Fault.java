@@ -132,7 +132,7 @@ public enum Fault {
         return this == DATABASE_OUTAGE || this == KAFKA_OUTAGE || this == CONNECT_OUTAGE;
     }
 
-    boolean losesEvents() {
+    public boolean losesEvents() {
         return this == SLOT_LOSS || this == OFFSET_AHEAD || this == PUBLICATION || this == MISSING_EVENTS;
     }
 }

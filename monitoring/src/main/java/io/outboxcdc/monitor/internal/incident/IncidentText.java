@@ -3,7 +3,9 @@ package io.outboxcdc.monitor.internal.incident;
 import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.state.Forecast;
+import io.outboxcdc.health.internal.state.Remedy;
 import io.outboxcdc.monitor.alert.Alert;
+import io.outboxcdc.monitor.alert.Diagnosis;
 import io.outboxcdc.monitor.internal.incident.SlotDependencies.Flow;
 import io.outboxcdc.monitor.internal.incident.SlotDependencies.Safety;
 import io.outboxcdc.monitor.internal.incident.SlotDependencies.Slot;
@@ -15,13 +17,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.ERROR;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.EVENT_IDS;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.LOCATION;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.STEP;
+
 /** Writes the text of an incident's notifications. */
-record IncidentText(AlertGroup group, SlotDependencies dependencies, Function<Alert, Brief> briefs) {
+record IncidentText(AlertGroup group, SlotDependencies dependencies) {
 
     /** How many alerts or pipelines a text describes. An outage can affect hundreds. */
     private static final int DESCRIBED = 3;
@@ -34,16 +41,24 @@ record IncidentText(AlertGroup group, SlotDependencies dependencies, Function<Al
         List<String> lines = new ArrayList<>(Stream.concat(Stream.of(lead), causes)
                 .distinct()
                 .limit(DESCRIBED)
-                .map(member -> briefs.apply(member.alert()).what())
+                .map(member -> what(member.alert()))
                 .toList());
         safety().ifPresent(lines::add);
         timeLeft().ifPresent(lines::add);
-        lines.add("Next: " + briefs.apply(lead.alert()).step());
+        lines.add("Next: " + lead.alert().detail().first(STEP).orElse(Diagnosis.FOLLOW_RUNBOOK));
         lines.add(Stream.concat(Stream.of(lead), group.active())
                 .map(member -> member.alert().rule().alertName())
                 .distinct()
                 .collect(Collectors.joining(", ", "Alerts: ", "")));
         return String.join("\n", lines);
+    }
+
+    private static String what(Alert alert) {
+        String connector = alert.labels().containsKey("connector")
+                ? " in connector " + alert.labels().get("connector")
+                : "";
+        return Remedy.paragraphs(alert.rule().summary() + connector + ".\n"
+                + alert.detail().only(LOCATION, ERROR, FINDING, EVENT_IDS).text());
     }
 
     /** How long it lasted, and whether events are missing. */

@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Groups alerts into incidents, for the page and for notifications. */
 public final class Incidents {
@@ -19,24 +18,9 @@ public final class Incidents {
 
     private Incidents() {}
 
-    /** With notifications that give only each alert's summary. */
-    public static List<Incident> after(
-            List<Incident> previous, List<Alert> alerts, SlotDependencies dependencies, Instant now) {
-        return after(
-                previous,
-                alerts,
-                dependencies,
-                alert -> new Brief(alert.rule().summary() + ".", Brief.FOLLOW_RUNBOOK),
-                now);
-    }
-
     /** A pure function from the previous sample's incidents to the open ones, and those that this sample resolved. */
     public static List<Incident> after(
-            List<Incident> previous,
-            List<Alert> alerts,
-            SlotDependencies dependencies,
-            Function<Alert, Brief> briefs,
-            Instant now) {
+            List<Incident> previous, List<Alert> alerts, SlotDependencies dependencies, Instant now) {
         Map<String, Incident> open = new HashMap<>();
         List<AlertGroup> groups = new ArrayList<>();
         for (Incident incident : previous) {
@@ -50,7 +34,7 @@ public final class Incidents {
         return next.stream()
                 .map(group -> Optional.ofNullable(open.get(group.id()))
                         .orElseGet(() -> Incident.before(group, now))
-                        .after(group, postponed.within(group), new IncidentText(group, dependencies, briefs), now))
+                        .after(group, postponed.within(group), new IncidentText(group, dependencies), now))
                 .toList();
     }
 

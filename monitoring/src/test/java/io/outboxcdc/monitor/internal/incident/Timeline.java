@@ -90,7 +90,6 @@ final class Timeline implements Destination<Notification> {
                 incidents,
                 List.copyOf(firing.values()),
                 new SlotDependencies(List.of(slot("a"), slot("b"), other), Set.of(), Map.of()),
-                alert -> new Brief(alert.detail(), Brief.FOLLOW_RUNBOOK),
                 now);
         queue.take(incidents.stream().map(Incident::latest).toList());
         boolean more = true;

@@ -52,8 +52,16 @@ public record AuditFacts(
         public static final Events NONE = new Events(0, List.of());
 
         public String describe(String noun) {
-            return (count >= MAX_COUNT ? "at least " : "") + Words.count(count, noun) + " ("
-                    + String.join(", ", ids).replaceAll("[\\p{Cc}\\p{Cf}]", "?")
+            return counted(noun) + listed();
+        }
+
+        public String counted(String noun) {
+            return (count >= MAX_COUNT ? "at least " : "") + Words.count(count, noun);
+        }
+
+        /** The ids in parentheses, after a space. */
+        public String listed() {
+            return " (" + String.join(", ", ids).replaceAll("[\\p{Cc}\\p{Cf}]", "?")
                     + (count > ids.size() ? ", ...)" : ")");
         }
     }

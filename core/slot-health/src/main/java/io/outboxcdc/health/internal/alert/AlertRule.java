@@ -276,6 +276,10 @@ public enum AlertRule {
         return condition.metrics();
     }
 
+    public boolean isForecast() {
+        return metrics().contains(Metric.LOST_ETA_SECONDS) || metrics().contains(Metric.DISK_FULL_ETA_SECONDS);
+    }
+
     public boolean isAboutServerWal() {
         return Stream.of(
                         Metric.DISK_FULL_ETA_SECONDS,

@@ -16,38 +16,52 @@ final class ConnectorCauses {
 
     private ConnectorCauses() {}
 
-    static String whyInactive(Observation sample) {
+    /** Why a slot has no client. The {@code lead} says that it has none. */
+    record Inactivity(String lead, String why) {
+
+        private Inactivity(String why) {
+            this("the slot is inactive: ", why);
+        }
+
+        String describe() {
+            return lead + why;
+        }
+    }
+
+    static Inactivity whyInactive(Observation sample) {
         if (sample.isSlotReleased()) {
-            return "the connector has disconnected until it can deliver again: "
-                    + (sample.reported().isHalted()
+            return new Inactivity(
+                    "the connector has disconnected until it can deliver again: ",
+                    sample.reported().isHalted()
                             ? "it is " + sample.reported().connector()
                             : whyNothingIsConfirmed(sample));
         }
         if (sample.connector().isEmpty()) {
-            return "the slot is inactive: no client is connected";
+            return new Inactivity("no client is connected");
         }
         if (sample.otherSlot().isPresent()) {
-            return "the slot is inactive: " + readsAnother(sample);
+            return new Inactivity(readsAnother(sample));
         }
         String name = name(sample);
-
         if (sample.isKafkaDown() && !sample.reported().isHalted()) {
-            return "the slot is inactive, since no connector runs without Kafka: "
-                    + sample.kafkaFailure().orElse("");
+            return new Inactivity(
+                    "the slot is inactive, since ",
+                    "no connector runs without Kafka: " + sample.kafkaFailure().orElse(""));
         }
         if (sample.connectFailure().isPresent()) {
-            return "the slot is inactive, and Kafka Connect cannot be queried: "
-                    + sample.connectFailure().get();
+            return new Inactivity(
+                    "the slot is inactive, and ",
+                    "Kafka Connect cannot be queried: "
+                            + sample.connectFailure().get());
         }
         Optional<ConnectorFacts> found = sample.connectorFacts();
         if (found.isEmpty()) {
-            return "the slot is inactive: there is no connector " + name;
+            return new Inactivity("there is no connector " + name);
         }
-        return "the slot is inactive: "
-                + sample.waitReason()
-                        .filter(reason -> found.get().saysRunning())
-                        .map(reason -> "connector " + name + " is RUNNING, but " + reason)
-                        .orElseGet(() -> why(name, found.get()));
+        return new Inactivity(sample.waitReason()
+                .filter(reason -> found.get().saysRunning())
+                .map(reason -> "connector " + name + " is RUNNING, but " + reason)
+                .orElseGet(() -> why(name, found.get())));
     }
 
     /** The advice for a stopped connector with a replay pending. Resuming first could deliver new events ahead of the missing ones. */
@@ -94,7 +108,9 @@ final class ConnectorCauses {
                 ? ConnectorFacts.restartAloneAdvice(connector.get().name())
                 : "Check whether another client reads the slot. " + howToStart(sample);
         return new StateFinding(
-                finding.state(), finding.cause() + "; but " + cause, (next + " " + finding.next()).strip());
+                finding.state(),
+                finding.cause() + "; but " + cause,
+                finding.remedy().after(next));
     }
 
     private static String why(String name, ConnectorFacts connector) {

@@ -12,12 +12,12 @@ public final class DebeziumServerAdvice {
 
     static StateFinding adapt(StateFinding finding, Observation sample) {
         String check = "Check the broker, and that Debezium Server is running; then read its log.";
-        String next = switch (finding.state()) {
+        return switch (finding.state()) {
             case MISSING, LOST, OFFSET_GAP ->
-                sample.serverChange().isPresent() ? finding.next() + " " + RECOVER : RECOVER;
-            case INACTIVE, STALLED_DOWNSTREAM, BACKPRESSURE -> sample.beingDecoded() ? finding.next() : check;
-            default -> finding.next();
+                finding.with(new Remedy(sample.serverChange().isPresent() ? finding.next() + " " + RECOVER : RECOVER));
+            case INACTIVE, STALLED_DOWNSTREAM, BACKPRESSURE ->
+                sample.beingDecoded() ? finding : finding.with(new Remedy(check));
+            default -> finding;
         };
-        return new StateFinding(finding.state(), finding.cause(), next, finding.reason());
     }
 }

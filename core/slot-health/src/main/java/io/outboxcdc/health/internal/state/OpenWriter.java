@@ -31,19 +31,21 @@ public record OpenWriter(
     }
 
     /** Offers to end the transaction only if it has been idle for {@code writerAge}, or the WAL nears a limit. */
-    String remedy(ServerFacts server, long retainedBytes, Duration writerAge) {
+    Remedy remedy(ServerFacts server, long retainedBytes, Duration writerAge) {
         Optional<Evidence> idle = idleSeconds.isEmpty()
                 ? Optional.empty()
                 : Evidence.noProgress("The transaction", idleSeconds.getAsDouble(), writerAge);
         String harmless = idle.isPresent()
                 ? "Ask the transaction's owner to finish it."
                 : "Wait for the transaction, which releases the WAL when it ends.";
-        return (prepared ? "Ask its transaction manager whether it needs COMMIT PREPARED." : harmless)
-                + idle.or(() -> Evidence.nearLimit(
+        return new Remedy(
+                "The slot's client is not the cause. "
+                        + (prepared ? "Ask its transaction manager whether it needs COMMIT PREPARED." : harmless),
+                idle.or(() -> Evidence.nearLimit(
                                 retainedBytes, Retention.Limits.of(server, true).space()))
                         .map(DestructiveStep::new)
-                        .map(step -> "\n" + (prepared ? step.rollBackPrepared(id) : step.endTransaction(id, xid)))
-                        .orElse("");
+                        .map(step -> prepared ? step.rollBackPrepared(id) : step.endTransaction(id, xid))
+                        .orElse(""));
     }
 
     String describe() {

@@ -38,27 +38,32 @@ final class PlainStates {
     static StateFinding adapt(StateFinding finding, Observation sample) {
 
         String client = client(sample);
-        String next = switch (finding.state()) {
-            case MISSING ->
-                "Recreate the slot and resynchronize its client, or remove it from the monitor's configuration.";
-            case LOST ->
-                "For an outbox, run outboxctl slot recover. "
-                        + new DestructiveStep(Evidence.invalidated())
-                                .dropLostSlot(sample.expected().slot());
-            case INACTIVE ->
-                (isOnStandby(sample)
-                                ? "A copy for failover would advance, so a switchover may have left this slot on the standby. "
-                                : "")
-                        + "Start " + client + ", or read its log if it is running." + SlotRemoval.offer(sample);
-            case HUNG_CLIENT, STALLED_DOWNSTREAM, BACKPRESSURE ->
-                sample.waitsForDecoding()
-                        ? finding.next()
-                        : "Check " + client + " and its log." + SlotRemoval.offer(sample);
-            case RETAINING_WAL ->
-                whereToLook(sample.slot().orElseThrow()).orElse(finding.next()) + SlotRemoval.offer(sample);
-            default -> finding.next();
-        };
-        return new StateFinding(finding.state(), finding.cause(), next, finding.reason());
+        return finding.with(
+                switch (finding.state()) {
+                    case MISSING ->
+                        new Remedy(
+                                "Recreate the slot and resynchronize its client, or remove it from the monitor's configuration.");
+                    case LOST ->
+                        new Remedy("For an outbox, run outboxctl slot recover. "
+                                + new DestructiveStep(Evidence.invalidated())
+                                        .dropLostSlot(sample.expected().slot()));
+                    case INACTIVE ->
+                        new Remedy(
+                                (isOnStandby(sample)
+                                                ? "A copy for failover would advance, so a switchover may have left this slot on the standby. "
+                                                : "")
+                                        + "Start " + client + ", or read its log if it is running.",
+                                SlotRemoval.offer(sample));
+                    case HUNG_CLIENT, STALLED_DOWNSTREAM, BACKPRESSURE ->
+                        sample.waitsForDecoding()
+                                ? finding.remedy()
+                                : new Remedy("Check " + client + " and its log.", SlotRemoval.offer(sample));
+                    case RETAINING_WAL ->
+                        new Remedy(
+                                whereToLook(sample.slot().orElseThrow()).orElse(finding.next()),
+                                SlotRemoval.offer(sample));
+                    default -> finding.remedy();
+                });
     }
 
     private static Optional<String> whereToLook(SlotFacts slot) {

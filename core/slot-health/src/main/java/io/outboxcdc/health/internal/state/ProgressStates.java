@@ -106,7 +106,7 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
         if (slot.released()) {
             return StateFinding.of(
                     SlotState.BACKPRESSURE,
-                    ConnectorCauses.whyInactive(sample),
+                    ConnectorCauses.whyInactive(sample).describe(),
                     sample.reported().isHalted() ? RESUME : "It reconnects by itself. If this persists, read its log.");
         }
         long unsent = slot.walsender().map(Walsender::unsentBytes).orElse(0L);
@@ -127,11 +127,11 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
                 || sample.lag().seconds() > thresholds.catchingUpLag().toSeconds()) {
             return Optional.empty();
         }
-        return StateFinding.of(
+        return Optional.of(new StateFinding(
                 SlotState.HELD_BY_TRANSACTION,
                 PlainStates.client(sample) + " is up to date; " + Words.bytes(slot.heldBeforeConfirmBytes())
                         + " of WAL are held by " + oldest.get().describe(),
-                remedy(oldest.get()));
+                remedy(oldest.get())));
     }
 
     /** A new logical slot has no position until the write transactions that were open at its creation have ended. */
@@ -148,9 +148,8 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
                 .or(() -> StateFinding.of(SlotState.OK, cause, ""));
     }
 
-    private String remedy(OpenWriter writer) {
-        return "The slot's client is not the cause. "
-                + writer.remedy(server, slot.retainedBytes(server.head()), thresholds.writerAge());
+    private Remedy remedy(OpenWriter writer) {
+        return writer.remedy(server, slot.retainedBytes(server.head()), thresholds.writerAge());
     }
 
     Optional<StateFinding> isCatchingUp() {

@@ -2,12 +2,28 @@ package io.outboxcdc.health.internal.state;
 
 import java.util.regex.Pattern;
 
-/** Advice with SQL statements. Each statement has its own line, so that it can be pasted. */
-public final class Remedy {
+/**
+ * What to do. Each SQL statement has its own line, so that it can be pasted.
+ *
+ * @param step the one thing to do next; may be empty
+ * @param further what follows it, or the destructive alternative; may be empty
+ */
+public record Remedy(String step, String further) {
 
     private static final Pattern STATEMENT = Pattern.compile("(SELECT|ALTER|CHECKPOINT|ROLLBACK|UPDATE)\\b.*;");
 
-    private Remedy() {}
+    public Remedy(String step) {
+        this(step, "");
+    }
+
+    public String text() {
+        return further.isEmpty() ? step : step + "\n" + further;
+    }
+
+    /** Begins the step with another sentence. */
+    Remedy after(String sentence) {
+        return new Remedy((sentence + " " + step).strip(), further);
+    }
 
     public static boolean isStatement(String line) {
         return STATEMENT.matcher(line).matches();

@@ -14,7 +14,7 @@ final class SlotRemoval {
 
     private SlotRemoval() {}
 
-    /** The last step of the advice, on a line of its own; empty text without evidence. */
+    /** The last step of the advice; empty text without evidence. */
     static String offer(Observation sample) {
         SlotFacts slot = sample.slot().orElseThrow();
         return evidence(sample, slot)
@@ -22,7 +22,6 @@ final class SlotRemoval {
                 .map(step -> slot.temporary()
                         ? step.endTemporarySlot(slot.name())
                         : step.dropSlot(slot.name(), slot.active() || sample.isReconnecting()))
-                .map("\n"::concat)
                 .orElse("");
     }
 

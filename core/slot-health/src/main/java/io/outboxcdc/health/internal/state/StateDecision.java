@@ -28,7 +28,7 @@ public record StateDecision(Thresholds thresholds) {
         }
         String cause = "it retains " + retention.describe() + "; " + finding.cause();
         if (!retention.isCostly()) {
-            return new StateFinding(SlotState.OK, cause, finding.next());
+            return new StateFinding(SlotState.OK, cause, finding.remedy());
         }
         if (sample.slot()
                 .filter(slot -> slot.heldBeforeConfirmBytes() >= retention.bytes())
@@ -43,7 +43,7 @@ public record StateDecision(Thresholds thresholds) {
         return new StateFinding(
                 SlotState.RETAINING_WAL,
                 cause,
-                ("Check " + PlainStates.client(sample) + process + " and its log. " + finding.next()).strip());
+                finding.remedy().after("Check " + PlainStates.client(sample) + process + " and its log."));
     }
 
     private StateFinding decide(Observation sample) {
@@ -88,14 +88,20 @@ public record StateDecision(Thresholds thresholds) {
         if (broken.isEmpty() || own.state() == SlotState.OK) {
             return broken.orElse(own);
         }
-        String next = own.state() == SlotState.UNRESERVED
-                ? WalAllowance.whenExceeded(
+        Remedy remedy = own.state() == SlotState.UNRESERVED
+                ? new Remedy(
+                        WalAllowance.whenExceeded(
                                 sample.server().value().orElseThrow(),
-                                sample.slot().orElseThrow()) + "\n"
-                        + broken.get().next() + " Then get the connector running."
-                : broken.get().next() + (own.next().isEmpty() ? "" : " After that: " + own.next());
-        return new StateFinding(
-                SlotState.PUBLICATION_BROKEN, broken.get().cause() + "; and " + own.cause(), next, own.reason());
+                                sample.slot().orElseThrow()),
+                        broken.get().next() + " Then get the connector running.")
+                : new Remedy(
+                        broken.get().next()
+                                + (own.next().isEmpty()
+                                        ? ""
+                                        : " After that: " + own.remedy().step()),
+                        own.remedy().further());
+        String cause = broken.get().cause() + "; and " + own.cause();
+        return new StateFinding(SlotState.PUBLICATION_BROKEN, cause, cause, remedy, own.reason());
     }
 
     private static Optional<StateFinding> whyNothingIsPublished(Observation sample) {
@@ -130,7 +136,9 @@ public record StateDecision(Thresholds thresholds) {
                 "the slot needs "
                         + Words.bytes(slot.retainedBytes(server.head()))
                         + " of WAL, more than max_slot_wal_keep_size: the next checkpoint may drop it"
-                        + (slot.active() ? "" : "; " + ConnectorCauses.whyInactive(sample)),
+                        + (slot.active()
+                                ? ""
+                                : "; " + ConnectorCauses.whyInactive(sample).describe()),
                 "Check " + PlainStates.client(sample) + ". " + WalAllowance.whenExceeded(server, slot));
     }
 
@@ -138,12 +146,11 @@ public record StateDecision(Thresholds thresholds) {
         if (sample.isSlotActive() || sample.isSlotReleased()) {
             return Optional.empty();
         }
-        String why = ConnectorCauses.whyInactive(sample);
-
-        if (sample.otherSlot().isPresent()) {
-            return Optional.of(new StateFinding(SlotState.INACTIVE, why, ConnectorCauses.slotNameAdvice(sample), why));
-        }
-        String next = ConnectorCauses.recoverFirst(sample).orElseGet(() -> ConnectorCauses.howToStart(sample));
-        return Optional.of(new StateFinding(SlotState.INACTIVE, why, next, why));
+        ConnectorCauses.Inactivity cause = ConnectorCauses.whyInactive(sample);
+        String next = sample.otherSlot().isPresent()
+                ? ConnectorCauses.slotNameAdvice(sample)
+                : ConnectorCauses.recoverFirst(sample).orElseGet(() -> ConnectorCauses.howToStart(sample));
+        return Optional.of(new StateFinding(
+                SlotState.INACTIVE, cause.describe(), cause.why(), new Remedy(next), cause.describe()));
     }
 }

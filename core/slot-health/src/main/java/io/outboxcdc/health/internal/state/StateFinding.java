@@ -7,13 +7,21 @@ import java.util.Optional;
 /**
  * A slot's state.
  *
- * @param next what to do; may be empty
- * @param reason the stable part of the cause; empty if the state has only one cause
+ * @param briefCause the cause, without the words that repeat the state's name
+ * @param reason the stable part of the cause; empty if the state has only one cause. Alerts store it, so a rewording notifies again
  */
-public record StateFinding(SlotState state, String cause, String next, String reason) {
+public record StateFinding(SlotState state, String cause, String briefCause, Remedy remedy, String reason) {
 
     public StateFinding(SlotState state, String cause, String next) {
         this(state, cause, next, "");
+    }
+
+    public StateFinding(SlotState state, String cause, String next, String reason) {
+        this(state, cause, cause, new Remedy(next), reason);
+    }
+
+    StateFinding(SlotState state, String cause, Remedy remedy) {
+        this(state, cause, cause, remedy, "");
     }
 
     /** The result of a check whose state applies. */
@@ -21,12 +29,16 @@ public record StateFinding(SlotState state, String cause, String next, String re
         return Optional.of(new StateFinding(state, cause, next));
     }
 
-    /** The cause, without the words that repeat the state's name. */
-    public String briefCause() {
-        return state == SlotState.INACTIVE ? cause.replaceFirst("^the slot is inactive[:,] ", "") : cause;
+    StateFinding with(Remedy other) {
+        return new StateFinding(state, cause, briefCause, other, reason);
+    }
+
+    /** The whole remedy; may be empty. */
+    public String next() {
+        return remedy.text();
     }
 
     public String describe() {
-        return Words.sentence(state + ", " + briefCause());
+        return Words.sentence(state + ", " + briefCause);
     }
 }

@@ -8,7 +8,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** What retains WAL, and the fix. {@code slot} is empty unless the client of a slot is the cause. */
-public record WalHolder(Optional<String> slot, String who, String next) {
+public record WalHolder(Optional<String> slot, String who, Remedy remedy) {
+
+    public String next() {
+        return remedy.text();
+    }
 
     /** Everything that retains WAL, largest first. */
     public static List<WalHolder> of(ServerFacts server, Duration writerAge) {
@@ -24,12 +28,11 @@ public record WalHolder(Optional<String> slot, String who, String next) {
                         .map(open -> new WalHolder(
                                 Optional.empty(),
                                 open.describe() + ", through " + holder.describe(),
-                                "The slot's client is not the cause. "
-                                        + open.remedy(server, holder.retainedBytes(), writerAge)))
+                                open.remedy(server, holder.retainedBytes(), writerAge)))
                         .orElseGet(() -> new WalHolder(
                                 holder.isSlot() ? Optional.of(holder.name()) : Optional.empty(),
                                 holder.describe(),
-                                next(holder, server))))
+                                new Remedy(next(holder, server)))))
                 .toList();
     }
 

@@ -29,7 +29,11 @@ public final class AuditStage {
 
     public static Stage of(AuditFacts audit, ExpectedSlot slot) {
         if (audit.missing().count() > 0) {
-            return new Stage(NAME, Health.FAILING, missing(audit, slot));
+            return new Stage(
+                    NAME,
+                    Health.FAILING,
+                    missing(audit, slot),
+                    "Kafka lacks " + audit.missing().counted("event"));
         }
         if (audit.duplicated().count() > 0) {
             return new Stage(NAME, Health.DEGRADED, duplicated(audit));
@@ -73,10 +77,14 @@ public final class AuditStage {
                 : Optional.empty();
     }
 
-    /** Names the events, the repair, and how to accept their loss. */
-    public static String missing(AuditFacts audit, ExpectedSlot slot) {
-        Finding finding = AuditAdvice.missing(audit, Shard.of(slot.slot()), connector(slot));
+    private static String missing(AuditFacts audit, ExpectedSlot slot) {
+        Finding finding = loss(audit, slot);
         return finding.problem() + ". " + finding.fix();
+    }
+
+    /** Names the missing events. Its fix is the repair, and how to accept their loss. */
+    public static Finding loss(AuditFacts audit, ExpectedSlot slot) {
+        return AuditAdvice.missing(audit, Shard.of(slot.slot()), connector(slot));
     }
 
     private static String connector(ExpectedSlot slot) {
@@ -85,7 +93,7 @@ public final class AuditStage {
                 .orElse(Shard.of(slot.slot()).base());
     }
 
-    public static String duplicated(AuditFacts audit) {
+    private static String duplicated(AuditFacts audit) {
         return audit.duplicated().describe("duplicated event")
                 + " in the last hour, despite exactly-once delivery. Run outboxctl doctor.";
     }

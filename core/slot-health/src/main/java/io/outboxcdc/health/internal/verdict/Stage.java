@@ -1,5 +1,6 @@
 package io.outboxcdc.health.internal.verdict;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.outboxcdc.admin.internal.connect.ReportedState;
 import io.outboxcdc.admin.internal.connect.RunState;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
@@ -28,8 +29,17 @@ import static io.outboxcdc.health.internal.verdict.Health.HEALTHY;
 import static io.outboxcdc.health.internal.verdict.Health.NOT_MONITORED;
 import static io.outboxcdc.health.internal.verdict.Health.UNKNOWN;
 
-/** One stage on an event's way. A fault is attributed to the stage that causes it. */
-public record Stage(String name, Health health, String detail) {
+/**
+ * One stage on an event's way. A fault is attributed to the stage that causes it.
+ *
+ * @param brief the detail without errors, advice and event ids, for a page that has those elsewhere
+ */
+public record Stage(
+        String name,
+        Health health,
+        String detail,
+        @JsonIgnore String brief) {
+
     private static final int RELAY_LATE_SECONDS = 60;
     private static final int CONSUMER_STALLED_SECONDS = 300;
     private static final Map<TaskCode, String> TOPIC_FAILURES = Map.of(
@@ -37,6 +47,10 @@ public record Stage(String name, Health health, String detail) {
             TaskCode.TOPIC_STALLED, "a topic acknowledges no writes",
             TaskCode.RECORD_REFUSED, "a topic refuses a record",
             TaskCode.RECORD_TOO_LARGE_FOR_KAFKA, "a record exceeds its topic's size limit");
+
+    public Stage(String name, Health health, String detail) {
+        this(name, health, detail, detail);
+    }
 
     public static Stage database(Reading<ServerFacts> server) {
         return server.value()
@@ -92,7 +106,8 @@ public record Stage(String name, Health health, String detail) {
             return new Stage(
                     "Connector",
                     unreachable.isPresent() && !stalled ? UNKNOWN : FAILING,
-                    unreachable.orElse("does not exist"));
+                    unreachable.orElse("does not exist"),
+                    unreachable.isPresent() ? "Kafka Connect cannot be read" : "does not exist");
         }
         ConnectorFacts connector = facts.get();
         ReportedState state = connector.reported();
@@ -100,13 +115,20 @@ public record Stage(String name, Health health, String detail) {
             return new Stage("Connector", DEGRADED, state.connector() + ", although its task runs");
         }
         if (!state.isRunning()) {
-            return new Stage(
-                    "Connector",
-                    FAILING,
-                    connector
-                            .firstFailure()
-                            .map(failure -> "task FAILED: " + failure.cause())
-                            .orElse(state.connector() == RunState.RUNNING ? "no running task" : connector.state()));
+            return connector
+                    .firstFailure()
+                    .map(failure -> new Stage(
+                            "Connector",
+                            FAILING,
+                            "task FAILED: " + failure.cause(),
+                            "task FAILED"
+                                    + TaskCode.of(failure.cause())
+                                            .map(code -> ": " + code)
+                                            .orElse("")))
+                    .orElse(new Stage(
+                            "Connector",
+                            FAILING,
+                            state.connector() == RunState.RUNNING ? "no running task" : connector.state()));
         }
         if (!stalled && sample.recovery().isPresent()) {
             return new Stage(
@@ -207,7 +229,7 @@ public record Stage(String name, Health health, String detail) {
         String text = held.value()
                 .map(HeldCount::describe)
                 .orElse("held aggregates: " + held.reason().orElse(""));
-        return new Stage(name, Health.worst(Stream.of(health, own)), detail + "; " + text);
+        return new Stage(name, Health.worst(Stream.of(health, own)), detail + "; " + text, brief + "; " + text);
     }
 
     private static Stage counted(String name, Reading<Long> count, String noun) {

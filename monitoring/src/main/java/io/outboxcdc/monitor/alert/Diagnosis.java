@@ -1,0 +1,115 @@
+package io.outboxcdc.monitor.alert;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+import io.outboxcdc.health.internal.state.Remedy;
+
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+/**
+ * What an alert says. It stays data until the page, the log or a notification prints the parts that it needs. The state file
+ * stores only its text.
+ *
+ * @param parts in the order of their kinds
+ * @param mayNameEvents whether its errors, findings or background may quote an event's id
+ */
+public record Diagnosis(List<Part> parts, boolean mayNameEvents) {
+
+    public static final Diagnosis NONE = new Diagnosis(List.of(), false);
+    public static final String FOLLOW_RUNBOOK = "Follow the runbook.";
+
+    /** Begins the stored text of a clearing alert, so it is part of the state file's format. */
+    static final String CLEAR_SINCE = "The condition has been clear since ";
+
+    public enum Kind {
+        /** The condition has ended, and the alert only waits to resolve. */
+        CLEARING,
+        FORECAST,
+        LOCATION,
+        /** What another program reports. */
+        ERROR,
+        FINDING,
+        EVENT_IDS,
+        /** A finding that an incident's notifications leave to the page. */
+        BACKGROUND,
+        /** The first is the next step. Each SQL statement has its own line. */
+        STEP
+    }
+
+    public record Part(Kind kind, String text) {}
+
+    public static Diagnosis of(Kind kind, String text) {
+        return NONE.with(kind, text);
+    }
+
+    /** Nothing is known of a stored text's content. The next sample that can read the alert's subject replaces it. */
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    public static Diagnosis stored(String text) {
+        return of(text.startsWith(CLEAR_SINCE) ? Kind.CLEARING : Kind.FINDING, text)
+                .namingEvents(true);
+    }
+
+    public Diagnosis with(Kind kind, String text) {
+        return and(new Diagnosis(List.of(new Part(kind, text)), false));
+    }
+
+    public Diagnosis with(Kind kind, Optional<String> text) {
+        return with(kind, text.orElse(""));
+    }
+
+    public Diagnosis with(Remedy remedy) {
+        return with(Kind.STEP, remedy.step()).with(Kind.STEP, remedy.further());
+    }
+
+    /** Adds the other's parts after those of the same kind, unless they are empty or already there. */
+    public Diagnosis and(Diagnosis other) {
+        Set<String> said = new HashSet<>(Set.of(""));
+        return withParts(Stream.concat(parts.stream(), other.parts.stream())
+                .filter(part -> said.add(part.text))
+                .sorted(Comparator.comparing(Part::kind)));
+    }
+
+    public Diagnosis map(UnaryOperator<String> change) {
+        return withParts(parts.stream().map(part -> new Part(part.kind, change.apply(part.text))));
+    }
+
+    public Diagnosis filter(Predicate<Part> keep) {
+        return withParts(parts.stream().filter(keep));
+    }
+
+    public Diagnosis only(Kind... kinds) {
+        return filter(part -> List.of(kinds).contains(part.kind));
+    }
+
+    public Diagnosis namingEvents(boolean may) {
+        return new Diagnosis(parts, may);
+    }
+
+    /** For a reader without the token. */
+    public Diagnosis withoutIds() {
+        return mayNameEvents
+                ? only(Kind.FORECAST, Kind.LOCATION, Kind.STEP).with(Kind.FINDING, "The details need the token.")
+                : filter(part -> part.kind != Kind.EVENT_IDS);
+    }
+
+    public Optional<String> first(Kind kind) {
+        return only(kind).parts.stream().map(Part::text).findFirst();
+    }
+
+    /** One part per line. */
+    @JsonValue
+    public String text() {
+        return parts.stream().map(Part::text).collect(Collectors.joining("\n"));
+    }
+
+    private Diagnosis withParts(Stream<Part> others) {
+        return new Diagnosis(others.toList(), mayNameEvents);
+    }
+}
