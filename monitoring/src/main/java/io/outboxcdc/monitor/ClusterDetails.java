@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.monitor.alert.Causes;
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Words;
@@ -44,38 +45,40 @@ record ClusterDetails(HealthSample healthSample) {
 
     private Diagnosis of(ClusterStatus cluster, AlertRule rule, Map<String, String> labels, boolean over) {
         Optional<ConnectorFacts> connector = connector(healthSample, labels);
-        // A Kafka outage explains any failure of Connect or a task. It is not their cause if only the monitor cannot
-        // reach Kafka.
-        Diagnosis errors = Diagnosis.NONE
-                .with(
-                        ERROR,
-                        cluster.kafkaFailure()
-                                .filter(any -> rule == AlertRule.KAFKA_UNREADABLE || !cluster.connectReadsKafka()))
-                .with(ERROR, cluster.reading().reason())
-                .with(ERROR, reason(labels))
-                .map(error -> Remedy.inline(Words.sentence(error)));
-        if (over && errors.parts().isEmpty()) {
-            return Diagnosis.of(
-                    FINDING,
-                    connector
-                            .map(found -> "The connector is now " + found.state() + ".")
-                            .orElse("It is reachable again."));
-        }
-        return switch (rule) {
-            case KAFKA_UNREADABLE ->
-                errors.with(
-                        STEP,
-                        cluster.connectReadsKafka()
-                                ? "Kafka Connect can reach it, so events can flow. Check connect." + cluster.name()
-                                        + ".kafka.* in the monitor's configuration, and the network path to the brokers."
-                                : "Check the brokers; no event is delivered without them.");
-            case CONNECT_UNREADABLE -> errors.with(STEP, "Check the Connect workers.");
-            default ->
-                healthSample.slots().stream()
-                        .filter(slot -> SlotDependencies.isAbout(labels, slot.expected()))
-                        .map(SlotDetails::steps)
-                        .reduce(errors, Diagnosis::and);
+        Diagnosis found = switch (rule) {
+            case KAFKA_UNREADABLE -> kafka(cluster);
+            // A Kafka outage explains any failure of Connect or a task, unless only the monitor cannot reach Kafka.
+            case CONNECT_UNREADABLE -> isKafkaDown(cluster) ? kafka(cluster) : Causes.connect(cluster.reading().reason()).with(STEP, "Check the Connect workers.");
+            default -> (isKafkaDown(cluster) ? kafka(cluster) : task(labels)).with(ERROR, Optional.of(reason(labels)).filter(error -> !error.isEmpty()).map(Words::sentence).map(Remedy::inline));
         };
+        if (!over) {
+            return found;
+        }
+        return connector.isPresent() && reason(labels).isEmpty()
+                ? Diagnosis.of(FINDING, "The connector is now " + connector.get().state() + ".")
+                : Diagnosis.of(FINDING, found.first(ERROR).orElse("It is reachable again."));
+    }
+
+    private static boolean isKafkaDown(ClusterStatus cluster) {
+        return cluster.kafkaFailure().isPresent() && !cluster.connectReadsKafka();
+    }
+
+    private static Diagnosis kafka(ClusterStatus cluster) {
+        Diagnosis outage = Causes.kafka(cluster.kafkaFailure());
+        return cluster.connectReadsKafka()
+                ? outage.only(ERROR).with(STEP, "Kafka Connect can reach it, so events can flow. Check connect." + cluster.name()
+                                    + ".kafka.* in the monitor's configuration, and the network path to the brokers.")
+                : outage.with(STEP, "Check the brokers, and restart those that are down.");
+    }
+
+    /** A task also fails when its slot is lost, which is then the cause. */
+    private Diagnosis task(Map<String, String> labels) {
+        Diagnosis failure = connector(healthSample, labels).flatMap(Causes::task).orElse(Diagnosis.NONE);
+        return healthSample.slots().stream()
+                .filter(slot -> SlotDependencies.isAbout(labels, slot.expected()))
+                .findFirst()
+                .map(slot -> SlotDetails.skipsEvents(slot) ? SlotDetails.explained(slot) : failure.with(STEP, slot.timeAdvice()).and(SlotDetails.steps(slot)))
+                .orElse(failure);
     }
 
     private static Diagnosis group(ClusterStatus cluster, Map<String, String> labels) {

@@ -1,5 +1,7 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.monitor.alert.Causes;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.CAUSE;
 import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.Words;
@@ -54,13 +56,12 @@ record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts>
         Optional<ServerFacts> server = database.lastKnown();
         return switch (rule) {
             case DATABASE_UNREADABLE ->
-                Diagnosis.of(STEP, "Check that the server is running and accepts the monitor's login.")
-                        .with(ERROR, database.reading().reason().map(Words::sentence));
+                Causes.database(database.reading().reason()).with(STEP, "Check that the server is running and accepts the monitor's login.");
             case CHECKPOINT_BLOCKED -> Diagnosis.NONE.with(STEP, server.flatMap(WalCleanup::unblock));
             case RELAY_LATE, RELAY_VERY_LATE ->
                 server.flatMap(ServerFacts::relay).map(DatabaseDetails::relay).orElse(Diagnosis.NONE);
             case UPKEEP_FAILING ->
-                Diagnosis.of(STEP, "Fix that cause; the monitor retries by itself.")
+                Diagnosis.of(STEP, "Fix the reported cause; the monitor retries by itself.")
                         .with(
                                 ERROR,
                                 Optional.ofNullable(upkeep.get(database.name()))
@@ -88,7 +89,7 @@ record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts>
 
     static Optional<String> full(DatabaseStatus database) {
         return database.diskFullSeconds().stream()
-                .mapToObj(seconds -> Alert.forecast(new Forecast.Event("the WAL disk will be full", seconds)))
+                .mapToObj(seconds -> Forecast.Event.fullDisk(seconds).describe())
                 .findFirst();
     }
 
@@ -104,7 +105,7 @@ record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts>
                     STEP,
                     "Add space to the WAL disk now."
                             + (limit.isPresent()
-                                    ? " If you cannot, set the WAL limit from the monitor's page, which can cost the slot."
+                                    ? " If you cannot, set the WAL limit from the alert's details on the monitor's page, which can cost the slot."
                                     : ""));
         }
         List<Holder> among =
@@ -116,29 +117,21 @@ record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts>
                 .limit(HOLDERS)
                 .toList();
         List<WalHolder> holders = WalHolder.of(largest, facts, writerAge);
-        for (int i = 0; i < holders.size(); i++) {
-            found = found.and(heldBy(holders.get(i), i == 0, database, facts));
+        for (WalHolder holder : holders) {
+            String held = "WAL is held by " + holder.who()
+                    + holder.slot().flatMap(slot -> AlertDetails.databaseOf(facts, slot)).map(" of database "::concat).orElse("") + ".";
+            // A monitored slot has a known cause, and a more specific remedy.
+            Optional<SlotStatus> watched = holder.slot().flatMap(name -> healthSample.slot(database.name(), name));
+            Diagnosis steps = watched.map(SlotDetails::steps).orElse(Diagnosis.NONE.with(holder.remedy()));
+            String why = watched.flatMap(slot -> Causes.of(slot).first(CAUSE)).map(" "::concat).orElse("");
+            found = found.and(holder.equals(holders.get(0)) ? steps.with(CAUSE, beforeHolder(rule) + held + why) : Diagnosis.of(STEP, held + "\n" + steps.text()))
+                    .with(BACKGROUND, watched.map(slot -> "Slot " + slot.expected().slot() + " is " + slot.finding().describe()));
         }
         return found.with(STEP, limit);
     }
 
-    /** A monitored slot has a more specific remedy than other holders. The step for a further holder begins with its name. */
-    private Diagnosis heldBy(WalHolder holder, boolean first, DatabaseStatus database, ServerFacts facts) {
-        String held = "WAL is held by " + holder.who()
-                + holder.slot()
-                        .flatMap(slot -> AlertDetails.databaseOf(facts, slot))
-                        .map(" of database "::concat)
-                        .orElse("")
-                + ".";
-        Optional<SlotStatus> watched = holder.slot().flatMap(name -> healthSample.slot(database.name(), name));
-        Diagnosis steps = watched.map(slot ->
-                        Diagnosis.NONE.with(slot.finding().remedy()).map(CommandHints.of(slot.expected())::complete))
-                .orElse(Diagnosis.NONE.with(holder.remedy()));
-        return (first ? steps.with(FINDING, held) : Diagnosis.of(STEP, held + "\n" + steps.text()))
-                .with(
-                        BACKGROUND,
-                        watched.map(slot -> "Slot " + slot.expected().slot() + " is "
-                                + slot.finding().describe()));
+    private static String beforeHolder(AlertRule rule) {
+        return rule.isForecast() ? "The WAL disk is filling up, because " : rule.summary() + ". ";
     }
 
     private static String room(ServerFacts facts) {

@@ -52,7 +52,7 @@ final class Notifier implements AutoCloseable {
     void take(List<Alert> alerts, List<Incident> incidents) {
         ofAlerts.forEach(dispatcher -> dispatcher.take(alerts));
         ofLeads.forEach(dispatcher -> dispatcher.take(incidents.stream()
-                .flatMap(incident -> incident.leads().stream())
+                .flatMap(incident -> incident.leadsWithRunbook().stream())
                 .toList()));
         ofIncidents.forEach(dispatcher ->
                 dispatcher.take(incidents.stream().map(Incident::latest).toList()));

@@ -1,5 +1,8 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.monitor.alert.Causes;
+import io.outboxcdc.health.internal.state.Forecast;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.ERROR;
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.state.AuditFacts;
@@ -70,22 +73,22 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
                                 : "")
                 .with(FINDING, "Now: " + slot.finding().describe())
                 .with(FINDING, held(slot))
-                .with(FINDING, slot.measures().forecast().first().map(Alert::forecast))
+                .with(FINDING, slot.nextLimit().map(Forecast.Event::describe))
                 .with(slot.finding().remedy());
     }
 
     private Diagnosis found(AlertRule rule, SlotStatus slot) {
         Diagnosis own = own(rule, slot)
-                .with(FORECAST, slot.measures().forecast().first().map(Alert::forecast));
+                .with(FORECAST, slot.nextLimit().map(Forecast.Event::describe));
         String state = slot.finding().describe();
         Diagnosis withState = own.with(FINDING, state).with(BACKGROUND, held(slot));
         return switch (Fault.of(rule)) {
             // The advice for any other state, such as to start the connector, could make the loss permanent.
-            case SLOT_LOSS, OFFSET_AHEAD -> skipsEvents(slot) ? withState.and(steps(slot)) : withState;
+            case SLOT_LOSS, OFFSET_AHEAD -> skipsEvents(slot) ? explained(slot).and(own) : withState;
             case PUBLICATION -> withState.with(slot.finding().remedy());
-            case STANDBY, CRITICAL_RETENTION, WRAPAROUND, SLOT_LIMIT, STALL, RETENTION ->
-                (slot.finding().state() == SlotState.OK && own.first(FINDING).isPresent() ? own : withState)
-                        .and(steps(slot));
+            case WRAPAROUND -> withState.and(steps(slot));
+            case CRITICAL_RETENTION, RETENTION -> own.with(FINDING, held(slot)).and(explained(slot));
+            case STANDBY, SLOT_LIMIT, STALL -> own.and(explained(slot));
             default ->
                 slot.finding().state() == SlotState.OK
                         ? own
@@ -95,7 +98,17 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
         };
     }
 
-    /** The slot's remedies, the most urgent first. With minutes left, only a higher limit is sure to work in time. */
+    /** The cause of the slot's state, the evidence and the steps. With minutes left, only a higher limit is sure to work in time. */
+    static Diagnosis explained(SlotStatus slot) {
+        Diagnosis cause = Causes.of(slot);
+        // The state's text would quote the error again.
+        return cause.with(FINDING, cause.first(ERROR).isPresent() ? "" : slot.finding().describe())
+                .with(BACKGROUND, held(slot))
+                .with(STEP, slot.timeAdvice())
+                .and(steps(slot));
+    }
+
+    /** The steps that remove the cause of the slot's state. */
     static Diagnosis steps(SlotStatus slot) {
         Observation sample = slot.observation();
         // If the slot, a pause or Kafka comes first, a restart would fail, lose events, or be refused.
@@ -103,7 +116,6 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
                 .flatMap(ConnectorFacts::firstFailure)
                 .filter(any -> !skipsEvents(slot) && !sample.reported().isHalted() && !sample.isKafkaDown());
         return Diagnosis.NONE
-                .with(STEP, slot.timeAdvice())
                 .with(STEP, failure.map(SlotDetails::remedy))
                 .with(slot.finding().remedy())
                 .map(CommandHints.of(slot.expected())::complete);
@@ -115,10 +127,10 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
                 .orElse(
                         failure.retriable()
                                 ? "Run outboxctl restart, unless the task has been restarted by then."
-                                : "Fix that cause, then run outboxctl restart.");
+                                : "Fix the task's error, then run outboxctl restart.");
     }
 
-    private static boolean skipsEvents(SlotStatus slot) {
+    static boolean skipsEvents(SlotStatus slot) {
         return slot.finding().state().impact() == SlotState.Impact.SKIPS_EVENTS;
     }
 
@@ -206,7 +218,7 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
                 advise(audit.duplicated().counted("duplicated event") + " in the last hour.", "Run outboxctl doctor.")
                         .with(EVENT_IDS, ids(audit.duplicated()));
             case AUDIT_STALLED ->
-                advise("Retention keeps unaudited rows.", "Fix that cause; the monitor retries by itself.")
+                advise("Retention keeps unaudited rows.", "Fix the reported cause; the monitor retries by itself.")
                         .with(FINDING, audit.obstacle().isEmpty() ? "" : "Cause: " + audit.obstacle() + ".");
             case PARTITIONS_SHORT, PARTITIONS_END_SOON ->
                 Diagnosis.of(STEP, "Run outboxctl maintain" + CommandHints.option("--table", expected.table()) + ".")

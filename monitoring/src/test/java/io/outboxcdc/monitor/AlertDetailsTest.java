@@ -52,8 +52,7 @@ class AlertDetailsTest {
                 false);
 
         assertThat(text)
-                .startsWith("At the current rate, the WAL disk will be full in 5 h.")
-                .contains("WAL is held by the transaction of pid 4711 (billing)")
+                .containsSubsequence("WAL is held by the transaction of pid 4711 (billing)", "the WAL disk will be full in 5 h.")
                 .contains("pg_terminate_backend(4711)")
                 .doesNotContain("Get the connector running");
     }
@@ -65,7 +64,7 @@ class AlertDetailsTest {
                         AlertRule.WAL_HELD_MUCH,
                         Map.of("database", "shop"),
                         false))
-                .contains("WAL is held by physical slot berlin (20.0 GB, inactive).\nStart the standby")
+                .containsSubsequence("WAL is held by physical slot berlin (20.0 GB, inactive).", "\nStart the standby")
                 .doesNotContain("outbox");
     }
 
@@ -125,7 +124,7 @@ class AlertDetailsTest {
                 .contains("Kafka Connect can reach it", "connect.main.kafka.*")
                 .doesNotContain("no event is delivered");
         assertThat(said(failed.offsetUnreadable(), AlertRule.TASK_FAILED, connector, false))
-                .startsWith("Kafka does not answer");
+                .containsSubsequence("Kafka does not answer", "Connection refused");
     }
 
     @Test

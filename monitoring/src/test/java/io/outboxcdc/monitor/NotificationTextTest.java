@@ -45,8 +45,8 @@ class NotificationTextTest {
         String text = text(rule, healthy().inactive().retained(GB).disk(50 * GB, GB), Forecast.NONE);
 
         assertThat(text)
-                .startsWith(rule.summary())
-                .containsOnlyOnce("\nNext: ")
+                .containsPattern("\\A[A-Z][^\\n]*\\. Next: ")
+                .containsOnlyOnce("Next: ")
                 .endsWith(rule.alertName())
                 .hasSizeLessThan(600);
     }
@@ -57,10 +57,7 @@ class NotificationTextTest {
             assertThat(text(rule, healthy().inactive().taskTrace(PASSWORD), Forecast.NONE))
                     .containsPattern("connector (main/)?outbox")
                     .containsSubsequence(
-                            "password authentication failed",
-                            "stopped for shop/outbox",
-                            "safe",
-                            "Next: Correct database.user")
+"Next: Correct database.user", "password authentication failed", "stopped for shop/outbox", "safe")
                     .doesNotContain("doctor");
         }
     }
@@ -76,7 +73,7 @@ class NotificationTextTest {
     void onlyEventsThatAreRowsOfTheOutboxAreCalledSafeAfterALoss() {
         assertThat(text(AlertRule.SLOT_LOST, healthy().walStatus("lost"), Forecast.NONE))
                 .containsSubsequence(
-                        "db:5432", "slot outbox", "safe in the outbox", "Next: ", "outboxctl slot recover outbox");
+                        "slot outbox", "Next: ", "outboxctl slot recover outbox", "db:5432", "safe in the outbox");
         for (SampleBuilder other : List.of(
                 healthy().walStatus("lost").serverChange("another server"),
                 healthy().publicationWithoutTable())) {
@@ -116,7 +113,7 @@ class NotificationTextTest {
     @Test
     void aFaultBesideDeliverySaysThatDeliveryContinues() {
         assertThat(text(AlertRule.PARTITIONS_END_SOON, healthy().partitionsAhead(0.1), Forecast.NONE))
-                .containsSubsequence("Delivery continues", "Next: Run outboxctl maintain");
+                .containsSubsequence("Next: Run outboxctl maintain", "Delivery continues");
     }
 
     @Test

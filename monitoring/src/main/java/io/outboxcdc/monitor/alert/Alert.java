@@ -1,5 +1,7 @@
 package io.outboxcdc.monitor.alert;
 
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.CAUSE;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.ERROR;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.state.Forecast;
@@ -46,13 +48,19 @@ public record Alert(
         this(rule, labels, Diagnosis.stored(text), reason, since, resolved);
     }
 
-    public static String forecast(Forecast.Event event) {
-        return "At the current rate, " + event.what() + " in " + Words.duration(event.seconds()) + ".";
-    }
-
     /** The most urgent fact, without a full stop. */
     public String headline() {
         return ownForecast().map(text -> text.substring(0, text.length() - 1)).orElse(rule.summary());
+    }
+
+    /** What broke, in a full sentence. */
+    public String cause() {
+        return detail.first(CAUSE).orElse(rule.summary() + ".");
+    }
+
+    /** The rule whose runbook section covers the cause. */
+    public AlertRule runbook() {
+        return detail.runbook().orElse(rule);
     }
 
     /** The forecast, if it says more exactly what the rule's summary says. */
@@ -80,14 +88,12 @@ public record Alert(
         return labels.getOrDefault("database", labels.getOrDefault("cluster", ""));
     }
 
-    /** Removes the details that an earlier alert about the same subject already has, because one fault raises several alerts. */
+    /** Removes what an earlier alert has said about the same subject, because one fault raises several alerts. An error is quoted once. */
     public static List<Alert> withoutRepeats(List<Alert> alerts) {
         Set<String> said = new HashSet<>();
-        List<Alert> shortened = new ArrayList<>();
-        for (Alert alert : alerts) {
-            shortened.add(alert.saying(alert.detail.filter(part -> said.add(alert.labels + part.text()))));
-        }
-        return shortened;
+        return alerts.stream()
+                .map(alert -> alert.saying(alert.detail.filter(part -> said.add((part.kind() == ERROR ? "" : alert.labels) + part.text()))))
+                .toList();
     }
 
     public Alert saying(Diagnosis other) {
@@ -103,12 +109,12 @@ public record Alert(
                 + describe();
     }
 
-    /** The summary, the finding and the remedy. */
+    /** The cause or else the summary, then the other parts. */
     public String describe() {
-        return ownForecast().isPresent() ? text() : Remedy.paragraphs(rule.summary() + ".\n" + text());
+        return ownForecast().or(() -> detail.first(CAUSE)).isPresent() ? text() : Remedy.paragraphs(rule.summary() + ".\n" + text());
     }
 
-    /** The text after the summary: the finding and the remedy, or the time at which it resolved. */
+    /** All parts, after the time at which it resolved if it has. */
     public String text() {
         String found = Remedy.paragraphs(detail.text());
         return resolved.map(end -> ("It ended at " + end.truncatedTo(ChronoUnit.SECONDS) + ". " + found).strip())

@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.alert;
 
+import io.outboxcdc.health.internal.alert.AlertRule;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.outboxcdc.health.internal.state.Remedy;
@@ -18,11 +19,12 @@ import java.util.stream.Stream;
  * stores only its text.
  *
  * @param parts in the order of their kinds
+ * @param runbook the rule whose runbook section covers the cause, if that is known
  * @param mayNameEvents whether its errors, findings or background may quote an event's id
  */
-public record Diagnosis(List<Part> parts, boolean mayNameEvents) {
+public record Diagnosis(List<Part> parts, Optional<AlertRule> runbook, boolean mayNameEvents) {
 
-    public static final Diagnosis NONE = new Diagnosis(List.of(), false);
+    public static final Diagnosis NONE = new Diagnosis(List.of(), Optional.empty(), false);
     public static final String FOLLOW_RUNBOOK = "Follow the runbook.";
 
     /** Begins the stored text of a clearing alert, so it is part of the state file's format. */
@@ -31,6 +33,8 @@ public record Diagnosis(List<Part> parts, boolean mayNameEvents) {
     public enum Kind {
         /** The condition has ended, and the alert only waits to resolve. */
         CLEARING,
+        /** What broke, by name, in a full sentence that quotes no other program. */
+        CAUSE,
         FORECAST,
         LOCATION,
         /** What another program reports. */
@@ -49,6 +53,10 @@ public record Diagnosis(List<Part> parts, boolean mayNameEvents) {
         return NONE.with(kind, text);
     }
 
+    public static Diagnosis cause(AlertRule runbook, String sentence) {
+        return new Diagnosis(List.of(new Part(Kind.CAUSE, sentence)), Optional.of(runbook), false);
+    }
+
     /** Nothing is known of a stored text's content. The next sample that can read the alert's subject replaces it. */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public static Diagnosis stored(String text) {
@@ -57,7 +65,7 @@ public record Diagnosis(List<Part> parts, boolean mayNameEvents) {
     }
 
     public Diagnosis with(Kind kind, String text) {
-        return and(new Diagnosis(List.of(new Part(kind, text)), false));
+        return and(new Diagnosis(List.of(new Part(kind, text)), runbook, false));
     }
 
     public Diagnosis with(Kind kind, Optional<String> text) {
@@ -71,9 +79,10 @@ public record Diagnosis(List<Part> parts, boolean mayNameEvents) {
     /** Adds the other's parts after those of the same kind, unless they are empty or already there. */
     public Diagnosis and(Diagnosis other) {
         Set<String> said = new HashSet<>(Set.of(""));
-        return withParts(Stream.concat(parts.stream(), other.parts.stream())
+        Stream<Part> all = Stream.concat(parts.stream(), other.parts.stream())
                 .filter(part -> said.add(part.text))
-                .sorted(Comparator.comparing(Part::kind)));
+                .sorted(Comparator.comparing(Part::kind));
+        return new Diagnosis(all.toList(), runbook.or(other::runbook), mayNameEvents);
     }
 
     public Diagnosis map(UnaryOperator<String> change) {
@@ -89,13 +98,13 @@ public record Diagnosis(List<Part> parts, boolean mayNameEvents) {
     }
 
     public Diagnosis namingEvents(boolean may) {
-        return new Diagnosis(parts, may);
+        return new Diagnosis(parts, runbook, may);
     }
 
     /** For a reader without the token. */
     public Diagnosis withoutIds() {
         return mayNameEvents
-                ? only(Kind.FORECAST, Kind.LOCATION, Kind.STEP).with(Kind.FINDING, "The details need the token.")
+                ? only(Kind.CAUSE, Kind.FORECAST, Kind.LOCATION, Kind.STEP).with(Kind.FINDING, "The details need the token.")
                 : filter(part -> part.kind != Kind.EVENT_IDS);
     }
 
@@ -110,6 +119,6 @@ public record Diagnosis(List<Part> parts, boolean mayNameEvents) {
     }
 
     private Diagnosis withParts(Stream<Part> others) {
-        return new Diagnosis(others.toList(), mayNameEvents);
+        return new Diagnosis(others.toList(), runbook, mayNameEvents);
     }
 }

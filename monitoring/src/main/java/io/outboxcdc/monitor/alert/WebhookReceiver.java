@@ -70,7 +70,7 @@ public final class WebhookReceiver implements Receiver {
         return Alert.withoutRepeats(alerts).stream()
                         .map(alert -> alert.resolved().isPresent()
                                 ? alert.line()
-                                : Remedy.paragraphs(alert.line() + "\nWhat to do: " + links.runbook(alert.rule())))
+                                : Remedy.paragraphs(alert.line() + "\nWhat to do: " + links.runbook(alert.runbook())))
                         .collect(Collectors.joining("\n"))
                 + (firing ? "\nDetails: " + links.page() : "");
     }

@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.serve;
 
+import io.outboxcdc.monitor.alert.Causes;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -140,6 +141,9 @@ final class StatusJson {
             ObjectNode json = slot(slots.addObject(), view, slot);
             slot.expected().connector().ifPresent(connector -> json.put("connector", connector.toString()));
             json.put("health", Stage.slot(slot.finding()).health().name());
+            Diagnosis cause = Causes.of(slot);
+            cause.first(Diagnosis.Kind.CAUSE).ifPresent(sentence -> json.put("root_cause", sentence).put("quotes_error", cause.first(Diagnosis.Kind.ERROR).isPresent()));
+            slot.nextLimit().ifPresent(limit -> json.put("time_left", limit.describe()));
             json.put("serves_outbox", slot.expected().servesOutbox());
             json.put("since", slot.since().toEpochMilli());
             json.put(
@@ -194,7 +198,7 @@ final class StatusJson {
                     .map(Holder::describe)
                     .forEach(holders::add);
         }
-        incidents(detail, view, visible);
+        new IncidentCards(view, visible).addTo(detail.putArray("incidents"), detail.putArray("alerts"));
         ArrayNode resolved = detail.putArray("resolved");
         for (Alert alert : pipeline.isPresent() ? view.resolved() : List.<Alert>of()) {
             ObjectNode json = resolved.addObject()
@@ -204,45 +208,6 @@ final class StatusJson {
             overview.pipelines(alert.labels()).forEach(json.putArray("pipelines")::add);
         }
         return detail.toString();
-    }
-
-    /** Adds the open incidents, the most urgent first, and their alerts, causes first. */
-    private static void incidents(ObjectNode detail, View view, UnaryOperator<Diagnosis> visible) {
-        Overview overview = new Overview(view);
-        ArrayNode incidents = detail.putArray("incidents");
-        ArrayNode alerts = detail.putArray("alerts");
-        for (Incident incident :
-                view.incidents().stream().sorted(Incident.URGENT_FIRST).toList()) {
-            ObjectNode json = incidents
-                    .addObject()
-                    .put("id", incident.id())
-                    .put("subject", incident.group().subject().toString())
-                    .put("since", incident.latest().since().toEpochMilli());
-            incident.group().affected().stream().map(Scope::name).forEach(json.putArray("pipelines")::add);
-            List<Alert> firing = incident.group().alerts();
-            List<Alert> shown = Alert.withoutRepeats(firing.stream()
-                    .map(alert -> alert.saying(visible.apply(alert.detail())))
-                    .toList());
-            for (int i = 0; i < firing.size(); i++) {
-                alert(alerts.addObject(), shown.get(i), overview)
-                        .put("incident", incident.id())
-                        .put("clearing", firing.get(i).clearing());
-            }
-        }
-    }
-
-    private static ObjectNode alert(ObjectNode json, Alert alert, Overview overview) {
-        json.put("name", alert.rule().alertName());
-        json.put("severity", alert.rule().severity().label());
-        json.put("summary", alert.headline());
-        json.put("about", String.join(" ", alert.labels().values()));
-        json.put("since", alert.since().toEpochMilli());
-        json.put("detail", alert.text());
-        json.put("description", alert.describe());
-        json.put("subject", overview.subject(alert));
-        json.put("command", overview.command(alert));
-        overview.pipelines(alert.labels()).forEach(json.putArray("pipelines")::add);
-        return json;
     }
 
     private static Optional<OutboxFacts> outbox(View view, SlotStatus slot) {

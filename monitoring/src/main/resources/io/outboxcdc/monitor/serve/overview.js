@@ -3,13 +3,13 @@
 const ROWS_PER_PAGE = 20;
 const URGENCY = ["FAILING", "DEGRADED", "UNKNOWN", "HEALTHY", "NOT_MONITORED"];
 const COLUMNS = {
-  "Lag": row => row.lag_seconds === undefined ? "–" : lag(row),
-  "Rate": row => row.rate === undefined ? "–" : row.rate.toLocaleString([], { maximumFractionDigits: 1 }) + "/s",
-  "Waiting": row => row.waiting === undefined ? "–" : (row.waiting ? "about " : "") + row.waiting.toLocaleString(),
+  "Delivery lag": row => row.lag_seconds === undefined ? "–" : lag(row),
+  "Events written": row => row.rate === undefined ? "–" : row.rate.toLocaleString([], { maximumFractionDigits: 1 }) + "/s",
+  "Undelivered": row => row.waiting === undefined ? "–" : (row.waiting ? "about " : "") + row.waiting.toLocaleString(),
   "Dead letters": row => row.dead_letters?.toLocaleString() ?? "–",
   "Holds": row => row.holds?.toLocaleString() ?? "–",
-  "Audited": row => row.missing ? row.missing.toLocaleString() + " missing"
-    : row.audit_age_seconds === undefined ? "no" : "to " + duration(row.audit_age_seconds) + " ago",
+  "Audited until": row => row.missing ? row.missing.toLocaleString() + " missing"
+    : row.audit_age_seconds === undefined ? "not audited" : duration(row.audit_age_seconds) + " ago",
 };
 let overviewPage = 0;
 

@@ -98,38 +98,50 @@ function showList(id, items, nothing) {
   replaceChildren(byId(id), items.length ? items : [element("li", "quiet", nothing)]);
 }
 
-function runbook(alert, className) {
-  return link("docs/how-to/react-to-a-slot-alert.md#" + alert.name.toLowerCase(), alert.name, className);
+function runbook(name, className, text = name) {
+  return link("docs/how-to/react-to-a-slot-alert.md#" + name.toLowerCase(), text, className);
 }
 
-/** The incident's first alert is its cause, and names it. */
-function incidentCard(incident, alerts) {
+/** The cause and the time left, unless they are the page's headline, then one step and the evidence. */
+function incidentCard(incident, headlined) {
   const card = element("div", "group");
-  card.append(heading(alerts[0]?.summary ?? "Waiting for events to flow again",
-    incident.subject + ", for " + duration((Date.now() - incident.since) / 1000)));
-  if (alerts.length === 0) return card;
+  const age = incident.subject + ", for " + duration((Date.now() - incident.since) / 1000);
+  if (!headlined) card.append(heading(incident.headline ?? incident.alerts[0]?.summary ?? "Waiting for events to flow again", age));
+  if (incident.alerts.length === 0) return card;
   const names = element("p", "names");
-  const byName = new Map(alerts.map(alert => [alert.name, alert]));
-  names.append(...[...byName.values()].map(alert => runbook(alert, alert.clearing ? "quiet" : alert.severity === "page" ? "bad" : "middling")));
+  if (incident.headline) {
+    card.append(...advice("Next: " + incident.step, "step"), ...advice(incident.evidence), ...advice(incident.safety));
+    card.append(line(runbook(incident.runbook, "", "Runbook"), element("span", "quiet", headlined ? " · " + age : "")));
+  } else {
+    card.append(...advice("The condition has ended, and the alert is about to resolve."));
+  }
+  const byName = new Map(incident.alerts.map(alert => [alert.name, alert]));
+  names.append(...[...byName.values()].map(alert => runbook(alert.name, alert.clearing ? "quiet" : alert.severity === "page" ? "bad" : "middling")));
   const details = element("details");
   details.dataset.key = incident.id;
-  details.append(element("summary", "quiet", "Details"), ...alerts.flatMap(alert => advice(alert.description)));
-  card.append(names, ...alerts[0].clearing ? advice("The condition has ended, and the alert is about to resolve.")
-    : alerts[0].command ? [commandBox(alerts[0].command)] : advice(alerts[0].detail), details);
+  details.append(element("summary", "quiet", "Details"), ...incident.alerts.flatMap(alert => advice(alert.description)));
+  if (incident.headline && incident.alerts[0].command) details.append(commandBox(incident.alerts[0].command));
+  card.append(names, details);
   return card;
 }
 
-function showIncidents(detail, own) {
-  const alertsOf = incident => detail.alerts.filter(alert => alert.incident === incident.id && own(alert));
-  const incidents = detail.incidents.filter(incident => own(incident) || alertsOf(incident).length);
-  const resolved = selected ? detail.resolved.filter(own) : [];
-  const cards = incidents.slice(0, ROWS_PER_PAGE).map(incident => incidentCard(incident, alertsOf(incident)));
+/** Whether the incident is the reason for the verdict. An old warning must not name a new failure. */
+function explainsVerdict(incident, detail) {
+  const verdict = (selected ?? detail).verdict;
+  const counts = alert => detail.conditions.some(each => each.name === alert.name && each.health === verdict);
+  const stops = incident.concern === "DELIVERY" && (selected || verdict !== "FAILING" || incident.alerts[0]?.severity === "page");
+  return incident.headline && verdict !== "HEALTHY" && (stops || incident.alerts.some(counts));
+}
+
+function showIncidents(incidents, lead, resolved) {
+  const ordered = lead ? [lead, ...incidents.filter(incident => incident !== lead)] : incidents;
+  const cards = ordered.slice(0, ROWS_PER_PAGE).map(incident => incidentCard(incident, incident === lead));
   if (incidents.length > cards.length) cards.push(element("p", "quiet", "and " + (incidents.length - cards.length) + " more; open a pipeline to see its alerts"));
-  replaceChildren(byId("alerts"), cards.length ? cards : [element("p", "group quiet", "None.")]);
-  byId("alerts-section").classList.toggle("firing", cards.length > 0);
+  replaceChildren(byId("alerts"), cards);
+  byId("alerts-section").hidden = cards.length === 0;
   byId("resolved-section").hidden = resolved.length === 0;
   replaceChildren(byId("resolved"), resolved.slice(0, 10).map(alert =>
-    line(runbook(alert), " lasted " + duration((alert.until - alert.since) / 1000) + " and ended " + time(alert.until))));
+    line(runbook(alert.name), " lasted " + duration((alert.until - alert.since) / 1000) + " and ended " + time(alert.until))));
 }
 
 function showVerdict(health, reason) {
@@ -140,6 +152,7 @@ function showVerdict(health, reason) {
   if (verdict.textContent !== text) verdict.textContent = text;
 }
 
+/** For a verdict that no incident explains. */
 function showHeadline(detail, rows, alerts) {
   if ((selected ?? detail).verdict === "HEALTHY" && detail.receiver_failures.length) return showVerdict("DEGRADED", "alerts are not delivered");
   if ((selected ?? detail).verdict === "HEALTHY" && alerts.length) {
@@ -152,6 +165,8 @@ function showHeadline(detail, rows, alerts) {
     const troubled = rows.filter(row => URGENCY.indexOf(row.own ?? row.verdict) < URGENCY.indexOf("HEALTHY")).length;
     return showVerdict(detail.verdict, troubled ? troubled + " of " + rows.length + (rows.length > detail.overview.length ? " slots" : " pipelines") : "");
   }
+  const broken = detail.slots.find(slot => selected.parts.includes(slotKey(slot)) && slot.root_cause);
+  if (broken && selected.verdict !== "HEALTHY") return showVerdict(selected.verdict, [broken.root_cause, broken.time_left].filter(Boolean).join(" "));
   const worst = selected.parts.flatMap(part => detail.pipelines[part]).find(stage => stage.health === selected.verdict);
   const reason = worst ? worst.name + " (" + worst.brief + ")" : detail.conditions.find(each => each.health === selected.verdict)?.summary;
   showVerdict(selected.verdict, selected.verdict === "HEALTHY" ? "" : reason);
@@ -162,16 +177,18 @@ function showStages(detail) {
     const strip = element("ol", "stages");
     for (const stage of detail.pipelines[part]) {
       const [style, label] = HEALTH[stage.health];
+      const inconclusive = stage.name === "Audit" && stage.health === "NOT_MONITORED" && selected.audit_age_seconds !== undefined;
       const item = element("li", style);
       item.title = stage.detail;
-      item.append(element("strong", "", stage.name + ": " + label), element("p", "", stage.brief));
+      item.append(element("strong", "", stage.name + ": " + (inconclusive ? "Inconclusive" : label)), element("p", "", stage.brief));
       strip.append(item);
     }
     return selected.parts.length > 1 ? [element("p", "quiet", part), strip] : [strip];
   }));
 }
 
-function connectorItem(connector, explained) {
+/** `isNew` tests whether the page has yet to quote an error. */
+function connectorItem(connector, isNew) {
   const state = connector.tasks.some(task => task.state === "FAILED") ? "FAILED" : connector.state;
   const item = element("li");
   const title = element("div", "title");
@@ -179,11 +196,11 @@ function connectorItem(connector, explained) {
     element("h3", "", connector.cluster + "/" + connector.connector),
     element("span", "state " + tone(state), state));
   item.append(title);
-  if (connector.cause) item.append(element("p", "", connector.cause));
+  if (connector.cause && isNew(connector.cause)) item.append(element("p", "", connector.cause));
   for (const task of connector.tasks) {
     const line = element("p");
     line.append("Task " + task.id + " ", element("span", "state " + tone(task.state), task.state));
-    if (task.cause && !explained) line.append(": " + task.cause);
+    if (task.cause && isNew(task.cause)) line.append(": " + task.cause);
     item.append(line);
   }
   return item;
@@ -205,29 +222,36 @@ function show(detail) {
   selected = rows.length === 1 ? rows[0] : rows.find(row => row.pipeline === place().get("pipeline"));
   const narrowed = Boolean(selected) && rows.length > 1;
   byId("all").hidden = !narrowed;
-  showWal(detail.wal.filter(slot => !narrowed || slot.pipeline === selected.pipeline), detail.databases.length > 1);
+  showWal(detail.wal.filter(slot => !narrowed || slot.pipeline === selected.pipeline), detail.databases.length > 1, detail.slots);
   const own = alert => !selected || alert.pipelines.includes(selected.pipeline);
+  const incidents = detail.incidents
+    .map(incident => ({ ...incident, alerts: detail.alerts.filter(alert => alert.incident === incident.id && own(alert)) }))
+    .filter(incident => own(incident) || incident.alerts.length);
+  const lead = age > STALE_MS ? undefined : incidents.find(incident => incident.alerts.length && explainsVerdict(incident, detail));
   if (age > STALE_MS) showVerdict("UNKNOWN", "no current sample");
+  else if (lead) showVerdict((selected ?? detail).verdict, lead.headline);
   else showHeadline(detail, rows, detail.alerts.filter(own));
   showOverview(detail.overview, selected);
-  showIncidents(detail, own);
+  showIncidents(incidents, lead, selected ? detail.resolved.filter(own) : []);
   document.querySelectorAll(".pipeline").forEach(part => part.hidden = !selected);
-  if (selected) showPipeline(detail, detail.alerts.filter(own));
+  if (selected) showPipeline(detail, incidents);
 }
 
-function showPipeline(detail, alerts) {
+function showPipeline(detail, incidents) {
   const slots = detail.slots.filter(slot => selected.parts.includes(slotKey(slot)));
-  const explained = slot => alerts.some(alert => alert.subject === slotKey(slot) && /slot recover.*--dry-run/.test(alert.command));
+  const carded = slot => incidents.some(incident => incident.headline && incident.cause === slot.root_cause);
+  const recovers = slot => ["MISSING", "LOST", "OFFSET_GAP"].includes(slot.state);
+  const explained = slot => carded(slot) && (slot.quotes_error || recovers(slot));
   const plain = slots.some(slot => !slot.serves_outbox);
   byId("find-section").hidden = plain;
   byId("connectors-section").hidden = plain && !slots[0].connector;
   showStages(detail);
   showLists(selected, detail.token_configured);
   document.querySelectorAll("article").forEach(card => selected.parts.includes(card.dataset.key) || removeCard(card));
-  slots.forEach(slot => showSlot(slot, slot.state !== "OK" && explained(slot)));
+  slots.forEach(slot => showSlot(slot, explained(slot)));
   showList("connectors", detail.connectors.flatMap(connector => slots
     .filter(slot => slot.connector === connector.cluster + "/" + connector.connector)
-    .map(slot => connectorItem(connector, explained(slot)))), "None configured.");
+    .map(slot => connectorItem(connector, error => !explained(slot) && !slot.cause.includes(error)))), "None configured.");
   const database = detail.databases.find(each => each.database === (slots[0]?.database ?? selected.pipeline));
   const notes = { relays: database.relay ? [database.relay] : [], holders: database.other_wal_holders, settings: database.preflight };
   for (const [id, texts] of Object.entries(notes)) {

@@ -25,7 +25,7 @@ function retainedCell(slot) {
   return titledCell("Retained WAL", "retained", bytes(slot.retained_bytes) + " of " + bytes(limit), meter);
 }
 
-function walRow(slot, qualified) {
+function walRow(slot, qualified, watched) {
   const label = qualified ? slotKey(slot) : slot.slot;
   const name = element("th");
   name.scope = "row";
@@ -36,17 +36,17 @@ function walRow(slot, qualified) {
     element("td", "state " + (slot.state === "OK" ? "good" : HEALTH[slot.health][0]), slot.state),
     retainedCell(slot),
     titledCell("Time left", slot.eta_seconds !== null && slot.eta_seconds < 3600 ? "state bad" : "", slot.eta_seconds === null ? "–" : duration(slot.eta_seconds)),
-    element("td", "why", slot.cause));
+    element("td", "why", watched?.quotes_error ? watched.root_cause : slot.cause));
   return row;
 }
 
 /** Shows a page of the slots, which arrive with the worst first. */
-function showWal(slots, qualified) {
+function showWal(slots, qualified, watched) {
   const pages = Math.ceil(slots.length / WAL_ROWS_PER_PAGE);
   walPage = Math.max(0, Math.min(walPage, pages - 1));
   const first = walPage * WAL_ROWS_PER_PAGE;
   byId("wal-section").hidden = slots.length === 0;
-  replaceChildren(document.querySelector("#wal tbody"), slots.slice(first, first + WAL_ROWS_PER_PAGE).map(slot => walRow(slot, qualified)));
+  replaceChildren(document.querySelector("#wal tbody"), slots.slice(first, first + WAL_ROWS_PER_PAGE).map(slot => walRow(slot, qualified, watched.find(each => slotKey(each) === slotKey(slot)))));
   showPager(byId("wal-pager"), walPage, walPage + 1 < pages);
 }
 

@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.internal.incident;
 
+import io.outboxcdc.monitor.alert.Diagnosis;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.alert.Severity;
 import io.outboxcdc.monitor.alert.Alert;
@@ -69,6 +70,13 @@ public record Incident(
         return latest.severity();
     }
 
+    /** The leads, of which the newest refers to the runbook section of its cause. */
+    public List<Alert> leadsWithRunbook() {
+        return leads.stream()
+                .map(lead -> lead.equals(leads.get(0)) ? lead.saying(Diagnosis.cause(latest.rule(), "").and(lead.detail())) : lead)
+                .toList();
+    }
+
     Incident after(AlertGroup next, PostponedAlerts waiting, IncidentText text, Instant now) {
         FaultHistory seen = history.after(next, now);
         if (next.affected().isEmpty()) {
@@ -83,7 +91,7 @@ public record Incident(
         Optional<Member> paging = due.stream().filter(news::pages).findFirst();
         Member lead = paging.orElse(due.get(0));
         Notification notification =
-                latest.next(paging.isPresent(), lead.alert().rule(), text.firing(lead, due), next.alerts(), now);
+                latest.next(paging.isPresent(), lead.alert().runbook(), text.firing(lead, due), next.alerts(), now);
         return new Incident(
                 next,
                 seen.withReported(news.unreported()),

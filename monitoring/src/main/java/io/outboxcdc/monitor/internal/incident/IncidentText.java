@@ -27,38 +27,43 @@ import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.LOCATION;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.STEP;
 
-/** Writes the text of an incident's notifications. */
-record IncidentText(AlertGroup group, SlotDependencies dependencies) {
+/** Writes the text of an incident, for its notifications and the page. */
+public record IncidentText(AlertGroup group, SlotDependencies dependencies) {
 
     /** How many alerts or pipelines a text describes. An outage can affect hundreds. */
     private static final int DESCRIBED = 3;
 
     private static final String RELAYED = "The outbox table keeps the events until the relay publishes them.";
 
-    /** What broke, whether events are safe, the time left, one next step, and the names of the firing alerts. */
+    /** The first line has what broke, the time left and one next step. The evidence, what becomes of events, and other news follow. */
     String firing(Member lead, List<Member> news) {
-        Stream<Member> causes = news.stream().filter(member -> !member.fault().isSymptom());
-        List<String> lines = new ArrayList<>(Stream.concat(Stream.of(lead), causes)
-                .distinct()
-                .limit(DESCRIBED)
-                .map(member -> what(member.alert()))
-                .toList());
+        Alert first = lead.alert();
+        List<String> lines = new ArrayList<>(List.of(headline(first) + " Next: " + step(first), evidence(first)));
         safety().ifPresent(lines::add);
-        timeLeft().ifPresent(lines::add);
-        lines.add("Next: " + lead.alert().detail().first(STEP).orElse(Diagnosis.FOLLOW_RUNBOOK));
+        news.stream()
+                .filter(member -> !member.fault().isSymptom())
+                .map(Member::alert)
+                .filter(alert -> !alert.cause().equals(first.cause()))
+                .limit(DESCRIBED - 1)
+                .forEach(alert -> lines.add(alert.cause() + " " + evidence(alert)));
         lines.add(Stream.concat(Stream.of(lead), group.active())
                 .map(member -> member.alert().rule().alertName())
                 .distinct()
                 .collect(Collectors.joining(", ", "Alerts: ", "")));
-        return String.join("\n", lines);
+        return lines.stream().filter(line -> !line.isEmpty()).collect(Collectors.joining("\n"));
     }
 
-    private static String what(Alert alert) {
-        String connector = alert.labels().containsKey("connector")
-                ? " in connector " + alert.labels().get("connector")
-                : "";
-        return Remedy.paragraphs(alert.rule().summary() + connector + ".\n"
-                + alert.detail().only(LOCATION, ERROR, FINDING, EVENT_IDS).text());
+    /** What broke, and the time left. */
+    public String headline(Alert lead) {
+        return lead.cause() + nearestLimit().map(limit -> " " + limit.describe()).orElse("");
+    }
+
+    public static String step(Alert lead) {
+        return lead.detail().first(STEP).orElse(Diagnosis.FOLLOW_RUNBOOK);
+    }
+
+    public static String evidence(Alert lead) {
+        return Remedy.paragraphs(lead.detail().only(LOCATION, ERROR, FINDING, EVENT_IDS).text());
     }
 
     /** How long it lasted, and whether events are missing. */
@@ -106,7 +111,7 @@ record IncidentText(AlertGroup group, SlotDependencies dependencies) {
     }
 
     /** Empty if the incident concerns no watched slot. */
-    private Optional<String> safety() {
+    public Optional<String> safety() {
         if (group.concern() == Fault.Concern.RELAY) {
             return Optional.of(RELAYED);
         }
@@ -148,10 +153,6 @@ record IncidentText(AlertGroup group, SlotDependencies dependencies) {
     /** The time left that a notification gives now. */
     OptionalDouble secondsLeft() {
         return nearestLimit().stream().mapToDouble(Forecast.Event::seconds).findFirst();
-    }
-
-    private Optional<String> timeLeft() {
-        return nearestLimit().map(Alert::forecast);
     }
 
     private Optional<Forecast.Event> nearestLimit() {

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param sequence counts the incident's notifications from 1
  * @param severity the incident's
  * @param pages whether this message should page an operator
- * @param rule that of the alert which caused it
+ * @param rule the one whose runbook section covers the cause
  * @param alerts those that fired at that time
  */
 public record Notification(

@@ -73,7 +73,7 @@ public record SlotDependencies(
                                         .flatMap(ConnectorFacts::firstFailure)
                                         .filter(failure -> !failure.retriable())
                                         .isPresent(),
-                                slot.measures().forecast().first()))
+                                slot.nextLimit()))
                         .toList(),
                 healthSample.databases().stream()
                         .filter(database -> database.reading().value().isEmpty())
@@ -83,8 +83,7 @@ public record SlotDependencies(
                         .filter(database -> database.diskFullSeconds().isPresent())
                         .collect(Collectors.toMap(
                                 HealthSample.DatabaseStatus::name,
-                                database -> new Forecast.Event(
-                                        "the WAL disk will be full",
+                                database -> Forecast.Event.fullDisk(
                                         database.diskFullSeconds().getAsDouble()))));
     }
 

@@ -89,6 +89,14 @@ public record SlotStatus(StateFinding finding, Instant since, Observation observ
                 || ((failed || readByAnother) && !state.isHalted() && !observation.isKafkaDown());
     }
 
+    /** The limit that the slot's WAL reaches first, in the words of an alert. */
+    public Optional<Forecast.Event> nextLimit() {
+        Forecast forecast = measures.forecast();
+        return forecast.first().map(event -> forecast.slotLostSeconds().equals(OptionalDouble.of(event.seconds()))
+                ? new Forecast.Event("slot " + expected().slot() + " will be lost", event.seconds())
+                : Forecast.Event.fullDisk(event.seconds()));
+    }
+
     /** How to gain time for a slot that is minutes from its limit; empty if there is no hurry, or no room. */
     public Optional<String> timeAdvice() {
         return observation

@@ -1,5 +1,6 @@
 package io.outboxcdc.health.internal.state;
 
+import io.outboxcdc.admin.internal.state.Words;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
@@ -11,7 +12,16 @@ public record Forecast(OptionalDouble slotLostSeconds, OptionalDouble diskFullSe
 
     public static final Forecast NONE = new Forecast(OptionalDouble.empty(), OptionalDouble.empty());
 
-    public record Event(String what, double seconds) {}
+    public record Event(String what, double seconds) {
+
+        public static Event fullDisk(double seconds) {
+            return new Event("the WAL disk will be full", seconds);
+        }
+
+        public String describe() {
+            return "At the current rate, " + what + " in " + Words.duration(seconds) + ".";
+        }
+    }
 
     /** Growth is in bytes per second: of the WAL that this slot retains, and of all retained WAL. */
     public static Forecast of(

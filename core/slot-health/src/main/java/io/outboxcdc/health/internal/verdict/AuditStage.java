@@ -15,6 +15,7 @@ import java.util.Optional;
 public final class AuditStage {
 
     private static final String NAME = "Audit";
+    private static final String WAITING_FOR_KAFKA = "waiting for Kafka";
 
     private AuditStage() {}
 
@@ -23,11 +24,16 @@ public final class AuditStage {
                 .value()
                 .map(server -> server.audits().get(sample.expected().slot()))
                 .filter(audit -> !sample.isRelayed() || audit.missing().count() > 0)
-                .map(audit -> of(audit, sample.expected()))
+                .map(audit -> of(audit, sample.expected(), sample.kafkaFailure().isPresent() && audit.isBlocked()))
                 .orElseGet(() -> notAudited(sample.isRelayed() ? AuditFacts.RELAYED : "the database cannot be read"));
     }
 
     public static Stage of(AuditFacts audit, ExpectedSlot slot) {
+        return of(audit, slot, false);
+    }
+
+    /** If the audit {@code waitsForKafka}, its brief text leaves Kafka's error to the stage of the topics. */
+    private static Stage of(AuditFacts audit, ExpectedSlot slot, boolean waitsForKafka) {
         if (audit.missing().count() > 0) {
             return new Stage(
                     NAME,
@@ -39,19 +45,19 @@ public final class AuditStage {
             return new Stage(NAME, Health.DEGRADED, duplicated(audit));
         }
         if (audit.progress().isEmpty()) {
-            return notAudited(audit.obstacle().isEmpty() ? "starting" : audit.obstacle());
+            Stage none = notAudited(audit.obstacle().isEmpty() ? "starting" : audit.obstacle());
+            return waitsForKafka ? new Stage(NAME, none.health(), none.detail(), "not audited: " + WAITING_FOR_KAFKA) : none;
         }
         AuditFacts.Progress progress = audit.progress().get();
-        String detail = Words.count(progress.verified(), "event") + " verified from "
-                + progress.since().truncatedTo(ChronoUnit.SECONDS)
-                + " until " + Words.duration(progress.ageSeconds()) + " ago"
+        String verified = Words.count(progress.verified(), "event") + " verified";
+        String until = " until " + Words.duration(progress.ageSeconds()) + " ago"
                 + (progress.notAuditable() > 0
                         ? "; " + progress.notAuditable() + " not audited: " + progress.doubt()
-                        : "")
-                + reason(audit, progress).map("; "::concat).orElse("")
-                + (audit.isStalled() ? "; retention keeps later rows" : "")
+                        : "");
+        String reason = reason(audit, progress).map("; "::concat).orElse("");
+        String kept = (audit.isStalled() ? "; retention keeps later rows" : "")
                 + AuditAdvice.unverified(audit, Shard.of(slot.slot()), connector(slot))
-                        .map(kept -> "; " + kept.problem() + ". " + kept.fix())
+                        .map(rows -> "; " + rows.problem() + ". " + rows.fix())
                         .orElse("");
         boolean advancing = progress.ageSeconds() < AuditFacts.STALE_SECONDS && !audit.isBlocked();
         return new Stage(
@@ -62,7 +68,8 @@ public final class AuditStage {
                                 && audit.unverified().count() == 0
                         ? Health.HEALTHY
                         : Health.NOT_MONITORED,
-                detail);
+                verified + " from " + progress.since().truncatedTo(ChronoUnit.SECONDS) + until + reason + kept,
+ verified + until + (waitsForKafka ? "; " + WAITING_FOR_KAFKA : reason) + kept);
     }
 
     private static Optional<String> reason(AuditFacts audit, AuditFacts.Progress progress) {

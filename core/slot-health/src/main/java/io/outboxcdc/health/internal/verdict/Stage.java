@@ -60,7 +60,7 @@ public record Stage(
                                 "Database",
                                 HEALTHY,
                                 "PostgreSQL " + facts.majorVersion() + (facts.inRecovery() ? ", a standby" : "")))
-                .orElseGet(() -> new Stage("Database", UNKNOWN, server.reason().orElse("")));
+                .orElseGet(() -> new Stage("Database", UNKNOWN, server.reason().orElse(""), "cannot be read"));
     }
 
     /** The slot's stage. It is unknown until the slot has caught up once, because a stalled connector looks healthy at first. */
@@ -181,7 +181,7 @@ public record Stage(
                     : stage;
         }
         return sample.kafkaFailure()
-                .map(reason -> new Stage("Topics", sample.isStalledByKafka() ? FAILING : UNKNOWN, reason))
+                .map(reason -> new Stage("Topics", sample.isStalledByKafka() ? FAILING : UNKNOWN, reason, "Kafka cannot be read"))
                 .or(() -> topicFailure(sample).map(reason -> new Stage("Topics", FAILING, reason)))
                 .or(() -> deadLetters
                         .map(count -> counted("Topics", count, "unresolved dead letter"))
