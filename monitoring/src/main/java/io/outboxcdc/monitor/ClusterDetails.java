@@ -1,6 +1,5 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.monitor.alert.Causes;
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Words;
@@ -8,6 +7,7 @@ import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.HealthSample.ClusterStatus;
 import io.outboxcdc.health.internal.state.Remedy;
+import io.outboxcdc.monitor.alert.Causes;
 import io.outboxcdc.monitor.alert.Diagnosis;
 import io.outboxcdc.monitor.internal.incident.SlotDependencies;
 
@@ -48,14 +48,25 @@ record ClusterDetails(HealthSample healthSample) {
         Diagnosis found = switch (rule) {
             case KAFKA_UNREADABLE -> kafka(cluster);
             // A Kafka outage explains any failure of Connect or a task, unless only the monitor cannot reach Kafka.
-            case CONNECT_UNREADABLE -> isKafkaDown(cluster) ? kafka(cluster) : Causes.connect(cluster.reading().reason()).with(STEP, "Check the Connect workers.");
-            default -> (isKafkaDown(cluster) ? kafka(cluster) : task(labels)).with(ERROR, Optional.of(reason(labels)).filter(error -> !error.isEmpty()).map(Words::sentence).map(Remedy::inline));
+            case CONNECT_UNREADABLE ->
+                isKafkaDown(cluster)
+                        ? kafka(cluster)
+                        : Causes.connect(cluster.reading().reason()).with(STEP, "Check the Connect workers.");
+            default ->
+                (isKafkaDown(cluster) ? kafka(cluster) : task(labels))
+                        .with(
+                                ERROR,
+                                Optional.of(reason(labels))
+                                        .filter(error -> !error.isEmpty())
+                                        .map(Words::sentence)
+                                        .map(Remedy::inline));
         };
         if (!over) {
             return found;
         }
         return connector.isPresent() && reason(labels).isEmpty()
-                ? Diagnosis.of(FINDING, "The connector is now " + connector.get().state() + ".")
+                ? Diagnosis.of(
+                        FINDING, "The connector is now " + connector.get().state() + ".")
                 : Diagnosis.of(FINDING, found.first(ERROR).orElse("It is reachable again."));
     }
 
@@ -66,18 +77,24 @@ record ClusterDetails(HealthSample healthSample) {
     private static Diagnosis kafka(ClusterStatus cluster) {
         Diagnosis outage = Causes.kafka(cluster.kafkaFailure());
         return cluster.connectReadsKafka()
-                ? outage.only(ERROR).with(STEP, "Kafka Connect can reach it, so events can flow. Check connect." + cluster.name()
-                                    + ".kafka.* in the monitor's configuration, and the network path to the brokers.")
+                ? outage.only(ERROR)
+                        .with(
+                                STEP,
+                                "Kafka Connect can reach it, so events can flow. Check connect." + cluster.name()
+                                        + ".kafka.* in the monitor's configuration, and the network path to the brokers.")
                 : outage.with(STEP, "Check the brokers, and restart those that are down.");
     }
 
     /** A task also fails when its slot is lost, which is then the cause. */
     private Diagnosis task(Map<String, String> labels) {
-        Diagnosis failure = connector(healthSample, labels).flatMap(Causes::task).orElse(Diagnosis.NONE);
+        Diagnosis failure =
+                connector(healthSample, labels).flatMap(Causes::task).orElse(Diagnosis.NONE);
         return healthSample.slots().stream()
                 .filter(slot -> SlotDependencies.isAbout(labels, slot.expected()))
                 .findFirst()
-                .map(slot -> SlotDetails.skipsEvents(slot) ? SlotDetails.explained(slot) : failure.with(STEP, slot.timeAdvice()).and(SlotDetails.steps(slot)))
+                .map(slot -> SlotDetails.skipsEvents(slot)
+                        ? SlotDetails.explained(slot)
+                        : failure.with(STEP, slot.timeAdvice()).and(SlotDetails.steps(slot)))
                 .orElse(failure);
     }
 

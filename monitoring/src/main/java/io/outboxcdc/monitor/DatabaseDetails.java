@@ -1,8 +1,5 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.monitor.alert.Causes;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.CAUSE;
-import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.alert.AlertRule;
@@ -17,7 +14,7 @@ import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.ServerFacts.Holder;
 import io.outboxcdc.health.internal.state.WalCleanup;
 import io.outboxcdc.health.internal.state.WalHolder;
-import io.outboxcdc.monitor.alert.Alert;
+import io.outboxcdc.monitor.alert.Causes;
 import io.outboxcdc.monitor.alert.Diagnosis;
 import io.outboxcdc.monitor.internal.incident.Fault;
 
@@ -28,6 +25,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.BACKGROUND;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.CAUSE;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.ERROR;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FORECAST;
@@ -56,7 +54,8 @@ record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts>
         Optional<ServerFacts> server = database.lastKnown();
         return switch (rule) {
             case DATABASE_UNREADABLE ->
-                Causes.database(database.reading().reason()).with(STEP, "Check that the server is running and accepts the monitor's login.");
+                Causes.database(database.reading().reason())
+                        .with(STEP, "Check that the server is running and accepts the monitor's login.");
             case CHECKPOINT_BLOCKED -> Diagnosis.NONE.with(STEP, server.flatMap(WalCleanup::unblock));
             case RELAY_LATE, RELAY_VERY_LATE ->
                 server.flatMap(ServerFacts::relay).map(DatabaseDetails::relay).orElse(Diagnosis.NONE);
@@ -119,13 +118,25 @@ record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts>
         List<WalHolder> holders = WalHolder.of(largest, facts, writerAge);
         for (WalHolder holder : holders) {
             String held = "WAL is held by " + holder.who()
-                    + holder.slot().flatMap(slot -> AlertDetails.databaseOf(facts, slot)).map(" of database "::concat).orElse("") + ".";
+                    + holder.slot()
+                            .flatMap(slot -> AlertDetails.databaseOf(facts, slot))
+                            .map(" of database "::concat)
+                            .orElse("")
+                    + ".";
             // A monitored slot has a known cause, and a more specific remedy.
             Optional<SlotStatus> watched = holder.slot().flatMap(name -> healthSample.slot(database.name(), name));
             Diagnosis steps = watched.map(SlotDetails::steps).orElse(Diagnosis.NONE.with(holder.remedy()));
-            String why = watched.flatMap(slot -> Causes.of(slot).first(CAUSE)).map(" "::concat).orElse("");
-            found = found.and(holder.equals(holders.get(0)) ? steps.with(CAUSE, beforeHolder(rule) + held + why) : Diagnosis.of(STEP, held + "\n" + steps.text()))
-                    .with(BACKGROUND, watched.map(slot -> "Slot " + slot.expected().slot() + " is " + slot.finding().describe()));
+            String why = watched.flatMap(slot -> Causes.of(slot).first(CAUSE))
+                    .map(" "::concat)
+                    .orElse("");
+            found = found.and(
+                            holder.equals(holders.get(0))
+                                    ? steps.with(CAUSE, beforeHolder(rule) + held + why)
+                                    : Diagnosis.of(STEP, held + "\n" + steps.text()))
+                    .with(
+                            BACKGROUND,
+                            watched.map(slot -> "Slot " + slot.expected().slot() + " is "
+                                    + slot.finding().describe()));
         }
         return found.with(STEP, limit);
     }

@@ -1,13 +1,11 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.monitor.alert.Causes;
-import io.outboxcdc.health.internal.state.Forecast;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.ERROR;
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
+import io.outboxcdc.admin.internal.state.ServiceReport;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.Measurement;
@@ -16,16 +14,19 @@ import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.SlotStatus;
 import io.outboxcdc.health.internal.state.DebeziumServerAdvice;
 import io.outboxcdc.health.internal.state.Failover;
+import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.Mismatch.Skipped;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.OutboxFacts;
+import io.outboxcdc.health.internal.state.RecoveryAdvice;
 import io.outboxcdc.health.internal.state.Remedy;
 import io.outboxcdc.health.internal.state.Retention;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.SlotState;
 import io.outboxcdc.health.internal.verdict.AuditStage;
-import io.outboxcdc.monitor.alert.Alert;
+import io.outboxcdc.monitor.alert.Causes;
 import io.outboxcdc.monitor.alert.Diagnosis;
+import io.outboxcdc.monitor.inspect.EventIdFilter;
 import io.outboxcdc.monitor.internal.incident.Fault;
 
 import java.util.List;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.BACKGROUND;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.ERROR;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.EVENT_IDS;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FORECAST;
@@ -48,8 +50,11 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
                 .orElse(Diagnosis.of(FINDING, over ? "The slot was dropped, or is no longer watched." : ""));
     }
 
-    /** Why the slot is in the state that the rule is about. */
+    /** Why the slot is in the state that the rule is about, or why it is not being recovered. */
     String reason(AlertRule rule, Map<String, String> labels) {
+        if (Fault.of(rule) == Fault.SLOT_LOSS) {
+            return slot(labels).flatMap(SlotDetails::whyServiceWaits).orElse("");
+        }
         return rule.metrics().contains(Metric.STATE)
                 ? slot(labels).map(slot -> slot.finding().reason()).orElse("")
                 : "";
@@ -78,8 +83,7 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
     }
 
     private Diagnosis found(AlertRule rule, SlotStatus slot) {
-        Diagnosis own = own(rule, slot)
-                .with(FORECAST, slot.nextLimit().map(Forecast.Event::describe));
+        Diagnosis own = own(rule, slot).with(FORECAST, slot.nextLimit().map(Forecast.Event::describe));
         String state = slot.finding().describe();
         Diagnosis withState = own.with(FINDING, state).with(BACKGROUND, held(slot));
         return switch (Fault.of(rule)) {
@@ -102,7 +106,9 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
     static Diagnosis explained(SlotStatus slot) {
         Diagnosis cause = Causes.of(slot);
         // The state's text would quote the error again.
-        return cause.with(FINDING, cause.first(ERROR).isPresent() ? "" : slot.finding().describe())
+        return cause.with(
+                        FINDING,
+                        cause.first(ERROR).isPresent() ? "" : slot.finding().describe())
                 .with(BACKGROUND, held(slot))
                 .with(STEP, slot.timeAdvice())
                 .and(steps(slot));
@@ -117,8 +123,18 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
                 .filter(any -> !skipsEvents(slot) && !sample.reported().isHalted() && !sample.isKafkaDown());
         return Diagnosis.NONE
                 .with(STEP, failure.map(SlotDetails::remedy))
+                .with(
+                        STEP,
+                        whyServiceWaits(slot)
+                                .filter(why -> skipsEvents(slot) && !EventIdFilter.namesEvent(why))
+                                .map(why -> "Act on what the recovery service reports, because it is waiting: \"" + why
+                                        + "\""))
                 .with(slot.finding().remedy())
                 .map(CommandHints.of(slot.expected())::complete);
+    }
+
+    private static Optional<String> whyServiceWaits(SlotStatus slot) {
+        return slot.observation().recoveryService().filter(ServiceReport::waits).map(ServiceReport::reason);
     }
 
     private static String remedy(TaskFailure failure) {
@@ -207,8 +223,10 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
                         "The slot may have skipped events, and retention is suspended.",
                         standalone
                                 ? DebeziumServerAdvice.RECOVER
-                                : "Run outboxctl slot recover " + expected.slot()
-                                        + ", which replays those that Kafka lacks.");
+                                : RecoveryAdvice.or(
+                                        "Run outboxctl slot recover " + expected.slot()
+                                                + ", which replays those that Kafka lacks.",
+                                        slot.observation()));
             case EVENTS_MISSING ->
                 advise(
                                 "Kafka lacks " + audit.missing().counted("event") + ".",

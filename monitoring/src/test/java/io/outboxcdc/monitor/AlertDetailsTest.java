@@ -52,7 +52,8 @@ class AlertDetailsTest {
                 false);
 
         assertThat(text)
-                .containsSubsequence("WAL is held by the transaction of pid 4711 (billing)", "the WAL disk will be full in 5 h.")
+                .containsSubsequence(
+                        "WAL is held by the transaction of pid 4711 (billing)", "the WAL disk will be full in 5 h.")
                 .contains("pg_terminate_backend(4711)")
                 .doesNotContain("Get the connector running");
     }

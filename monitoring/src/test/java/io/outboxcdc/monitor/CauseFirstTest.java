@@ -1,37 +1,45 @@
 package io.outboxcdc.monitor;
 
-import java.util.HashSet;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.admin.internal.state.HeldCount;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.ServiceReport;
+import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.health.internal.alert.AlertRule;
-import java.util.Set;
 import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.metric.Metric;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.util.OptionalDouble;
-import io.outboxcdc.monitor.serve.Histories;
-import io.outboxcdc.monitor.internal.incident.SlotDependencies;
-import java.io.IOException;
-import io.outboxcdc.monitor.internal.incident.Incidents;
-import io.outboxcdc.monitor.internal.incident.Incident;
-import io.outboxcdc.monitor.serve.View;
-import java.util.stream.Collectors;
-import java.util.Map;
-import io.outboxcdc.monitor.alert.AlertEngine;
-import io.outboxcdc.health.internal.state.Backlog;
-import io.outboxcdc.health.internal.verdict.HealthReport;
-import io.outboxcdc.admin.internal.state.Reading;
-import io.outboxcdc.monitor.alert.Alert;
-import java.util.List;
-import io.outboxcdc.monitor.internal.incident.Notification;
 import io.outboxcdc.health.internal.sample.HealthSample;
-import org.junit.jupiter.api.Test;
+import io.outboxcdc.health.internal.state.Backlog;
 import io.outboxcdc.health.internal.state.Forecast;
-import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.health.internal.state.SampleBuilder;
+import io.outboxcdc.health.internal.verdict.HealthReport;
+import io.outboxcdc.monitor.alert.Alert;
+import io.outboxcdc.monitor.alert.AlertEngine;
+import io.outboxcdc.monitor.internal.incident.Incident;
+import io.outboxcdc.monitor.internal.incident.Incidents;
+import io.outboxcdc.monitor.internal.incident.Notification;
+import io.outboxcdc.monitor.internal.incident.SlotDependencies;
+import io.outboxcdc.monitor.serve.Histories;
 import io.outboxcdc.monitor.serve.Pages;
+import io.outboxcdc.monitor.serve.View;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.io.IOException;
 import java.time.Duration;
-import java.util.Optional;
-import io.outboxcdc.admin.internal.state.HeldCount;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.stream.Collectors;
+
 import static io.outboxcdc.health.internal.state.SampleBuilder.NOW;
 import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -54,12 +62,17 @@ class CauseFirstTest {
 
     @Test
     void aKafkaOutageLeadsWithKafkaTheTimeLeftAndOneStep() throws Exception {
-        watch(1, TestSamples.of(healthy().inactive().kafkaDown().offsetUnreadable(), new Forecast(OptionalDouble.of(1080), OptionalDouble.empty())));
+        watch(
+                1,
+                TestSamples.of(
+                        healthy().inactive().kafkaDown().offsetUnreadable(),
+                        new Forecast(OptionalDouble.of(1080), OptionalDouble.empty())));
 
         assertThat(firstLine()).containsSubsequence("Kafka", "slot outbox", "18 min", "Next: ", "brokers");
         assertThat(notification().text()).containsOnlyOnce(KAFKA_ERROR);
         assertThat(notification().rule()).isEqualTo(AlertRule.KAFKA_UNREADABLE);
-        assertThat(Alert.withoutRepeats(view.alerts()).stream().map(Alert::line).collect(Collectors.joining())).containsOnlyOnce(KAFKA_ERROR);
+        assertThat(Alert.withoutRepeats(view.alerts()).stream().map(Alert::line).collect(Collectors.joining()))
+                .containsOnlyOnce(KAFKA_ERROR);
         assertThat(page().at("/incidents/0/headline").asText()).containsSubsequence("Kafka", "18 min");
         assertThat(shown()).containsOnlyOnce(KAFKA_ERROR);
     }
@@ -68,18 +81,79 @@ class CauseFirstTest {
     void aLateHeartbeatHasTheTitleAndTheRunbookOfAWrongPassword() throws Exception {
         disabled.addAll(Set.of("OutboxReaderMissing", "OutboxSlotInactiveLong"));
 
-        watch(1, TestSamples.of(healthy().inactive().heartbeat(NOW.minusSeconds(600)).taskTrace("org.postgresql.util.PSQLException: FATAL: " + PASSWORD)), new Measurement(Metric.HEARTBEAT_OVERDUE_SECONDS, List.of("shop", "outbox"), 400));
+        watch(
+                1,
+                TestSamples.of(healthy()
+                        .inactive()
+                        .heartbeat(NOW.minusSeconds(600))
+                        .taskTrace("org.postgresql.util.PSQLException: FATAL: " + PASSWORD)),
+                new Measurement(Metric.HEARTBEAT_OVERDUE_SECONDS, List.of("shop", "outbox"), 400));
 
         assertThat(page().at("/alerts/0/name").asText()).isEqualTo("OutboxHeartbeatDead");
-        assertThat(firstLine()).containsSubsequence("password", "connector outbox", "Next: ", "database.password").doesNotContain("heartbeat");
+        assertThat(firstLine())
+                .containsSubsequence("password", "connector outbox", "Next: ", "database.password")
+                .doesNotContain("heartbeat");
         assertThat(notification().rule()).isEqualTo(AlertRule.TASK_FAILED);
         assertThat(notification().text()).containsOnlyOnce(PASSWORD);
-        assertThat(page().at("/incidents/0/headline").asText()).contains("password").doesNotContain("heartbeat");
+        assertThat(page().at("/incidents/0/headline").asText())
+                .contains("password")
+                .doesNotContain("heartbeat");
         assertThat(page().at("/incidents/0/runbook").asText()).isEqualTo("OutboxTaskFailed");
         assertThat(shown()).containsOnlyOnce(PASSWORD);
     }
 
-    // SERVICE
+    @Test
+    void aLostSlotNeedsACommandOnlyWithoutARecoveryService() throws Exception {
+        watch(1, lostSlot(Optional.empty()));
+
+        assertThat(firstLine()).containsSubsequence("slot outbox", "Next: ", "outboxctl slot recover outbox");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WATCHING", "RECOVERING"})
+    void aRecoveryServiceAtWorkIsLeftAlone(ServiceReport.Activity activity) throws Exception {
+        watch(1, lostSlot(Optional.of(new ServiceReport(activity, ""))));
+
+        assertThat(firstLine()).containsSubsequence("slot outbox", "Next: Wait", "recovery service");
+        assertThat(notification().text() + page()).doesNotContain("slot recover");
+    }
+
+    @Test
+    void aRecoveryServiceThatBeginsToWaitPagesWithItsReason() throws Exception {
+        watch(1, lostSlot(Optional.of(ServiceReport.WATCHING)));
+
+        watch(3, lostSlot(Optional.of(new ServiceReport(ServiceReport.Activity.WAITING, "Pass --accept-loss."))));
+
+        Notification waiting = notification();
+        assertThat(waiting.sequence()).isEqualTo(2);
+        assertThat(waiting.pages()).isTrue();
+        assertThat(firstLine()).containsSubsequence("slot outbox", "Next: ", "--accept-loss");
+        assertThat(page().at("/incidents/0/step").asText()).contains("--accept-loss");
+
+        watch(3, lostSlot(Optional.of(new ServiceReport(ServiceReport.Activity.RECOVERING, ""))));
+
+        assertThat(notification()).isEqualTo(waiting);
+    }
+
+    @Test
+    void aReasonThatNamesAnEventStaysInTheServicesLog() throws Exception {
+        watch(
+                1,
+                lostSlot(Optional.of(
+                        new ServiceReport(ServiceReport.Activity.WAITING, "The task refused event private-1."))));
+
+        assertThat(firstLine()).contains("recovery service", "log");
+        assertThat(page().toString()).doesNotContain("private");
+    }
+
+    private static HealthSample lostSlot(Optional<ServiceReport> service) {
+        SampleBuilder lost = healthy().registered(0).inactive().walStatus("lost");
+        Map<String, SlotRegistration> registered =
+                new HashMap<>(lost.build().server().value().orElseThrow().registered());
+        registered.replaceAll((slot, registration) -> registration.with(service));
+        return TestSamples.of(lost, "registered", registered);
+    }
+
     private void watch(int minutes, HealthSample sample, Measurement... more) {
         List<Measurement> measured = new ArrayList<>(TestSamples.measure(sample));
         measured.addAll(List.of(more));
@@ -89,7 +163,8 @@ class CauseFirstTest {
             now = now.plusSeconds(60);
             List<Alert> alerts = engine.evaluate(now, measured, details.of(sample, measured, Map.of()));
             incidents = Incidents.after(incidents, alerts, SlotDependencies.of(sample), now);
-            view = view.after(sample, measured, alerts, report, new Histories(Map.of())).with(Map.of(), incidents, List.of());
+            view = view.after(sample, measured, alerts, report, new Histories(Map.of()))
+                    .with(Map.of(), incidents, List.of());
         }
     }
 
@@ -103,7 +178,10 @@ class CauseFirstTest {
     }
 
     private JsonNode page() throws IOException {
-        return new ObjectMapper().readTree(new Pages(() -> view, () -> now, NOW, Duration.ofMinutes(5), false).at("/api/detail", null).body());
+        return new ObjectMapper()
+                .readTree(new Pages(() -> view, () -> now, NOW, Duration.ofMinutes(5), false)
+                        .at("/api/detail", null)
+                        .body());
     }
 
     /** The texts of the incident's card with its details, the slot's row and the stages. */

@@ -57,7 +57,10 @@ class NotificationTextTest {
             assertThat(text(rule, healthy().inactive().taskTrace(PASSWORD), Forecast.NONE))
                     .containsPattern("connector (main/)?outbox")
                     .containsSubsequence(
-"Next: Correct database.user", "password authentication failed", "stopped for shop/outbox", "safe")
+                            "Next: Correct database.user",
+                            "password authentication failed",
+                            "stopped for shop/outbox",
+                            "safe")
                     .doesNotContain("doctor");
         }
     }

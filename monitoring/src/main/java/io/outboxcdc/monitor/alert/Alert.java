@@ -1,23 +1,20 @@
 package io.outboxcdc.monitor.alert;
 
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.CAUSE;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.ERROR;
-import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.Remedy;
 import io.outboxcdc.monitor.internal.delivery.Deliverable;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.CAUSE;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.CLEARING;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.ERROR;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FORECAST;
 
 /**
@@ -92,7 +89,8 @@ public record Alert(
     public static List<Alert> withoutRepeats(List<Alert> alerts) {
         Set<String> said = new HashSet<>();
         return alerts.stream()
-                .map(alert -> alert.saying(alert.detail.filter(part -> said.add((part.kind() == ERROR ? "" : alert.labels) + part.text()))))
+                .map(alert -> alert.saying(alert.detail.filter(
+                        part -> said.add((part.kind() == ERROR ? "" : alert.labels) + part.text()))))
                 .toList();
     }
 
@@ -111,7 +109,9 @@ public record Alert(
 
     /** The cause or else the summary, then the other parts. */
     public String describe() {
-        return ownForecast().or(() -> detail.first(CAUSE)).isPresent() ? text() : Remedy.paragraphs(rule.summary() + ".\n" + text());
+        return ownForecast().or(() -> detail.first(CAUSE)).isPresent()
+                ? text()
+                : Remedy.paragraphs(rule.summary() + ".\n" + text());
     }
 
     /** All parts, after the time at which it resolved if it has. */

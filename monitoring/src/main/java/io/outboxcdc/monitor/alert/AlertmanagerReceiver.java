@@ -60,7 +60,8 @@ public final class AlertmanagerReceiver implements Receiver {
             labels.put("severity", alert.rule().severity().label());
             alert.labels().forEach(labels::put);
             ObjectNode annotations = one.putObject("annotations");
-            annotations.put("summary", (alert.labels().containsKey("incident") ? alert.runbook() : alert.rule()).summary());
+            annotations.put(
+                    "summary", (alert.labels().containsKey("incident") ? alert.runbook() : alert.rule()).summary());
             annotations.put("description", news.stream().map(Alert::text).collect(Collectors.joining(" ")));
             annotations.put("runbook_url", links.runbook(alert.runbook()));
             if (links.page().startsWith("http")) {

@@ -1,8 +1,8 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.health.internal.alert.AlertRule;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.state.Remedy;
 
 import java.util.Comparator;
@@ -104,7 +104,8 @@ public record Diagnosis(List<Part> parts, Optional<AlertRule> runbook, boolean m
     /** For a reader without the token. */
     public Diagnosis withoutIds() {
         return mayNameEvents
-                ? only(Kind.CAUSE, Kind.FORECAST, Kind.LOCATION, Kind.STEP).with(Kind.FINDING, "The details need the token.")
+                ? only(Kind.CAUSE, Kind.FORECAST, Kind.LOCATION, Kind.STEP)
+                        .with(Kind.FINDING, "The details need the token.")
                 : filter(part -> part.kind != Kind.EVENT_IDS);
     }
 

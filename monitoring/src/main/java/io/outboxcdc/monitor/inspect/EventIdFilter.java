@@ -49,7 +49,12 @@ public final class EventIdFilter {
         return connector.tasks().stream()
                 .flatMap(task -> task.failure().stream())
                 .map(TaskFailure::cause)
-                .filter(NAMES_EVENT.asPredicate());
+                .filter(EventIdFilter::namesEvent);
+    }
+
+    /** Whether another program's message may have an event's id. */
+    public static boolean namesEvent(String message) {
+        return NAMES_EVENT.matcher(message).find();
     }
 
     Answer applyTo(Answer answer) throws IOException {

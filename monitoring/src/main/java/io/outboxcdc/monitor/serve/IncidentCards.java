@@ -1,23 +1,25 @@
 package io.outboxcdc.monitor.serve;
 
-import java.util.stream.Stream;
-import io.outboxcdc.monitor.internal.incident.IncidentText;
-import java.util.List;
-import io.outboxcdc.monitor.alert.Diagnosis;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.CAUSE;
-import io.outboxcdc.monitor.internal.incident.SlotDependencies;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
-import java.util.stream.Collectors;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.LOCATION;
-import io.outboxcdc.monitor.internal.incident.Incident;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.ERROR;
-import io.outboxcdc.monitor.alert.Alert;
-import java.util.Set;
-import io.outboxcdc.monitor.internal.incident.Scope;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.EVENT_IDS;
-import java.util.function.UnaryOperator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.monitor.alert.Alert;
+import io.outboxcdc.monitor.alert.Diagnosis;
+import io.outboxcdc.monitor.internal.incident.Incident;
+import io.outboxcdc.monitor.internal.incident.IncidentText;
+import io.outboxcdc.monitor.internal.incident.Scope;
+import io.outboxcdc.monitor.internal.incident.SlotDependencies;
+
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.CAUSE;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.ERROR;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.EVENT_IDS;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.LOCATION;
 /**
  * The open incidents for the page, the most urgent first, and their alerts, causes first.
  *
@@ -27,7 +29,8 @@ record IncidentCards(View view, UnaryOperator<Diagnosis> visible) {
 
     void addTo(ArrayNode incidents, ArrayNode alerts) {
         SlotDependencies dependencies = SlotDependencies.of(view.healthSample());
-        for (Incident incident : view.incidents().stream().sorted(Incident.URGENT_FIRST).toList()) {
+        for (Incident incident :
+                view.incidents().stream().sorted(Incident.URGENT_FIRST).toList()) {
             ObjectNode json = incidents
                     .addObject()
                     .put("id", incident.id())
@@ -36,7 +39,9 @@ record IncidentCards(View view, UnaryOperator<Diagnosis> visible) {
                     .put("since", incident.latest().since().toEpochMilli());
             incident.group().affected().stream().map(Scope::name).forEach(json.putArray("pipelines")::add);
             List<Alert> firing = incident.group().alerts();
-            List<Alert> shown = Alert.withoutRepeats(firing.stream().map(alert -> alert.saying(visible.apply(alert.detail()))).toList());
+            List<Alert> shown = Alert.withoutRepeats(firing.stream()
+                    .map(alert -> alert.saying(visible.apply(alert.detail())))
+                    .toList());
             Set<String> onCard = firing.isEmpty() || firing.get(0).clearing()
                     ? Set.of()
                     : card(json, shown.get(0), new IncidentText(incident.group(), dependencies));
@@ -57,7 +62,8 @@ record IncidentCards(View view, UnaryOperator<Diagnosis> visible) {
         json.put("evidence", IncidentText.evidence(lead));
         json.put("safety", text.safety().orElse(""));
         json.put("runbook", lead.runbook().alertName());
-        Stream<String> printed = lead.detail().only(CAUSE, LOCATION, ERROR, FINDING, EVENT_IDS).parts().stream().map(Diagnosis.Part::text);
+        Stream<String> printed = lead.detail().only(CAUSE, LOCATION, ERROR, FINDING, EVENT_IDS).parts().stream()
+                .map(Diagnosis.Part::text);
         return Stream.concat(printed, Stream.of(IncidentText.step(lead))).collect(Collectors.toSet());
     }
 
@@ -68,7 +74,10 @@ record IncidentCards(View view, UnaryOperator<Diagnosis> visible) {
         json.put("about", String.join(" ", alert.labels().values()));
         json.put("since", alert.since().toEpochMilli());
         json.put("detail", alert.text());
-        json.put("description", alert.saying(alert.detail().filter(part -> !onCard.contains(part.text()))).describe());
+        json.put(
+                "description",
+                alert.saying(alert.detail().filter(part -> !onCard.contains(part.text())))
+                        .describe());
         json.put("subject", overview.subject(alert));
         json.put("command", overview.command(alert));
         overview.pipelines(alert.labels()).forEach(json.putArray("pipelines")::add);

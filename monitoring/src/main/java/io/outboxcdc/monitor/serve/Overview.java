@@ -72,6 +72,13 @@ record Overview(View view) {
             case SLOT_MISSING, SLOT_LOST, OFFSET_GAP, EVENTS_OWED, EVENTS_MISSING -> RECOVER;
             default -> needsRecovery ? RECOVER : paused ? "outboxctl resume" : needsDiagnosis ? "outboxctl doctor" : "";
         };
+        if (command.equals(RECOVER)
+                && slot.flatMap(found -> found.observation().recoveryService())
+                        .filter(service -> !service.waits())
+                        .isPresent()
+                && alert.rule() != AlertRule.EVENTS_MISSING) {
+            return "";
+        }
         boolean needsKafka = command.matches("outboxctl (deadletters|slot recover|doctor).*");
         return concerned(alert.labels())
                 .findFirst()

@@ -1,6 +1,5 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.monitor.alert.Causes;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -20,9 +19,8 @@ import io.outboxcdc.health.internal.state.ServerFacts.Holder;
 import io.outboxcdc.health.internal.state.TimeSeries.Point;
 import io.outboxcdc.health.internal.verdict.Stage;
 import io.outboxcdc.monitor.alert.Alert;
+import io.outboxcdc.monitor.alert.Causes;
 import io.outboxcdc.monitor.alert.Diagnosis;
-import io.outboxcdc.monitor.internal.incident.Incident;
-import io.outboxcdc.monitor.internal.incident.Scope;
 
 import java.util.List;
 import java.util.Optional;
@@ -142,7 +140,11 @@ final class StatusJson {
             slot.expected().connector().ifPresent(connector -> json.put("connector", connector.toString()));
             json.put("health", Stage.slot(slot.finding()).health().name());
             Diagnosis cause = Causes.of(slot);
-            cause.first(Diagnosis.Kind.CAUSE).ifPresent(sentence -> json.put("root_cause", sentence).put("quotes_error", cause.first(Diagnosis.Kind.ERROR).isPresent()));
+            cause.first(Diagnosis.Kind.CAUSE)
+                    .ifPresent(sentence -> json.put("root_cause", sentence)
+                            .put(
+                                    "quotes_error",
+                                    cause.first(Diagnosis.Kind.ERROR).isPresent()));
             slot.nextLimit().ifPresent(limit -> json.put("time_left", limit.describe()));
             json.put("serves_outbox", slot.expected().servesOutbox());
             json.put("since", slot.since().toEpochMilli());

@@ -26,7 +26,7 @@ record FaultHistory(Map<String, Sighting> recent, List<Scope> losses) {
      * A fault as it was last seen.
      *
      * @param reported the highest severity that a notification has named
-     * @param causes why its tasks failed; empty for other faults, and in older state files
+     * @param causes why its tasks failed, or why the recovery service waits; empty for other faults, and in older state files
      */
     record Sighting(
             Fault fault,
@@ -95,12 +95,13 @@ record FaultHistory(Map<String, Sighting> recent, List<Scope> losses) {
         return new FaultHistory(next, losses);
     }
 
-    /** A task that fails for another reason needs another remedy, so it is no longer reported. */
+    /** A task that fails for another reason needs another remedy, so it is no longer reported. Nor is a loss whose recovery now waits. */
     private Sighting sighting(List<Member> ofOneFault, Instant now) {
         Member first = ofOneFault.get(0);
-        Optional<Set<String>> causes = first.fault() == Fault.FAILED_TASK
+        Optional<Set<String>> causes = first.fault() == Fault.FAILED_TASK || first.fault() == Fault.SLOT_LOSS
                 ? Optional.of(ofOneFault.stream()
                         .map(member -> member.alert().reason())
+                        .filter(reason -> !reason.isEmpty())
                         .collect(Collectors.toSet()))
                 : Optional.empty();
         boolean hasNewCause = Optional.ofNullable(recent.get(first.faultKey()))

@@ -1,9 +1,9 @@
 package io.outboxcdc.monitor.internal.incident;
 
-import io.outboxcdc.monitor.alert.Diagnosis;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.alert.Severity;
 import io.outboxcdc.monitor.alert.Alert;
+import io.outboxcdc.monitor.alert.Diagnosis;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -73,7 +73,9 @@ public record Incident(
     /** The leads, of which the newest refers to the runbook section of its cause. */
     public List<Alert> leadsWithRunbook() {
         return leads.stream()
-                .map(lead -> lead.equals(leads.get(0)) ? lead.saying(Diagnosis.cause(latest.rule(), "").and(lead.detail())) : lead)
+                .map(lead -> lead.equals(leads.get(0))
+                        ? lead.saying(Diagnosis.cause(latest.rule(), "").and(lead.detail()))
+                        : lead)
                 .toList();
     }
 

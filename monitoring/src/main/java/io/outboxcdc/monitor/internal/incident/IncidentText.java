@@ -55,7 +55,8 @@ public record IncidentText(AlertGroup group, SlotDependencies dependencies) {
 
     /** What broke, and the time left. */
     public String headline(Alert lead) {
-        return lead.cause() + nearestLimit().map(limit -> " " + limit.describe()).orElse("");
+        return lead.cause()
+                + nearestLimit().map(limit -> " " + limit.describe()).orElse("");
     }
 
     public static String step(Alert lead) {
@@ -63,7 +64,8 @@ public record IncidentText(AlertGroup group, SlotDependencies dependencies) {
     }
 
     public static String evidence(Alert lead) {
-        return Remedy.paragraphs(lead.detail().only(LOCATION, ERROR, FINDING, EVENT_IDS).text());
+        return Remedy.paragraphs(
+                lead.detail().only(LOCATION, ERROR, FINDING, EVENT_IDS).text());
     }
 
     /** How long it lasted, and whether events are missing. */

@@ -6,8 +6,20 @@ import io.outboxcdc.sql.internal.task.SlotRow;
 import java.time.Instant;
 import java.util.Optional;
 
-/** A slot's row in {@code outbox_slot}, and whether {@code outboxctl slot recover} is running for the slot. */
-public record SlotRegistration(SlotRow row, boolean recovering) {
+/**
+ * A slot's row in {@code outbox_slot}, and whether {@code outboxctl slot recover} is running for the slot.
+ *
+ * @param service what the recovery service is doing; empty if none watches the slot, or the reader did not ask
+ */
+public record SlotRegistration(SlotRow row, boolean recovering, Optional<ServiceReport> service) {
+
+    public SlotRegistration(SlotRow row, boolean recovering) {
+        this(row, recovering, Optional.empty());
+    }
+
+    public SlotRegistration with(Optional<ServiceReport> report) {
+        return new SlotRegistration(row, recovering, report);
+    }
 
     public String publication() {
         return row.publication();

@@ -9,6 +9,7 @@ import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.ServiceReport;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.health.internal.read.Capabilities.Source;
 import io.outboxcdc.health.internal.state.OpenWriter;
@@ -89,8 +90,11 @@ record ServerReading(Connection connection, DatabaseTarget target, Replies repli
     private Map<String, SlotRegistration> registered(Publications source) throws SQLException {
         Map<String, SlotRegistration> slots = new HashMap<>();
         for (ExpectedSlot expected : target.slots()) {
-            SlotRegistrations.read(connection, source.table(expected), expected.slot())
-                    .ifPresent(found -> slots.put(expected.slot(), found));
+            Optional<SlotRegistration> found =
+                    SlotRegistrations.read(connection, source.table(expected), expected.slot());
+            if (found.isPresent()) {
+                slots.put(expected.slot(), found.get().with(ServiceReport.read(connection, expected.slot())));
+            }
         }
         return slots;
     }

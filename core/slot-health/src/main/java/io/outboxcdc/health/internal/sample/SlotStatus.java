@@ -92,9 +92,10 @@ public record SlotStatus(StateFinding finding, Instant since, Observation observ
     /** The limit that the slot's WAL reaches first, in the words of an alert. */
     public Optional<Forecast.Event> nextLimit() {
         Forecast forecast = measures.forecast();
-        return forecast.first().map(event -> forecast.slotLostSeconds().equals(OptionalDouble.of(event.seconds()))
-                ? new Forecast.Event("slot " + expected().slot() + " will be lost", event.seconds())
-                : Forecast.Event.fullDisk(event.seconds()));
+        return forecast.first()
+                .map(event -> forecast.slotLostSeconds().equals(OptionalDouble.of(event.seconds()))
+                        ? new Forecast.Event("slot " + expected().slot() + " will be lost", event.seconds())
+                        : Forecast.Event.fullDisk(event.seconds()));
     }
 
     /** How to gain time for a slot that is minutes from its limit; empty if there is no hurry, or no room. */

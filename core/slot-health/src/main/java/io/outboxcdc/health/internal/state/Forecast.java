@@ -1,6 +1,7 @@
 package io.outboxcdc.health.internal.state;
 
 import io.outboxcdc.admin.internal.state.Words;
+
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;

@@ -29,7 +29,7 @@ final class LossStates {
         return new StateFinding(
                 SlotState.MISSING,
                 missing + (server.inRecovery() ? ", which is a standby" : ""),
-                "Recreate the slot and replay the events: " + replayAdvice(sample));
+                RecoveryAdvice.or("Recreate the slot and replay the events: " + replayAdvice(sample), sample));
     }
 
     static Optional<StateFinding> isLost(Observation sample, ServerFacts server, SlotFacts slot) {
@@ -46,7 +46,7 @@ final class LossStates {
         return StateFinding.of(
                 SlotState.LOST,
                 "the slot can never be read again: " + why,
-                "Recreate the slot and replay the events: " + replayAdvice(sample));
+                RecoveryAdvice.or("Recreate the slot and replay the events: " + replayAdvice(sample), sample));
     }
 
     static Optional<StateFinding> isOffsetAhead(Observation sample) {
@@ -101,8 +101,10 @@ final class LossStates {
                         + ", but the connector had only reached " + gap.offset() + ": events in "
                         + Words.bytes(gap.bytes())
                         + " of WAL are not delivered, unless they were replayed",
-                "If outboxctl slot recreate is replaying them, or just did, this resolves by itself. Otherwise"
-                        + " replay the events: " + replayAdvice(sample));
+                RecoveryAdvice.or(
+                        "If outboxctl slot recreate is replaying them, or just did, this resolves by itself. Otherwise"
+                                + " replay the events: " + replayAdvice(sample),
+                        sample));
     }
 
     private static StateFinding gapWithoutOffset(Observation sample, Gap gap) {
@@ -111,8 +113,10 @@ final class LossStates {
                 "the slot was moved to " + gap.slot() + ", the connector had only reached " + gap.offset()
                         + ", and its stored offset was deleted: unless they were replayed, events in "
                         + Words.bytes(gap.bytes()) + " of WAL are lost",
-                "If the events were replayed, start the connector. Otherwise replay them first: "
-                        + replayAdvice(sample));
+                RecoveryAdvice.or(
+                        "If the events were replayed, start the connector. Otherwise replay them first: "
+                                + replayAdvice(sample),
+                        sample));
     }
 
     private static StateFinding gap(Observation sample, Gap gap) {
@@ -122,7 +126,8 @@ final class LossStates {
                         + " that connector "
                         + ConnectorCauses.name(sample) + " has stored: " + Words.bytes(gap.bytes())
                         + " of WAL will never be delivered" + asLastSeen(sample),
-                "Do not restart the connector or delete its offset. Replay" + " the events: " + replayAdvice(sample));
+                "Do not restart the connector or delete its offset. "
+                        + RecoveryAdvice.or("Replay the events: " + replayAdvice(sample), sample));
     }
 
     /** Names no time to replay from, because no sample shows when the oldest undelivered event was written. */

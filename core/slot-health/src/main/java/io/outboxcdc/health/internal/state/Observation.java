@@ -13,6 +13,7 @@ import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.OffsetCheck;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.RecoveryProgress;
+import io.outboxcdc.admin.internal.state.ServiceReport;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 
@@ -105,6 +106,11 @@ public record Observation(
         return server.value()
                 .filter(facts -> !facts.inRecovery())
                 .map(facts -> facts.registered().get(expected.slot()));
+    }
+
+    /** Empty unless a recovery service watches the slot. */
+    public Optional<ServiceReport> recoveryService() {
+        return registration().flatMap(SlotRegistration::service);
     }
 
     public Optional<PublicationFacts> publication() {

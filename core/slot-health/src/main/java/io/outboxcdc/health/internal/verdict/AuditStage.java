@@ -46,7 +46,9 @@ public final class AuditStage {
         }
         if (audit.progress().isEmpty()) {
             Stage none = notAudited(audit.obstacle().isEmpty() ? "starting" : audit.obstacle());
-            return waitsForKafka ? new Stage(NAME, none.health(), none.detail(), "not audited: " + WAITING_FOR_KAFKA) : none;
+            return waitsForKafka
+                    ? new Stage(NAME, none.health(), none.detail(), "not audited: " + WAITING_FOR_KAFKA)
+                    : none;
         }
         AuditFacts.Progress progress = audit.progress().get();
         String verified = Words.count(progress.verified(), "event") + " verified";
@@ -69,7 +71,7 @@ public final class AuditStage {
                         ? Health.HEALTHY
                         : Health.NOT_MONITORED,
                 verified + " from " + progress.since().truncatedTo(ChronoUnit.SECONDS) + until + reason + kept,
- verified + until + (waitsForKafka ? "; " + WAITING_FOR_KAFKA : reason) + kept);
+                verified + until + (waitsForKafka ? "; " + WAITING_FOR_KAFKA : reason) + kept);
     }
 
     private static Optional<String> reason(AuditFacts audit, AuditFacts.Progress progress) {

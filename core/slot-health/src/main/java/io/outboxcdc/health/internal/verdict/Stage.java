@@ -181,7 +181,8 @@ public record Stage(
                     : stage;
         }
         return sample.kafkaFailure()
-                .map(reason -> new Stage("Topics", sample.isStalledByKafka() ? FAILING : UNKNOWN, reason, "Kafka cannot be read"))
+                .map(reason -> new Stage(
+                        "Topics", sample.isStalledByKafka() ? FAILING : UNKNOWN, reason, "Kafka cannot be read"))
                 .or(() -> topicFailure(sample).map(reason -> new Stage("Topics", FAILING, reason)))
                 .or(() -> deadLetters
                         .map(count -> counted("Topics", count, "unresolved dead letter"))
