@@ -8,6 +8,7 @@ import io.outboxcdc.admin.internal.state.GroupLag;
 import io.outboxcdc.admin.internal.state.HeldCount;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.health.internal.sample.SlotStatus;
 import io.outboxcdc.health.internal.state.Backlog;
 import io.outboxcdc.health.internal.state.DebeziumServerAdvice;
@@ -130,6 +131,13 @@ public record Stage(
                             FAILING,
                             state.connector() == RunState.RUNNING ? "no running task" : connector.state()));
         }
+        if (!stalled && lacksRouter(sample, connector.pipeline())) {
+            return new Stage(
+                    "Connector",
+                    DEGRADED,
+                    "RUNNING, but [transforms] has no router, so no event reaches its topic. Add OutboxRouter,"
+                            + " then run outboxctl verify to find the events to replay");
+        }
         if (!stalled && sample.recovery().isPresent()) {
             return new Stage(
                     "Connector", HEALTHY, "RUNNING; " + sample.recovery().get().describe());
@@ -159,6 +167,18 @@ public record Stage(
                                     .orElse(""));
         }
         return new Stage("Connector", HEALTHY, "RUNNING");
+    }
+
+    /** Whether a connector that is meant for an outbox has no transform. An unknown transform may be a router. */
+    private static boolean lacksRouter(Observation sample, Pipeline pipeline) {
+        boolean installed = sample.server().value().stream()
+                .anyMatch(server -> server.registered().containsKey(sample.expected().slot()));
+        return sample.expected().servesOutbox()
+                && !sample.expected().accepted().contains("transforms")
+                && pipeline.settings().text("connector.class").isPresent()
+                && pipeline.settings().list("transforms").isEmpty()
+                && !pipeline.settings().isReference("transforms")
+                && (installed || pipeline.usesOutboxConnector());
     }
 
     public static Stage relay(Reading<RelayFacts> reading) {

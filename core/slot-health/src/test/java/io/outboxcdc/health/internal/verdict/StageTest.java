@@ -4,12 +4,15 @@ import io.outboxcdc.admin.internal.state.GroupLag;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.RelayFacts;
+import io.outboxcdc.health.internal.state.SampleBuilder;
+import io.outboxcdc.health.internal.state.SlotState;
 import io.outboxcdc.health.internal.state.StateDecision;
 import io.outboxcdc.health.internal.state.StateFinding;
 import io.outboxcdc.health.internal.state.Thresholds;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -60,6 +63,23 @@ class StageTest {
         assertThat(Stage.consumers(Reading.known(0L), List.of(new GroupLag("mail", "orders", 0, true, 0)))
                         .health())
                 .isEqualTo(Health.HEALTHY);
+    }
+
+    @Test
+    void anOutboxConnectorWithoutTransformsIsNotHealthy() {
+        String ours = "io.outboxcdc.router.OutboxConnector";
+        Map<String, String> debeziums = Map.of("connector.class", "io.debezium.connector.postgresql.PostgresConnector");
+
+        assertThat(connector(healthy().config(Map.of("connector.class", ours)))).isEqualTo(Health.DEGRADED);
+        assertThat(connector(healthy().config(debeziums).registered(0))).isEqualTo(Health.DEGRADED);
+        // An unknown transform may be a router, and a slot without an outbox needs none.
+        assertThat(connector(healthy().config(Map.of("connector.class", ours, "transforms", "own"))))
+                .isEqualTo(Health.HEALTHY);
+        assertThat(connector(healthy().config(debeziums))).isEqualTo(Health.HEALTHY);
+    }
+
+    private static Health connector(SampleBuilder slot) {
+        return Stage.connector(slot.build(), SlotState.OK).health();
     }
 
     private static Stream<String> failing(Observation sample) {
