@@ -185,6 +185,10 @@ public record RecoveryPlan(
             return Optional.of(
                     "the task has not failed, and is not reading this server's slot. It may be starting, or reading another server.");
         }
+        if (facts.failure().contains("ConfigException: slot.name")) {
+            // A recovery would create the mistyped slot.
+            return Optional.of("the connector may name the wrong slot: " + facts.failure());
+        }
         if (facts.offset() == OffsetStatus.OTHER_SYSTEM) {
             return Optional.of(
                     "the offset is from a server with another system identifier. Check --jdbc-url, then recover without --watch.");

@@ -15,6 +15,7 @@ import io.outboxcdc.operations.slot.RecoveryFacts.SlotStatus;
 import io.outboxcdc.operations.slot.RecoveryPlan.Action;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.replication.LogSequenceNumber;
@@ -73,6 +74,18 @@ class RecoveryPlanTest {
                 .isEqualTo(byHand);
         assertThat(RecoveryPlan.of(facts, options(false, true)).refusals().isEmpty())
                 .isEqualTo(unattended);
+    }
+
+    @Test
+    void onlyAnOperatorMayCreateASlotWhoseNameTheTaskRefused() {
+        String failure = "ConfigException: slot.name is outbx, which does not exist";
+        RecoveryFacts facts = new RecoveryFacts(SlotStatus.GONE, OffsetStatus.GAP, ConnectorStatus.FAILED, false, failure);
+
+        assertThat(RecoveryPlan.of(facts, options(false, true)).refusals())
+                .singleElement()
+                .asString()
+                .contains("slot.name", "outbx");
+        assertThat(RecoveryPlan.of(facts, options(false, false)).refusals()).isEmpty();
     }
 
     /** The slot was registered at 100, and the WAL of server 7 ends at 900. */
