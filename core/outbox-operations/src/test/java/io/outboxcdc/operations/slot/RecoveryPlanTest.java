@@ -79,7 +79,8 @@ class RecoveryPlanTest {
     @Test
     void onlyAnOperatorMayCreateASlotWhoseNameTheTaskRefused() {
         String failure = "ConfigException: slot.name is outbx, which does not exist";
-        RecoveryFacts facts = new RecoveryFacts(SlotStatus.GONE, OffsetStatus.GAP, ConnectorStatus.FAILED, false, failure);
+        RecoveryFacts facts =
+                new RecoveryFacts(SlotStatus.GONE, OffsetStatus.GAP, ConnectorStatus.FAILED, false, failure);
 
         assertThat(RecoveryPlan.of(facts, options(false, true)).refusals())
                 .singleElement()

@@ -172,7 +172,8 @@ public record Stage(
     /** Whether a connector that is meant for an outbox has no transform. An unknown transform may be a router. */
     private static boolean lacksRouter(Observation sample, Pipeline pipeline) {
         boolean installed = sample.server().value().stream()
-                .anyMatch(server -> server.registered().containsKey(sample.expected().slot()));
+                .anyMatch(server ->
+                        server.registered().containsKey(sample.expected().slot()));
         return sample.expected().servesOutbox()
                 && !sample.expected().accepted().contains("transforms")
                 && pipeline.settings().text("connector.class").isPresent()

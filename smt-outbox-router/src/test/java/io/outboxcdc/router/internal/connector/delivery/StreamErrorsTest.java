@@ -15,7 +15,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.EOFException;
+import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -23,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceConfigurationError;
+import java.util.zip.ZipException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchRuntimeException;
@@ -66,6 +70,29 @@ class StreamErrorsTest {
                 .isInstanceOf(DeliveryException.class)
                 .hasMessageStartingWith("PLUGIN_CHANGED:")
                 .hasMessageContainingAll("/plugins/router.jar", "Restart the worker");
+    }
+
+    @Test
+    void aLookupThatFailsForATransientReasonIsRetried() {
+        for (IOException cause : List.of(
+                new FileSystemException("/plugins/router.jar", null, "Too many open files"),
+                new FileNotFoundException("/plugins/router.jar (Too many open files)"),
+                new IOException("Input/output error"))) {
+            RuntimeException error = new RetriableException(new ServiceConfigurationError("Provider", cause));
+
+            assertThat(errors.classify(error)).isSameAs(error);
+        }
+    }
+
+    @Test
+    void aLookupInAnOverwrittenJarNeedsARestart() {
+        for (IOException cause : List.of(
+                new ZipException("invalid LOC header"),
+                new EOFException("Unexpected end of ZLIB input stream"),
+                new FileNotFoundException("JAR entry META-INF/services/Provider not found in /plugins/router.jar"))) {
+            assertThat(errors.classify(new RetriableException(new ServiceConfigurationError("Provider", cause))))
+                    .hasMessageStartingWith("PLUGIN_CHANGED:");
+        }
     }
 
     @Test
