@@ -68,8 +68,11 @@ select_connector() {
       2.* | 3.[01].*) echo "OutboxConnector needs Debezium 3.2 or later, so keep Debezium's connector class." >&2 ;;
     esac
   elif [ -z "$(installed_jars "$folder")" ]; then
-    # A worker with PostgreSQL's connector often has all of Debezium's, as in Debezium's image.
-    [ -z "$postgres" ] || return 0
+    # The connector may be another team's. Debezium's image has all of them.
+    if [ "$folder" != "$named" ] && [ "$folder" != "$named/lib" ]; then
+      [ -n "$postgres" ] || echo "Leaving $folder unchanged. To use the plugin with that connector, pass its directory." >&2
+      return 0
+    fi
     case $version in
       [012].* | 3.[012].*)
         echo "Skipping $folder: it has Debezium $version, but MySQL and MariaDB need 3.3 or later." >&2
@@ -137,7 +140,7 @@ retire_jar() {
     ln -sf "${old##*/}.class" "$old.part"
   fi
   mv -f "$old.part" "$old"
-  echo "A running worker still needs $old. After the restart, you can delete it$([ ! -f "$old.class" ] || echo " and ${old##*/}.class")."
+  echo "A running worker still needs $old. After the restart, and before you copy the directory, delete it$([ ! -f "$old.class" ] || echo " and ${old##*/}.class")."
 }
 
 add_jar() {
@@ -163,6 +166,9 @@ directories=$(printf '%s\n' "$1" | tr , '\n' | sed 's/^[[:space:]]*//; s/[[:spac
 first=$(printf '%s\n' "$directories" | head -n 1)
 found=$(each_line connector_jars "$directories")
 found=$(printf '%s\n' "$found" | sort -u)
+# Only a single directory can name a connector. A list is a plugin.path.
+named=
+[ "$directories" != "$first" ] || named=$(CDPATH='' cd -P "$first" && pwd)
 postgres=$(printf '%s\n' "$found" | sed -n '\|/debezium-connector-postgres[^/]*$|p')
 [ "$(printf '%s\n' "$postgres" | wc -l)" -eq 1 ] || refuse "found several copies of Debezium's PostgreSQL connector:
 $postgres

@@ -81,15 +81,27 @@ class InstallScriptIT {
         assertThat(plugins.files()).containsExactly("first/other.jar", "second/" + POSTGRES, "second/pg/" + ROUTER);
     }
 
-    @Test
-    void withoutPostgresConnectorThoseOfMySqlAndMariaDbGetTheJarIfTheyAreRecentEnough() throws Exception {
-        plugins.create(MYSQL, "my/smt-outbox-router-0.8.0.jar", MARIADB, "old/debezium-connector-mysql-3.2.2.jar");
+    @ParameterizedTest
+    @ValueSource(strings = {"%s", "%1$s,%1$s/hub"})
+    void aFirstInstallationLeavesOtherConnectorsAloneAndAnUpgradeReachesAll(String path) throws Exception {
+        plugins.create(MYSQL, "my/smt-outbox-router-0.8.0.jar", MARIADB, "hub/lib/debezium-connector-mysql-3.6.1.jar");
 
-        assertThat(install(0, root.toString())).contains("3.2.2");
+        assertThat(install(0, path.formatted(root))).contains("/maria");
 
         assertThat(plugins.files())
                 .filteredOn(file -> file.contains("smt-outbox-router"))
-                .containsExactly("debezium-connector-postgres/" + ROUTER, "maria/" + ROUTER, "my/" + ROUTER);
+                .containsExactly("debezium-connector-postgres/" + ROUTER, "my/" + ROUTER);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"my/", "hub/lib/"})
+    void aMySqlConnectorGetsTheJarWhenItsDirectoryIsPassed(String folder) throws Exception {
+        String debezium = folder + "debezium-connector-mysql-3.6.1.Final.jar";
+        plugins.create(debezium);
+
+        install(0, root.resolve(Path.of(folder).getName(0)).toString());
+
+        assertThat(plugins.files()).containsExactly(debezium, folder + ROUTER);
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.net.URLConnection;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
+import java.util.stream.Stream;
 
 import static io.outboxcdc.router.PluginPath.ROUTER;
 import static io.outboxcdc.router.PluginPath.install;
@@ -61,7 +63,7 @@ class InstallUnderWorkerIT {
     void theRunningReleaseSurvivesAndTheLastInstalledOneLoadsNext(String running, String installed) throws Exception {
         Path last = release(running);
         Files.copy(last, folder.resolve(last.getFileName()));
-        try (URLClassLoader worker = startWorker()) {
+        try (URLClassLoader worker = startWorker(folder)) {
             List<String> loaded = providers(worker);
             assertThat(loaded).hasSize(1);
 
@@ -77,11 +79,44 @@ class InstallUnderWorkerIT {
         assertThat(jar).hasSameBinaryContentAs(last);
     }
 
+    /** A zip or {@code cp *.jar} follows the link that the script leaves for a running worker. */
+    @ParameterizedTest
+    @CsvSource({
+        "0.4.0, io.outboxcdc.router.internal.hold.StockTaskLink",
+        "0.7.0, io.outboxcdc.router.internal.connector.hold.StockTaskLink",
+        "0.9.0, io.outboxcdc.router.internal.connector.task.StockTaskLink"
+    })
+    void aCopyOfTheUpgradedDirectoryLoadsOnlyTheNewRelease(String old, String provider, @TempDir Path copy)
+            throws Exception {
+        List<String> classes = Stream.of(provider, OutboxRouter.class.getName())
+                .map(name -> name.replace('.', '/') + ".class")
+                .toList();
+        try (JarOutputStream out =
+                new JarOutputStream(Files.newOutputStream(folder.resolve("smt-outbox-router-" + old + ".jar")))) {
+            for (String name : classes) {
+                out.putNextEntry(new JarEntry(name));
+            }
+        }
+        install(0, folder.toString());
+
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(folder, "*.jar")) {
+            for (Path jar : jars) {
+                Files.copy(jar, copy.resolve(jar.getFileName()));
+            }
+        }
+
+        try (URLClassLoader worker = startWorker(copy)) {
+            assertThat(classes)
+                    .allSatisfy(name ->
+                            assertThat(worker.getResource(name)).asString().contains(ROUTER + "!"));
+        }
+    }
+
     @Test
     void aJarThatIsALinkToAnotherDirectoryIsUnlinked() throws Exception {
         Path shared = release("0.7.0");
         Files.createSymbolicLink(folder.resolve(shared.getFileName()), shared);
-        try (URLClassLoader worker = startWorker()) {
+        try (URLClassLoader worker = startWorker(folder)) {
             List<String> loaded = providers(worker);
 
             install(0, folder.toString());
@@ -95,7 +130,7 @@ class InstallUnderWorkerIT {
     void thisReleaseListsTheProvidersThatTheScriptExpects() throws Exception {
         install(0, folder.toString());
 
-        try (URLClassLoader worker = startWorker()) {
+        try (URLClassLoader worker = startWorker(folder)) {
             assertThat(providers(worker)).containsExactly(SINCE_0_8_0);
         }
     }
@@ -113,7 +148,7 @@ class InstallUnderWorkerIT {
         return jar;
     }
 
-    private URLClassLoader startWorker() throws IOException {
+    private static URLClassLoader startWorker(Path folder) throws IOException {
         List<URL> jars = new ArrayList<>();
         for (Path jar : PluginUtils.pluginUrls(folder)) {
             jars.add(jar.toUri().toURL());
