@@ -24,3 +24,4 @@ GRANT outbox_owner, inbox_owner TO outbox_maintenance, outbox_upkeep_job;
 GRANT outbox_owner, inbox_owner, pg_monitor TO outbox_recovery;
 GRANT outbox_writer, inbox_consumer TO shop;
 GRANT CREATE ON DATABASE shop TO shop;
+GRANT CREATE ON SCHEMA public TO shop;

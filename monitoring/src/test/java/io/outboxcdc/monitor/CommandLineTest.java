@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -91,9 +92,22 @@ class CommandLineTest {
         assertThat(launch(1, "--check", URL)).contains("http.prot");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"slot-monitor", "outboxctl"})
+    void javaOptsOverridesTheJvmFlagsOfTheImagesLaunchers(String launcher) throws Exception {
+        String flags = launch(launcher, "-XX:+UseG1GC -Xmx64m -XX:+PrintCommandLineFlags -version", 0);
+
+        assertThat(flags).contains("-XX:+UseG1GC", "-XX:MaxHeapSize=67108864");
+    }
+
     private String launch(int exitCode, String... arguments) throws Exception {
-        ProcessBuilder builder = new ProcessBuilder("sh", "src/main/docker/slot-monitor").redirectErrorStream(true);
+        return launch("slot-monitor", "", exitCode, arguments);
+    }
+
+    private String launch(String launcher, String javaOpts, int exitCode, String... arguments) throws Exception {
+        ProcessBuilder builder = new ProcessBuilder("sh", "src/main/docker/" + launcher).redirectErrorStream(true);
         builder.command().addAll(List.of(arguments));
+        builder.environment().put("JAVA_OPTS", javaOpts);
         builder.environment().put("PATH", System.getProperty("java.home") + "/bin");
         builder.environment().put("MONITOR_PROPERTIES", file.toString());
         builder.environment().put("OUTBOX_CLASSPATH", System.getProperty("java.class.path"));

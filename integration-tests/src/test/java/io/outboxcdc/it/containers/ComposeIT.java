@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.LoggedProcess;
+import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.stack.ConnectRest;
@@ -123,6 +124,18 @@ class ComposeIT {
         eventually(() -> assertThat(stack.sql("""
                         SELECT DISTINCT usename, usesuper FROM pg_locks JOIN pg_stat_activity USING (pid) JOIN pg_user USING (usename)
                         WHERE locktype = 'advisory' AND state = 'idle' AND usename IN ('postgres', 'outbox_recovery')""")).isEqualTo("outbox_recovery|f"));
+    }
+
+    @Test
+    @Tag("ci")
+    void theApplicationsLoginCanCreateATable() throws Exception {
+        OutboxTable shop = new OutboxTable(stack.database());
+
+        shop.execute("CREATE TABLE first_table (id int PRIMARY KEY)");
+
+        assertThat(shop.text("SELECT tableowner FROM pg_tables WHERE tablename = 'first_table'"))
+                .isEqualTo("shop");
+        shop.execute("DROP TABLE first_table");
     }
 
     @Test
