@@ -187,12 +187,31 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
             String key = "message.timestamp." + side + ".max.ms";
             long needed = fromColumn && !side.equals("after") ? Long.MAX_VALUE : HOUR_MILLIS;
             long limit = topic.settings().number(key).orElse(Long.MAX_VALUE);
-            if (limit < needed) {
-                String problem =
-                        out.object() + " has " + key + "=" + limit + ": a record outside that window is rejected";
-                out.errorIf(fromColumn, "TOPIC_TIMESTAMP_LIMIT", problem, set(key + "=" + needed));
+            if (limit >= needed) {
+                continue;
+            }
+            String found = out.object() + " has " + key + "=" + limit;
+            // Under an hour, a slow broker or a wrong clock can put even the capture time outside the window.
+            if (exists && limit >= HOUR_MILLIS && routerReplacesTimes()) {
+                out.info(
+                        "TOPIC_TIMESTAMP_LIMIT",
+                        found + ": an older event gets its capture time instead of the column's",
+                        "Make sure that the connector has DescribeConfigs on the topic, or the task fails on such an event.");
+            } else {
+                out.errorIf(
+                        fromColumn && !routerReplacesTimes(),
+                        "TOPIC_TIMESTAMP_LIMIT",
+                        found + ": a record outside that window is rejected",
+                        set(key + "=" + needed));
             }
         }
+    }
+
+    /** OutboxConnector tells OutboxRouter the limits of a topic once it exists, but only under the name that the router gives it. */
+    private boolean routerReplacesTimes() {
+        return pipeline.usesOutboxConnector()
+                && !pipeline.chain().renames()
+                && pipeline.routers().stream().noneMatch(router -> router.stock() && router.requires(ColumnRole.TIMESTAMP));
     }
 
     private String set(String setting) {

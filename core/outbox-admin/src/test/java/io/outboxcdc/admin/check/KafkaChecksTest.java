@@ -93,8 +93,8 @@ class KafkaChecksTest {
         "outbox.dead-letter, retention.ms, 604800000, DEAD_LETTERS_EXPIRE, WARNING",
         "outbox.dead-letter, retention.bytes, 1000000, DEAD_LETTERS_EXPIRE, WARNING",
         "outbox.event.order, cleanup.policy, compact, TOPIC_COMPACTED, WARNING",
-        "outbox.event.order, message.timestamp.before.max.ms, 86400000, TOPIC_TIMESTAMP_LIMIT, ERROR",
-        "outbox.event.order, message.timestamp.after.max.ms, 1000, TOPIC_TIMESTAMP_LIMIT, ERROR",
+        "outbox.event.order, message.timestamp.before.max.ms, 1000, TOPIC_TIMESTAMP_LIMIT, WARNING",
+        "outbox.event.order, message.timestamp.after.max.ms, 1000, TOPIC_TIMESTAMP_LIMIT, WARNING",
         "connect-offsets, segment.bytes, 1073741824, OFFSETS_TOPIC_SEGMENTS, WARNING",
         "connect-offsets, min.insync.replicas, 4, TOPIC_MIN_ISR, WARNING"
     })
@@ -105,6 +105,42 @@ class KafkaChecksTest {
         assertThat(findings(".table.field.event.timestamp=created_at"))
                 .extracting(Finding::code, Finding::object, Finding::severity)
                 .containsExactly(tuple(code, "topic " + name, severity));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "connector.class=io.outboxcdc.router.OutboxConnector, [INFO]",
+        "connector.class=io.debezium.connector.postgresql.PostgresConnector, [ERROR]",
+        ".type=io.debezium.transforms.outbox.EventRouter, [ERROR]"
+    })
+    void anAgeLimitIsAcceptedWhereTheRouterReplacesOldTimes(String change, String severities) {
+        topic("outbox.event.order", 3, Map.of("message.timestamp.before.max.ms", "3600000"));
+
+        assertThat(timestampSeverities(change)).hasToString(severities);
+    }
+
+    @Test
+    void theRouterDoesNotKnowTheAgeLimitOfANewOrRenamedTopic() {
+        broker.put("log.message.timestamp.before.max.ms", "3600000");
+        assertThat(timestampSeverities()).containsExactly(Finding.Level.WARNING);
+
+        broker.remove("log.message.timestamp.before.max.ms");
+        topic("shop.order", 3, Map.of("message.timestamp.before.max.ms", "3600000"));
+        assertThat(timestampSeverities(
+                        "transforms=outbox,rename",
+                        "transforms.rename.type=org.apache.kafka.connect.transforms.RegexRouter",
+                        "transforms.rename.regex=outbox.event.(.*)",
+                        "transforms.rename.replacement=shop.$1"))
+                .containsExactly(Finding.Level.ERROR);
+    }
+
+    private List<Finding.Level> timestampSeverities(String... changes) {
+        return findings(Stream.concat(Stream.of(".table.field.event.timestamp=created_at"), Stream.of(changes))
+                        .toArray(String[]::new))
+                .stream()
+                .filter(finding -> finding.code().equals("TOPIC_TIMESTAMP_LIMIT"))
+                .map(Finding::severity)
+                .toList();
     }
 
     @Test
