@@ -3,12 +3,19 @@ package io.outboxcdc.it.guides;
 import io.outboxcdc.it.fixture.DocumentedSql;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.SharedPipeline;
+import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.stack.PostgresAddress;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,9 +25,12 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -28,6 +38,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.zip.CRC32;
 
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -35,13 +46,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Follows the guide for replacing a polling publisher while applications write. Each event must be published once and
- * in order.
+ * Follows the guide for replacing a polling publisher while applications write. Each event must be published once, and reach a
+ * consumer in order, although the publisher chooses other partitions than the connector.
  */
 @Tag("full")
 class PollingPublisherMigrationIT {
 
     private static final String TOPIC = "outbox.event.order";
+    private static final int PARTITIONS = 6;
 
     @Test
     void eachEventIsSentOnceAndInOrderWhileTheOlderPublisherIsReplaced() throws Exception {
@@ -54,7 +66,11 @@ class PollingPublisherMigrationIT {
         AtomicBoolean publishing = new AtomicBoolean(true);
         ExecutorService threads = Executors.newCachedThreadPool();
         try (SharedPipeline pipeline = SharedPipeline.startWithoutConnector();
-                Topics topics = new Topics(pipeline.stack())) {
+                Topics topics = new Topics(pipeline.stack());
+                Admin admin = TestKafka.of(pipeline.stack()).admin();
+                KafkaConsumer<byte[], byte[]> consumer =
+                        consumer(pipeline.stack().bootstrapServers())) {
+            TestKafka.of(pipeline.stack()).createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1)));
             PostgresAddress database = pipeline.stack().postgres();
             OutboxTable outbox = new OutboxTable(database);
             outbox.execute(olderTable);
@@ -80,6 +96,8 @@ class PollingPublisherMigrationIT {
             publishing.set(false);
             publisher.get();
             int sentByTheOlderOne = topics.records(TOPIC).size();
+            List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
+            consumeUntil(consumer, records, () -> lag(admin, consumer) == 0);
             pipeline.deployConnector();
             awaitMore(applications);
             writing.set(false);
@@ -91,8 +109,13 @@ class PollingPublisherMigrationIT {
                     .mapToInt(application -> application.written.get())
                     .sum();
             assertThat(sentByTheOlderOne).isBetween(1, all - 1);
-            await().atMost(SOON).until(() -> topics.records(TOPIC).size() >= all);
-            List<ConsumerRecord<byte[], byte[]>> records = topics.records(TOPIC);
+            consumeUntil(consumer, records, () -> records.size() >= all);
+            assertThat(topics.records(TOPIC)).hasSize(all);
+            assertThat(records.stream()
+                            .map(record -> new String(record.key(), UTF_8) + record.partition())
+                            .distinct())
+                    .as("a key has moved")
+                    .hasSizeGreaterThan(applications.size());
             assertThat(applications)
                     .allSatisfy(application -> assertThat(numbers(records, application.aggregate))
                             .isEqualTo(IntStream.rangeClosed(1, application.written.get())
@@ -103,6 +126,56 @@ class PollingPublisherMigrationIT {
             publishing.set(false);
             threads.shutdown();
         }
+    }
+
+    /** A consumer that has fallen behind the job, because it reads only in {@link #consumeUntil}. */
+    private static KafkaConsumer<byte[], byte[]> consumer(String bootstrapServers) {
+        KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
+                Map.of(
+                        "bootstrap.servers", bootstrapServers,
+                        "group.id", "migration-" + UUID.randomUUID(),
+                        "auto.offset.reset", "earliest",
+                        "enable.auto.commit", "false",
+                        "isolation.level", "read_committed"),
+                new ByteArrayDeserializer(),
+                new ByteArrayDeserializer());
+        consumer.assign(IntStream.range(0, PARTITIONS)
+                .mapToObj(partition -> new TopicPartition(TOPIC, partition))
+                .toList());
+        return consumer;
+    }
+
+    private static void consumeUntil(
+            KafkaConsumer<byte[], byte[]> consumer,
+            List<ConsumerRecord<byte[], byte[]>> records,
+            Callable<Boolean> done) {
+        await().atMost(SOON).pollInSameThread().until(() -> {
+            consumer.poll(Duration.ofMillis(200)).forEach(records::add);
+            consumer.commitSync();
+            return done.call();
+        });
+    }
+
+    /** The sum of the column LAG in the guide's command. */
+    private static long lag(Admin admin, KafkaConsumer<byte[], byte[]> consumer) throws Exception {
+        Map<TopicPartition, OffsetAndMetadata> committed = admin.listConsumerGroupOffsets(
+                        consumer.groupMetadata().groupId())
+                .partitionsToOffsetAndMetadata()
+                .get();
+        long written = consumer.endOffsets(consumer.assignment()).values().stream()
+                .mapToLong(Long::longValue)
+                .sum();
+        return written
+                - committed.values().stream()
+                        .mapToLong(OffsetAndMetadata::offset)
+                        .sum();
+    }
+
+    /** The default partitioner of librdkafka. */
+    private static int partition(String key) {
+        CRC32 hash = new CRC32();
+        hash.update(key.getBytes(UTF_8));
+        return (int) (hash.getValue() % PARTITIONS);
     }
 
     private static void awaitMore(List<Application> applications) {
@@ -156,9 +229,10 @@ class PollingPublisherMigrationIT {
                 try (ResultSet row = statement.executeQuery(
                         "SELECT number, aggregate_id, payload FROM event WHERE NOT sent ORDER BY number LIMIT 200")) {
                     while (row.next()) {
+                        String key = row.getString(2);
                         sent.put(
                                 row.getLong(1),
-                                producer.send(new ProducerRecord<>(TOPIC, row.getString(2), row.getString(3))));
+                                producer.send(new ProducerRecord<>(TOPIC, partition(key), key, row.getString(3))));
                     }
                 }
                 for (Map.Entry<Long, Future<RecordMetadata>> event : sent.entrySet()) {

@@ -211,7 +211,8 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
     private boolean routerReplacesTimes() {
         return pipeline.usesOutboxConnector()
                 && !pipeline.chain().renames()
-                && pipeline.routers().stream().noneMatch(router -> router.stock() && router.requires(ColumnRole.TIMESTAMP));
+                && pipeline.routers().stream()
+                        .noneMatch(router -> router.stock() && router.requires(ColumnRole.TIMESTAMP));
     }
 
     private String set(String setting) {
