@@ -25,7 +25,8 @@ BEGIN
       AND rolname ~ 'outbox[_]owner$' AND rolname <> 'outbox_owner';
     IF FOUND THEN
         RAISE EXCEPTION 'table public.outbox belongs to another pipeline, owned by %', other_owner
-            USING ERRCODE = 'duplicate_table', HINT = 'Run outboxctl init with another --schema or --table.';
+            USING ERRCODE = 'duplicate_table',
+                HINT = 'To continue that pipeline, run outboxctl init with its --name, or without --name if you chose none. For a second one, pass another --schema or --table.';
     END IF;
     -- An application's table may have the name of an internal one. Each of ours is recognized by one column.
     SELECT string_agg(name, ', ') INTO taken FROM (VALUES

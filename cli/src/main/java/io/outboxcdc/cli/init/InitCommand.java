@@ -41,10 +41,9 @@ public final class InitCommand implements Callable<Integer> {
 
     @Option(
             names = "--name",
-            required = true,
             paramLabel = "NAME",
-            description = "The service's name: lower-case letters, digits and hyphens.")
-    private String name = "";
+            description = "Lower-case letters, digits and hyphens (default: outbox, as schema apply installs it).")
+    private String name = PipelineNames.STANDARD.name();
 
     @Option(names = "--schema", paramLabel = "SCHEMA", description = "The schema, case-sensitive (default: public).")
     private @Nullable String schema;
@@ -256,7 +255,7 @@ public final class InitCommand implements Callable<Integer> {
                 Wrote the pipeline's files to %3$s.
                 Rows inserted into %4$s will be published to %5$s<aggregate_type>.
 
-                Next steps, in that folder:
+                Next steps, in that folder. If this pipeline already runs, keep its passwords, and skip 2 and 3.
                 1. Export %8$sDB_HOST, %8$sDB_PORT and %8$sDB_NAME, and four new passwords:
                      %8$sDB_PASSWORD, %8$sMONITOR_PASSWORD, %8$sMAINTENANCE_PASSWORD, %8$sRECOVERY_PASSWORD
                    To see event ids on the monitor's page, also export a random %8$sMONITOR_TOKEN.

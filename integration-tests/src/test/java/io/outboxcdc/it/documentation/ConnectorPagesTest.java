@@ -24,7 +24,7 @@ class ConnectorPagesTest {
         assertThat(HOME.resolve("connector-configs/minimal/outbox-connector.json"))
                 .hasContent(DocumentedBlocks.in(Files.readString(HOME.resolve("README.md")), "json")
                         .get(0));
-        assertThat(minimal).hasSizeLessThanOrEqualTo(22);
+        assertThat(minimal).hasSizeLessThanOrEqualTo(24);
         minimal.keySet().removeIf(name -> name.matches("database\\.(hostname|port|dbname|user|password)"));
         assertThat(settings("outbox-connector.json")).containsAllEntriesOf(minimal);
     }

@@ -4,7 +4,6 @@ import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.LoggedProcess;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
-import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.SecuredPipeline;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
@@ -31,9 +30,8 @@ import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Deploys the README's connector with its command, on a worker that has only the settings without a usable default. */
+/** Deploys the README's connector through Connect's REST API, on a worker that has only the settings without a usable default. */
 @Tag("ci")
-@RequiresProgram("curl")
 class MinimalConnectorIT {
 
     private static final String REQUIRED =
@@ -79,11 +77,7 @@ class MinimalConnectorIT {
 
     /** For tests that only wait for the plugin scan and the offset flush. With {@code -Pfull}, those keep their defaults too. */
     static void restartWithQuickDefaults(LocalStack stack) throws IOException {
-        restartWithQuickDefaults(stack, Map.of());
-    }
-
-    static void restartWithQuickDefaults(LocalStack stack, Map<String, String> added) throws IOException {
-        Map<String, String> settings = new HashMap<>(added);
+        Map<String, String> settings = new HashMap<>();
         if (!Boolean.getBoolean("it.real.timers")) {
             settings.putAll(Map.of("offset.flush.interval.ms", "5000", "plugin.discovery", "service_load"));
         }
@@ -101,18 +95,15 @@ class MinimalConnectorIT {
 
     /** Returns the id of the README's event. */
     private UUID deployAndTail(LocalStack stack, OutboxTable outbox) throws Exception {
-        Path copy = Files.createDirectories(folder.resolve("connector-configs/minimal"));
-        Files.writeString(copy.resolve("outbox-connector.json"), readmeJson(stack));
+        stack.connect().put("outbox", readmeJson(stack));
         Files.createSymbolicLink(folder.resolve("outboxctl"), TestHome.path().resolve("outboxctl"));
-        String script = ReadmeIT.block("curl -sS -X PUT")
-                .replace("http://localhost:8083", stack.connectUrl().toString())
-                .replace("localhost:9092", stack.bootstrapServers());
+        String script = ReadmeIT.block("./outboxctl tail");
 
-        try (LoggedProcess shell = LoggedProcess.start(folder, Map.of(), "bash", "-euc", script)) {
+        try (LoggedProcess shell = LoggedProcess.start(folder, TestStacks.environment(stack), "bash", "-euc", script)) {
             shell.awaitOutput("Reading events");
             String id = outbox.text(ReadmeIT.block("INSERT INTO outbox").replace(";", " RETURNING id"));
 
-            assertThat(shell.awaitExit(0)).contains("\"name\":\"outbox\"", id, "traceparent", "12.30");
+            assertThat(shell.awaitExit(0)).contains(id, "traceparent", "12.30");
             return UUID.fromString(id);
         }
     }

@@ -68,7 +68,7 @@ class PasswordRotationIT {
     }
 
     private static void writePassword(LocalStack stack, String password) throws Exception {
-        Shell.run(firstBlock(stack, "sh"), Map.of("OUTBOX_BILLING_DB_PASSWORD", password));
+        Shell.run(firstBlock(stack, "sh"), Map.of("OUTBOX_DB_PASSWORD", password));
     }
 
     private static String firstBlock(LocalStack stack, String language) {

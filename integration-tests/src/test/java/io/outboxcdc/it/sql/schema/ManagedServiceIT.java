@@ -11,7 +11,7 @@ import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The minimal pipeline's database step on a server that imitates Amazon RDS, where a role replaces the attribute REPLICATION. */
+/** The README's database step on a server that imitates Amazon RDS, where a role replaces the attribute REPLICATION. */
 @Tag("ci")
 class ManagedServiceIT extends EachPostgresVersion {
     @Test
@@ -24,7 +24,7 @@ class ManagedServiceIT extends EachPostgresVersion {
                 "GRANT rds_replication, pg_monitor TO admin" + (version.isAtLeast(16) ? " WITH ADMIN OPTION" : ""),
                 "ALTER DATABASE " + database.name() + " OWNER TO admin");
         String step =
-                DocumentedBlocks.of("docs/how-to/minimal-pipeline.md", "sh").get(0);
+                DocumentedBlocks.in("README.md", "Install the plugin on your Kafka Connect", "sh").get(1);
         String login = "postgresql://localhost:5432/shop PGUSER=postgres";
         assertThat(step).contains(login);
 

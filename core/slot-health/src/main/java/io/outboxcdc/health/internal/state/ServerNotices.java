@@ -20,8 +20,9 @@ public final class ServerNotices {
             // The example must not invalidate a slot if it is run as printed.
             long example = Math.max(
                     EXAMPLE_MULTIPLE * server.settings().maxWalBytes(), 4 * Long.highestOneBit(server.heldBytes()));
-            notices.add("A full disk cannot be forecast: slots have no WAL limit, and the disk's size is unknown."
-                    + " Start slot-monitor with --wal-volume SIZE, or set a limit. " + WalAllowance.WITHOUT_SUPERUSER
+            notices.add("A full disk cannot be forecast: slots have no WAL limit, and the space for WAL is unknown."
+                    + " Start slot-monitor with --wal-volume SIZE, where SIZE is the disk's free space plus the size of pg_wal,"
+                    + " or set a limit. " + WalAllowance.WITHOUT_SUPERUSER
                     + " This example loses no slot now; lower it if the disk is smaller:\n"
                     + WalAllowance.statements(example));
         }
