@@ -82,12 +82,10 @@ class ProductionPageIT {
                         .endsWith("Connector outbox delivers.\n");
                 String start = steps.next("slot-monitor").strip().replaceFirst(" &$", "");
                 shell(start + " --check").awaitExit(0);
-                assertThat(shell("unset OUTBOX_DB_HOST; " + start + " --check")
-                                .awaitExit(1))
+                assertThat(shell("unset OUTBOX_DB_HOST; " + start + " --check").awaitExit(1))
                         .contains("OUTBOX_DB_HOST");
                 // Before the monitor starts: during its upkeep, the command has nothing to do.
-                assertThat(shell("PGUSER=shop_app outboxctl maintain")
-                                .awaitExit(1))
+                assertThat(shell("PGUSER=shop_app outboxctl maintain").awaitExit(1))
                         .contains("GRANT ", "TO shop_app;");
 
                 try (LoggedProcess monitor = terminal.service(start)) {
@@ -118,7 +116,8 @@ class ProductionPageIT {
                 .replace("PGUSER=postgres", "PGUSER=shop_admin")
                 .replaceAll("change-me(-\\d)?|\\.\\.\\.", "secret"));
         terminal.type("export PATH=\"$PWD/bin:$PATH\"; sh plugin/install-plugin.sh /opt/kafka/plugins");
-        terminal.type(DocumentedBlocks.of("docs/how-to/minimal-pipeline.md", "sh").get(1));
+        terminal.type(
+                DocumentedBlocks.of("docs/how-to/minimal-pipeline.md", "sh").get(1));
     }
 
     /** The DBA's script, the owner's installation and the Kafka administrator's script. */
@@ -217,8 +216,7 @@ class ProductionPageIT {
     }
 
     private static Connection login(LocalStack stack, String user) throws SQLException {
-        return new PostgresAddress(stack.postgres().host(), stack.postgres().port(), "shop", user, "secret")
-                .connect();
+        return new PostgresAddress(stack.postgres().host(), stack.postgres().port(), "shop", user, "secret").connect();
     }
 
     private String runNext(String expected) throws Exception {

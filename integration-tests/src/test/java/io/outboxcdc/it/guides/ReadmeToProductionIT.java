@@ -98,7 +98,10 @@ class ReadmeToProductionIT {
         // A folder of links keeps the edited files and the monitor's state out of the checkout.
         Files.createDirectories(folder.resolve(CONNECTOR_FILE).getParent());
         for (String name : List.of(
-                "outboxctl", "slot-monitor", "smt-outbox-router", "connector-configs/minimal/slot-monitor.properties")) {
+                "outboxctl",
+                "slot-monitor",
+                "smt-outbox-router",
+                "connector-configs/minimal/slot-monitor.properties")) {
             Files.createSymbolicLink(folder.resolve(name), TestHome.path().resolve(name));
         }
         terminal = new Terminal(folder, stack);
@@ -155,7 +158,8 @@ class ReadmeToProductionIT {
 
     private void followTheMinimalPage() throws Exception {
         PageSteps steps = new PageSteps(MINIMAL);
-        for (String statement : DocumentedBlocks.of(MINIMAL, "sql").get(0).strip().split("\n")) {
+        for (String statement :
+                DocumentedBlocks.of(MINIMAL, "sql").get(0).lines().toList()) {
             server.execute(statement);
         }
         terminal.typeKafkaTools(steps.next("kafka-topics.sh"));
@@ -169,7 +173,7 @@ class ReadmeToProductionIT {
         Files.writeString(folder.resolve(CONNECTOR_FILE), ConnectorVariant.json(connector));
         assertThat(terminal.type(steps.next("deploy"))).endsWith(DELIVERS);
 
-        String[] services = steps.next("./slot-monitor").split(" &\n");
+        String[] services = steps.next("./slot-monitor").split(" &\n", 2);
         recovery = keep(terminal.service(services[1]));
         restartMonitor(services[0]);
         recovery.awaitOutput("outbox STREAMING");
@@ -272,7 +276,8 @@ class ReadmeToProductionIT {
         StackProcess postgres = stack.postgresProcess().orElseThrow();
         postgres.stop();
         Path file = stack.workFolder().resolve("postgres/data/postgresql.conf");
-        String defaults = Files.readString(file).replaceAll("(?m)^(wal_level|track_commit_timestamp|max_\\w+) = .*$", "");
+        String defaults =
+                Files.readString(file).replaceAll("(?m)^(wal_level|track_commit_timestamp|max_\\w+) = .*$", "");
         Files.writeString(file, defaults + "\n" + String.join("\n", settings) + "\n");
         postgres.start();
     }

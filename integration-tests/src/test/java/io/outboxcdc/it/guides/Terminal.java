@@ -98,9 +98,10 @@ final class Terminal {
     }
 
     LoggedProcess startWorker() throws IOException {
-        LoggedProcess worker = service(LoggedProcess.JAVA + " -Xmx512m -XX:TieredStopAtLevel=1 -Dlog4j2.level=INFO -cp '"
-                + TestHome.path().resolve("dev/local-stack/target/runtime/connect")
-                + "/*' org.apache.kafka.connect.cli.ConnectDistributed " + workerConfig);
+        LoggedProcess worker =
+                service(LoggedProcess.JAVA + " -Xmx512m -XX:TieredStopAtLevel=1 -Dlog4j2.level=INFO -cp '"
+                        + TestHome.path().resolve("dev/local-stack/target/runtime/connect")
+                        + "/*' org.apache.kafka.connect.cli.ConnectDistributed " + workerConfig);
         try {
             worker.awaitOutput("Finished starting connectors and tasks");
             worker.awaitOutput("Kafka Connect started");

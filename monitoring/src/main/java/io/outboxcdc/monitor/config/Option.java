@@ -33,7 +33,11 @@ enum Option {
             "Slots that must exist, separated by commas. `*` adds every other slot of the server; none watches no slot."),
     DATABASE_WAL_PATH(
             "database.<database>.wal.path", Kind.TEXT, "", "A directory on the WAL volume, if it is mounted locally."),
-    DATABASE_WAL_VOLUME("database.<database>.wal.volume", Kind.SIZE, "", "Disk space that WAL can use: the free space plus the size of pg_wal, less what tables on that disk will grow by."),
+    DATABASE_WAL_VOLUME(
+            "database.<database>.wal.volume",
+            Kind.SIZE,
+            "",
+            "Disk space that WAL can use: the free space plus the size of pg_wal, less what tables on that disk will grow by."),
     DATABASE_IDENTIFIER(
             "database.<database>.system.identifier",
             Kind.TEXT,

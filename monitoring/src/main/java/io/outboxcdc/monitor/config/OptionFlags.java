@@ -12,7 +12,10 @@ import java.util.List;
 public final class OptionFlags {
 
     public static final Flag WAL_VOLUME = new Flag(
-            "--wal-volume", "SIZE", "the disk's free space plus the size of pg_wal, such as 100GB", OptionFlags::requireVolume);
+            "--wal-volume",
+            "SIZE",
+            "the disk's free space plus the size of pg_wal, such as 100GB",
+            OptionFlags::requireVolume);
     public static final Flag PORT =
             new Flag("--port", "NUMBER", "the port of the page and metrics; 8090 by default", Values::port);
     public static final Flag WEBHOOK_URL = new Flag(

@@ -23,8 +23,8 @@ class ManagedServiceIT extends EachPostgresVersion {
                 "CREATE ROLE admin LOGIN CREATEROLE REPLICATION",
                 "GRANT rds_replication, pg_monitor TO admin" + (version.isAtLeast(16) ? " WITH ADMIN OPTION" : ""),
                 "ALTER DATABASE " + database.name() + " OWNER TO admin");
-        String step =
-                DocumentedBlocks.in("README.md", "Install the plugin on your Kafka Connect", "sh").get(1);
+        String step = DocumentedBlocks.in("README.md", "Install the plugin on your Kafka Connect", "sh")
+                .get(1);
         String login = "postgresql://localhost:5432/shop PGUSER=postgres";
         assertThat(step).contains(login);
 
