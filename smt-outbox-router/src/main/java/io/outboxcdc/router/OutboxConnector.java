@@ -2,8 +2,10 @@ package io.outboxcdc.router;
 
 import io.debezium.config.Configuration;
 import io.debezium.connector.postgresql.PostgresConnector;
+import io.outboxcdc.router.internal.connector.continuity.IdentityProbe;
 import io.outboxcdc.router.internal.connector.delivery.GuardOption;
 import io.outboxcdc.router.internal.connector.hold.HoldOptions;
+import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.connect.connector.Task;
@@ -34,6 +36,14 @@ public final class OutboxConnector extends PostgresConnector {
     @Override
     public ConfigDef config() {
         return GuardOption.addTo(new ConfigDef(super.config()));
+    }
+
+    /** On request, the result also says which server the connector would read. */
+    @Override
+    public Config validate(Map<String, String> settings) {
+        Config validation = super.validate(settings);
+        IdentityProbe.answer(settings, validation);
+        return validation;
     }
 
     /** Debezium validates only its own options. */

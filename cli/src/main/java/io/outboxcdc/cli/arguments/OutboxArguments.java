@@ -2,6 +2,7 @@ package io.outboxcdc.cli.arguments;
 
 import io.outboxcdc.admin.internal.state.Divergence;
 import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.operations.table.OutboxTables;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -12,7 +13,7 @@ import java.util.List;
 /** A pipeline's tables and slot, with options that override the connector's configuration. */
 public final class OutboxArguments {
     @Mixin
-    private PipelineArguments pipeline = new PipelineArguments();
+    private PipelineArguments pipeline;
 
     @Option(
             names = "--table",
@@ -25,6 +26,10 @@ public final class OutboxArguments {
             paramLabel = "SLOT",
             description = "Replication slot; repeatable (default: the connector's, or outbox, with all its shards).")
     private List<String> slots = new ArrayList<>();
+
+    public OutboxArguments(Access access) {
+        this.pipeline = new PipelineArguments(access);
+    }
 
     public OutboxTables read() {
         return new OutboxTables(pipeline.read(), tables);

@@ -8,6 +8,7 @@ import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.health.internal.binding.ConnectorSearch;
 import io.outboxcdc.operations.PostgresOnly;
 import io.outboxcdc.service.TextFile;
@@ -28,12 +29,13 @@ import java.util.stream.Stream;
 
 /** The connector configuration from which a command takes tables, columns, slot and topics. */
 public final class PipelineArguments {
+    private static final String WITHOUT_CONNECT = " To continue without Connect, pass --connector-config FILE.";
 
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
     @Mixin
-    private ConnectorArgument connect = new ConnectorArgument();
+    private ConnectorArgument connect;
 
     @Option(
             names = "--connector-config",
@@ -41,6 +43,17 @@ public final class PipelineArguments {
             description =
                     "Take the tables, columns, slot and topics from this JSON, Strimzi YAML or properties file instead of the connector. Without either, the shipped configuration applies.")
     private @Nullable Path file;
+
+    private final Access access;
+
+    public PipelineArguments(Access access) {
+        this.access = access;
+        this.connect = new ConnectorArgument(access);
+    }
+
+    public Access access() {
+        return access;
+    }
 
     /** Reads the pipeline; empty if no configuration was given. */
     public Optional<Pipeline> read() {
@@ -56,7 +69,7 @@ public final class PipelineArguments {
         if (!named && !connect.isGiven()) {
             return Optional.empty();
         }
-        String name = connect.name();
+        String name = chosenName();
         try {
             return Optional.of(routing(
                     connect.client()
@@ -66,15 +79,12 @@ public final class PipelineArguments {
                     "Connector " + name));
         } catch (ConnectRestException | CommandFailure e) {
             CommandLine line = Objects.requireNonNull(command).commandLine();
-            String failure = e.getMessage() + " To continue without Connect, pass --connector-config FILE.";
+            String failure = e.getMessage() + WITHOUT_CONNECT;
             // The shipped configuration has the wrong topics for another pipeline, unless the command names them.
             boolean other = !name.equals(ConnectorSearch.DEFAULT)
                     && Stream.of("--topics", "--dead-letter-topic").noneMatch(line.getParseResult()::hasMatchedOption);
-            // A command that asks for confirmation changes data, and must not guess its table.
-            if (named
-                    || other
-                    || connect.isGivenByFlag()
-                    || line.getCommandSpec().findOption("--yes") != null) {
+            // A command that changes data must not guess its table.
+            if (named || other || connect.isGivenByFlag() || access != Access.READ) {
                 throw new CommandFailure(failure, e);
             }
             // An exported CONNECT_URL must not break a command that is needed most while Connect is down.
@@ -113,6 +123,14 @@ public final class PipelineArguments {
                 .flatMap(name -> Stream.ofNullable((name.equals(base) ? all : connectors(name)).get(name)))
                 .flatMap(found -> found.divergence().stream())
                 .toList();
+    }
+
+    private String chosenName() {
+        try {
+            return connect.name();
+        } catch (ConnectRestException e) {
+            throw new CommandFailure(e.getMessage() + WITHOUT_CONNECT, e);
+        }
     }
 
     private Map<String, ConnectorFacts> connectors(String withOffset) {

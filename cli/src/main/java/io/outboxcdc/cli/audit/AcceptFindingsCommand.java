@@ -2,6 +2,7 @@ package io.outboxcdc.cli.audit;
 
 import io.outboxcdc.cli.console.Confirmation;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.operations.audit.OpenFindings;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,6 +23,10 @@ final class AcceptFindingsCommand extends FindingsCommand {
 
     @Mixin
     private Confirmation confirmation = new Confirmation();
+
+    AcceptFindingsCommand() {
+        super(Access.CHANGE);
+    }
 
     @Override
     void validate() {

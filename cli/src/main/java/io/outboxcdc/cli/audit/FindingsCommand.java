@@ -5,6 +5,7 @@ import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.arguments.DatabaseCommand;
 import io.outboxcdc.cli.arguments.PipelineArguments;
 import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.audit.OpenFindings;
 import io.outboxcdc.operations.table.OutboxTables;
@@ -37,7 +38,11 @@ abstract class FindingsCommand extends DatabaseCommand {
     private boolean unverified;
 
     @Mixin
-    private PipelineArguments pipeline = new PipelineArguments();
+    private PipelineArguments pipeline;
+
+    FindingsCommand(Access access) {
+        this.pipeline = new PipelineArguments(access);
+    }
 
     /** Checks the arguments before anything is contacted. */
     void validate() {}

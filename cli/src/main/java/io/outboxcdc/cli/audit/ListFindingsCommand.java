@@ -1,6 +1,7 @@
 package io.outboxcdc.cli.audit;
 
 import io.outboxcdc.cli.console.ListLimit;
+import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.operations.audit.OpenFindings;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,6 +20,10 @@ final class ListFindingsCommand extends FindingsCommand {
 
     @Mixin
     private ListLimit limit = new ListLimit();
+
+    ListFindingsCommand() {
+        super(Access.READ);
+    }
 
     @Override
     int run(OpenFindings findings, List<OpenFindings.Group> groups) throws SQLException {

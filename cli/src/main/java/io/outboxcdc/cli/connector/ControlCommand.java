@@ -9,6 +9,7 @@ import io.outboxcdc.cli.arguments.ConnectorArgument;
 import io.outboxcdc.cli.arguments.DatabaseCommand;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.Confirmation;
+import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.operations.deploy.ConnectorControl;
 import io.outboxcdc.operations.deploy.FormerConnectors;
 import picocli.CommandLine.Command;
@@ -19,15 +20,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The options and the report of the commands that change a connector's state. */
-public abstract class ControlCommand extends DatabaseCommand implements ConnectorArgument.ChangesConnector {
+public abstract class ControlCommand extends DatabaseCommand {
     @Mixin
-    private ConnectorArgument connect = new ConnectorArgument();
+    private ConnectorArgument connect = new ConnectorArgument(Access.CHANGE);
 
     abstract ConnectorControl.Summary change(ConnectorControl control, String name);
 
     /** The connectors that a name stands for: the one that has it, or else all shards. */
     List<String> select(ConnectorControl control, String name, List<String> all) {
         return all.contains(name) ? List.of(name) : all;
+    }
+
+    boolean changesOffset() {
+        return false;
     }
 
     /** Whether to change these connectors. It is asked once, before the first change. */
@@ -44,6 +49,9 @@ public abstract class ControlCommand extends DatabaseCommand implements Connecto
             throw new CommandFailure(
                     "There is no connector " + pipeline + " at " + connect.url() + ". Run outboxctl list.");
         }
+        database.optional()
+                .map(address -> new WorkerVeto(connect, address))
+                .ifPresent(veto -> names.forEach(changesOffset() ? veto::beforeOffsetChange : veto::beforeStateChange));
         if (!proceeds(names)) {
             return output.finishDryRun(0);
         }
@@ -139,6 +147,11 @@ public abstract class ControlCommand extends DatabaseCommand implements Connecto
                                 + " are the former connectors. Check --jdbc-url, or name one with --connector. Nothing was changed.");
             }
             return super.select(control, name, all);
+        }
+
+        @Override
+        boolean changesOffset() {
+            return deleteOffset;
         }
 
         @Override

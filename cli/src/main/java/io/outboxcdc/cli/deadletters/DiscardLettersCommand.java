@@ -1,6 +1,7 @@
 package io.outboxcdc.cli.deadletters;
 
 import io.outboxcdc.cli.console.Confirmation;
+import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.operations.redrive.LetterSource;
 import io.outboxcdc.operations.redrive.StagedLetters;
 import picocli.CommandLine.Command;
@@ -28,6 +29,10 @@ final class DiscardLettersCommand extends LetterCommand {
 
     @Option(names = "--all-pipelines", description = "Discard for every pipeline that reads this outbox.")
     private boolean allPipelines;
+
+    DiscardLettersCommand() {
+        super(Access.CHANGE);
+    }
 
     @Override
     void validate() {

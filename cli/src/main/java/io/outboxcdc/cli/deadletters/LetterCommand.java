@@ -9,6 +9,7 @@ import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.redrive.Corrections;
@@ -41,7 +42,7 @@ abstract class LetterCommand extends PipelineCommand {
     CommandSpec command = CommandSpec.create();
 
     @Mixin
-    private PipelineArguments pipeline = new PipelineArguments();
+    private PipelineArguments pipeline;
 
     @Mixin
     private TopicArguments topics = new TopicArguments();
@@ -51,6 +52,10 @@ abstract class LetterCommand extends PipelineCommand {
             paramLabel = "TABLE",
             description = "Outbox table (default: all tables of the connector, or public.outbox).")
     private List<String> tables = new ArrayList<>();
+
+    LetterCommand(Access access) {
+        this.pipeline = new PipelineArguments(access);
+    }
 
     /** Checks the arguments before anything is contacted. */
     abstract void validate();
@@ -73,7 +78,7 @@ abstract class LetterCommand extends PipelineCommand {
             output.say("The connector has no dead-letter topic. To read a former one, pass --dead-letter-topic.");
             return output.finish("nothing-to-do", 0);
         }
-        boolean changesData = command.findOption("--yes") != null;
+        boolean changesData = pipeline.access() == Access.CHANGE;
         try (Connection connection = changesData ? address.connectWithOwnSession() : address.connect()) {
             List<MappedTable> selected = tables(outbox, connection);
             KafkaClients.check(client);

@@ -2,6 +2,7 @@ package io.outboxcdc.cli.deadletters;
 
 import io.outboxcdc.admin.deadletter.DeadLetterReader;
 import io.outboxcdc.cli.console.ListLimit;
+import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.operations.redrive.LetterSource;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
@@ -40,6 +41,10 @@ final class ListLettersCommand extends LetterCommand {
 
     @Option(names = "--include-resolved", description = "Also list redriven and discarded letters.")
     private boolean includeResolved;
+
+    ListLettersCommand() {
+        super(Access.READ);
+    }
 
     @Override
     void validate() {

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.arguments.FullOption;
 import io.outboxcdc.cli.console.Confirmation;
 import io.outboxcdc.cli.report.DeliveryReport;
+import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.operations.redrive.Corrections;
 import io.outboxcdc.operations.redrive.LetterSource;
 import io.outboxcdc.operations.redrive.Redrive;
@@ -87,6 +88,10 @@ final class RedriveCommand extends LetterCommand {
             defaultValue = "30s",
             description = "How long to wait for delivery (default: ${DEFAULT-VALUE}).")
     private Duration wait = Duration.ZERO;
+
+    RedriveCommand() {
+        super(Access.CHANGE);
+    }
 
     @Override
     void validate() {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.admin.catalog.CatalogTable.Column;
 import io.outboxcdc.admin.deadletter.DeadLetterReader;
 import io.outboxcdc.admin.model.ColumnRole;
+import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.operations.redrive.LetterRow;
 import io.outboxcdc.operations.redrive.LetterSource;
 import io.outboxcdc.operations.table.MappedTable;
@@ -30,6 +31,10 @@ final class ShowLetterCommand extends LetterCommand {
             names = "--payload",
             description = "Show all columns. By default, only the id, aggregate and event type are shown.")
     private boolean payload;
+
+    ShowLetterCommand() {
+        super(Access.READ);
+    }
 
     @Override
     void validate() {

@@ -6,6 +6,8 @@ import io.outboxcdc.cli.arguments.FailoverArguments;
 import io.outboxcdc.cli.arguments.PipelineArguments;
 import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.arguments.TimeoutArgument;
+import io.outboxcdc.health.internal.binding.Access;
+import io.outboxcdc.health.internal.binding.ConnectorSearch;
 import io.outboxcdc.health.internal.verdict.StatusObserver;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.deploy.Probe;
@@ -43,7 +45,7 @@ import java.util.stream.Stream;
 public final class DoctorCommand extends PipelineCommand {
 
     @Mixin
-    private ConnectorArgument connect = new ConnectorArgument();
+    private ConnectorArgument connect = new ConnectorArgument(Access.READ);
 
     @Option(
             names = "--connector-config",
@@ -74,7 +76,7 @@ public final class DoctorCommand extends PipelineCommand {
     @Override
     public Integer call() throws InterruptedException {
         DeploymentRequest target = new DeploymentRequest(
-                connect.name(),
+                file == null ? connect.name() : connect.named().orElse(ConnectorSearch.DEFAULT),
                 file == null ? Map.of() : PipelineArguments.settings(file),
                 database.isGiven() || probe != null ? Optional.of(database.address()) : Optional.empty(),
                 kafka.areGiven() || probe != null ? Optional.of(timeout.applyTo(kafka.client())) : Optional.empty(),

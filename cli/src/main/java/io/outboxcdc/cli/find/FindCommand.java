@@ -7,6 +7,7 @@ import io.outboxcdc.cli.arguments.FullOption;
 import io.outboxcdc.cli.arguments.OutboxArguments;
 import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.arguments.TopicArguments;
+import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.topic.RecordView;
@@ -47,7 +48,7 @@ public final class FindCommand extends PipelineCommand {
     private String id = "";
 
     @Mixin
-    private OutboxArguments pipeline = new OutboxArguments();
+    private OutboxArguments pipeline = new OutboxArguments(Access.READ);
 
     @Mixin
     private TopicArguments topics = new TopicArguments();

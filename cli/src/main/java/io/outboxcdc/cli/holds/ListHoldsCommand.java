@@ -11,6 +11,7 @@ import io.outboxcdc.cli.arguments.DatabaseCommand;
 import io.outboxcdc.cli.arguments.OutboxArguments;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.ListLimit;
+import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,7 @@ final class ListHoldsCommand extends DatabaseCommand {
     private @Nullable String id;
 
     @Mixin
-    private OutboxArguments pipeline = new OutboxArguments();
+    private OutboxArguments pipeline = new OutboxArguments(Access.READ);
 
     @Mixin
     private ListLimit limit = new ListLimit();

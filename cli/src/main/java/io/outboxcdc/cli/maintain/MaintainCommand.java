@@ -14,6 +14,7 @@ import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.client.upkeep.OutboxUpkeep;
 import io.outboxcdc.client.upkeep.UpkeepStep;
+import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.sql.TableName;
@@ -52,7 +53,7 @@ public final class MaintainCommand extends PipelineCommand {
     private static final Set<String> NOT_THERE = Set.of(UNDEFINED_FUNCTION, UNDEFINED_TABLE);
 
     @Mixin
-    private PipelineArguments pipeline = new PipelineArguments();
+    private PipelineArguments pipeline = new PipelineArguments(Access.READ);
 
     @Option(
             names = "--table",

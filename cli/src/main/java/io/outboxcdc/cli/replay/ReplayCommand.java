@@ -9,6 +9,7 @@ import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.Confirmation;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.report.DeliveryReport;
+import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.operations.replay.Arrivals;
 import io.outboxcdc.operations.replay.OtherSlots;
 import io.outboxcdc.operations.replay.Replay;
@@ -53,7 +54,7 @@ public final class ReplayCommand extends PipelineCommand {
     private SelectionArguments selection = new SelectionArguments();
 
     @Mixin
-    private OutboxArguments pipeline = new OutboxArguments();
+    private OutboxArguments pipeline = new OutboxArguments(Access.CHANGE);
 
     @Mixin
     private Confirmation confirmation = new Confirmation();

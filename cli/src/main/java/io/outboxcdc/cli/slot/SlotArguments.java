@@ -8,6 +8,7 @@ import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.operations.internal.selection.RecoveryKafka;
 import io.outboxcdc.operations.slot.Loss;
 import io.outboxcdc.operations.slot.SlotChange;
@@ -44,7 +45,7 @@ final class SlotArguments {
     private DatabaseArgument database = new DatabaseArgument();
 
     @Mixin
-    private ConnectorArgument connector = new ConnectorArgument();
+    private ConnectorArgument connector = new ConnectorArgument(Access.CHANGE);
 
     @Mixin
     private CommandOutput output = new CommandOutput();

@@ -14,6 +14,7 @@ import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.report.VerifyReport;
 import io.outboxcdc.client.ledger.Finding.Kind;
+import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.slot.ListOutcome;
 import io.outboxcdc.operations.slot.RecoveryOptions;
@@ -47,7 +48,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /** Recovers a pipeline from a lost slot in one command. */
 @Command(
@@ -71,7 +72,7 @@ final class SlotRecoverCommand extends PipelineCommand {
     private @Nullable String slot;
 
     @Mixin
-    private ConnectorArgument connector = new ConnectorArgument();
+    private ConnectorArgument connector = new ConnectorArgument(Access.CHANGE);
 
     @Mixin
     private TopicArguments topics = new TopicArguments();
@@ -144,7 +145,10 @@ final class SlotRecoverCommand extends PipelineCommand {
         DatabaseAddress address = database.address();
         Properties client = kafka.client();
         if (watch) {
-            return watch(options, name -> target(address, client, connector.slotReader(name)));
+            return watch(
+                    options,
+                    (pipeline, name) -> target(
+                            address, client, connector.slotReader(name, pipeline.demand(), pipeline.confirmation())));
         }
         RecoveryTarget target = target(address, client, connector.slotReader());
         try (Connection connection = RecoverySession.open(address, Duration.ZERO)) {
@@ -216,10 +220,11 @@ final class SlotRecoverCommand extends PipelineCommand {
         return report.verified(planner.target(), replay, list, recovery.deleted(), result, findings);
     }
 
-    private int watch(RecoveryOptions options, Function<String, RecoveryTarget> targets) throws InterruptedException {
+    private int watch(RecoveryOptions options, BiFunction<SlotConnector, String, RecoveryTarget> targets)
+            throws InterruptedException {
         ProgressLog progress = new ProgressLog(output.text());
         RecoveryService service = new RecoveryService(
-                connector.slotReader(),
+                new UnattendedChoice(connector),
                 targets,
                 listener -> new SlotWatcher(options, interval, progress, listener),
                 new RecoveryReport(output)::update);

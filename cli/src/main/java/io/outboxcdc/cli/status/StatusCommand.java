@@ -10,6 +10,7 @@ import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.arguments.TimeoutArgument;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.Interruption;
+import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.health.internal.state.SlotState;
 import io.outboxcdc.health.internal.verdict.StatusObserver;
 import io.outboxcdc.health.internal.verdict.StatusRequest;
@@ -44,7 +45,7 @@ public final class StatusCommand extends PipelineCommand {
     private final Interruption interruption;
 
     @Mixin
-    private ConnectorArgument connect = new ConnectorArgument();
+    private ConnectorArgument connect = new ConnectorArgument(Access.READ);
 
     @Mixin
     private TimeoutArgument timeout = new TimeoutArgument();

@@ -12,6 +12,7 @@ import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.topic.ArrivedEvent;
 import io.outboxcdc.operations.topic.EventTopics;
@@ -50,7 +51,7 @@ public final class TailCommand implements Callable<Integer> {
     private KafkaArguments kafka = new KafkaArguments();
 
     @Mixin
-    private PipelineArguments pipeline = new PipelineArguments();
+    private PipelineArguments pipeline = new PipelineArguments(Access.READ);
 
     @Mixin
     private TopicArguments topics = new TopicArguments();

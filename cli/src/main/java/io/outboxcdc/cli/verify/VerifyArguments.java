@@ -5,6 +5,7 @@ import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.OutboxArguments;
 import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.verify.OrderSource;
@@ -30,7 +31,7 @@ final class VerifyArguments {
     private static final Duration LONGEST_GRACE = Duration.ofDays(1);
 
     @Mixin
-    private OutboxArguments pipeline = new OutboxArguments();
+    private OutboxArguments pipeline = new OutboxArguments(Access.READ);
 
     @Mixin
     private TopicArguments topics = new TopicArguments();

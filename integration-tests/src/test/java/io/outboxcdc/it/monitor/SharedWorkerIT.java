@@ -1,16 +1,11 @@
 package io.outboxcdc.it.monitor;
 
-import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.DiscoveredPipelines;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.SharedPipeline;
 import io.outboxcdc.it.fixture.StackReset;
-import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.it.sql.fixture.BaseBackup;
-import io.outboxcdc.it.sql.fixture.PostgresVersion;
-import io.outboxcdc.it.sql.fixture.TestServer;
-import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.LocalStack;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -24,53 +19,33 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-import static io.outboxcdc.it.fixture.DiscoveredPipelines.eventually;
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Two teams on one worker, with equal database, slot and publication names. The worker knows each server by another address. */
+/** Several {@linkplain Team teams} and copies of their servers on one worker. */
 @Tag("full")
 @SuppressWarnings("NullAway.Init") // before all tests
 class SharedWorkerIT {
     private static final Map<String, String> DEBEZIUMS_CLASS = ConnectorVariant.debeziumsClass(Map.of());
 
+    private static final List<String> CHANGES = List.of(
+            "pause", "resume", "restart", "stop", "stop --delete-offset --yes", "slot recover --yes --accept-loss");
+
     @AutoClose
     private static SharedPipeline pipeline;
 
     private static LocalStack stack;
-    private static int teams;
 
-    private final List<TestServer> servers = new ArrayList<>();
+    private final List<Team> teams = new ArrayList<>();
 
     @TempDir
     private Path folder;
-
-    /** {@code topic} is also its {@code topic.prefix}, so that it finds no offset of an earlier test. */
-    private record Team(String connector, TestServer server, String topic) {
-        Map<String, String> environment() {
-            return Map.of(
-                    "JDBC_URL",
-                    server.address().jdbcUrl(),
-                    "CONNECT_URL",
-                    stack.connectUrl().toString());
-        }
-
-        boolean hasFailed() {
-            return status().contains("FAILED");
-        }
-
-        String status() {
-            return stack.connect().status(connector).orElseThrow().toString();
-        }
-    }
 
     @BeforeAll
     static void start() {
@@ -81,42 +56,40 @@ class SharedWorkerIT {
     @AfterEach
     void stop() throws IOException {
         StackReset.removeConnectors(stack.connect());
-        for (TestServer server : servers) {
-            server.close();
+        for (Team team : teams) {
+            team.close();
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void eachMonitorRestartsOnlyItsOwnConnector(boolean debeziumsClass) throws Exception {
-        Team first = deploy(team("outbox", installed("first")), debeziumsClass ? DEBEZIUMS_CLASS : Map.of());
-        Team second = deploy(team("billing", installed("second")), DEBEZIUMS_CLASS);
+        Team first = team("outbox", "first").install().deploy(debeziumsClass ? DEBEZIUMS_CLASS : Map.of());
+        Team second = team("billing", "second").install().deploy(DEBEZIUMS_CLASS);
 
         assertEachRestartsOnlyItsOwn(first, second);
     }
 
     @Test
     void aRestoredCopyIsToldFromItsOriginalAlsoWhileConnectIsDown() throws Exception {
-        Team original = deploy(team("outbox", installed("original")), Map.of());
-        BaseBackup.take(original.server(), folder.resolve("copy"));
-        Team copy = team("staging", server("copy"));
-        try (DiscoveredPipelines monitor = monitor(copy, "action.stop=on")) {
+        Team original = team("outbox", "original").install().deploy(Map.of());
+        Team copy = copyOf(original, "staging");
+        try (DiscoveredPipelines monitor = copy.monitor(folder, "action.stop=on")) {
             monitor.awaitSamples(10);
             assertThat(monitor.connectors()).isEmpty();
             assertThat(monitor.notices()).contains("OUTBOX_CONNECTOR=outbox");
         }
-        assertDelivers(original);
+        original.assertDelivers();
         copy.server().run("DELETE FROM outbox_slot");
-        install(copy.server());
-        deploy(copy, Map.of());
+        copy.install().deploy(Map.of());
 
         assertEachRestartsOnlyItsOwn(original, copy);
 
         stack.connectProcess().stop();
         try {
             for (Team team : List.of(original, copy)) {
-                try (DiscoveredPipelines monitor = monitor(team)) {
-                    assertThat(monitor.connectors()).isEqualTo(Map.of("outbox", team.connector()));
+                try (DiscoveredPipelines monitor = team.monitor(folder)) {
+                    assertThat(monitor.connectors()).isEqualTo(Map.of("outbox", team.connector));
                 }
             }
         } finally {
@@ -124,142 +97,143 @@ class SharedWorkerIT {
         }
     }
 
+    @Test
+    void withEachServerDownInTurnNoTeamChangesAnothersConnector() throws Exception {
+        Team production = team("outbox", "production").install().deploy(Map.of());
+        Team billing = team("billing", "billing").install().deploy(Map.of());
+        Team staging = copyOf(production, "staging");
+        staging.server().run("DELETE FROM outbox_slot", "DELETE FROM outbox");
+        staging.install().deploy(Map.of());
+
+        for (Team down : List.of(production, billing, staging)) {
+            // After a restart, only the monitor's state file tells a failed connector from its copy's.
+            try (DiscoveredPipelines monitor = down.monitor(folder)) {
+                monitor.awaitConnectors(Map.of("outbox", down.connector));
+            }
+            down.stopServer();
+            Outboxctl service = down.watch();
+            try (DiscoveredPipelines monitor = down.monitor(folder, "action.stop=on")) {
+                for (String command : CHANGES) {
+                    assertThat(down.run(command).expect(1).errors()).contains("--connector");
+                }
+                for (Team other : teams) {
+                    if (other != down) {
+                        other.run("restart").expect(0);
+                    }
+                }
+                down.startServer(down.server().data());
+
+                down.assertDelivers();
+                service.awaitLine(down.connector + " STREAMING", SOON);
+                monitor.awaitConnectors(Map.of("outbox", down.connector));
+            }
+        }
+        production.fail();
+        staging.fail();
+        staging.server().run("SELECT pg_drop_replication_slot('outbox')");
+        staging.assertDelivers();
+
+        assertThat(production.hasFailed()).isTrue();
+        for (Team team : teams) {
+            assertThat(team.changedConnectors()).containsExactly(team.connector);
+        }
+    }
+
     /** While the original's task has failed, a copy looks like a server that was restored in place. */
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theWorkerTellsACopyThatAFailedConnectorIsItsOriginals(boolean debeziumsClass) throws Exception {
+        Team original = team("outbox", "original").install().deploy(debeziumsClass ? DEBEZIUMS_CLASS : Map.of());
+        original.fail();
+        Team copy = copyOf(original, "outbox");
+
+        copy.watch().awaitLine("WAITING.*worker", SOON);
+        try (DiscoveredPipelines monitor = copy.monitor(folder, "action.stop=on")) {
+            for (String command : CHANGES) {
+                assertThat(copy.run(command).expect(1).errors()).contains("worker", "--connector");
+            }
+            copy.run("slot recover --yes --connector outbox").expect(1);
+            copy.run("stop --delete-offset --yes --connector outbox").expect(1);
+            monitor.awaitSamples(5);
+        }
+        original.stopServer();
+        copy.run("slot recover --yes").expect(1);
+        copy.run("stop --delete-offset --yes").expect(1);
+
+        assertThat(copy.changedConnectors()).isEmpty();
+    }
+
+    @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
-    void recoveringACopyByMistakeCostsItsOriginalNoEvent(boolean ownTable, boolean copyHasMissingEvent)
+    void recoveringACopyWithoutTheWorkersAnswerCostsItsOriginalNoEvent(boolean ownTable, boolean copyHasMissingEvent)
             throws Exception {
-        Team original = deploy(team("outbox", ownTable ? withOwnTable("original") : installed("original")), Map.of());
-        fail(original);
+        Team original = team("outbox", "original");
+        (ownTable ? withOwnTable(original) : original.install()).deploy(Map.of());
+        original.fail();
         List<UUID> waiting = new ArrayList<>();
         if (copyHasMissingEvent) {
-            waiting.add(write(original));
+            waiting.add(original.write());
         }
-        BaseBackup.take(original.server(), folder.resolve("copy"));
-        Team copy = team("outbox", server("copy"));
-        waiting.add(write(original));
+        Team copy = copyOf(original, "outbox");
+        copy.forbidValidation();
+        waiting.add(original.write());
         // The copy's new slot then lies between the waiting events and the end of the original's WAL.
         for (int segment = 0; segment < 4; segment++) {
             original.server().run("SELECT pg_logical_emit_message(false, 'filler', '')", "SELECT pg_switch_wal()");
         }
         copy.server().run("SELECT pg_logical_emit_message(false, 'filler', '')", "SELECT pg_switch_wal()");
 
-        assertThat(recover(copy).everything()).contains("Resuming connector outbox");
+        assertThat(copy.run("slot recover --yes --accept-loss").everything()).contains("Resuming connector outbox");
 
-        try (Topics topics = new Topics(stack.bootstrapServers())) {
-            String topic = "outbox.event." + original.topic();
-            // A recovery would also repair a silent gap, so it runs only if the task asks for it.
-            if (original.hasFailed()) {
-                assertThat(original.status()).contains("OFFSET_GAP");
-                recover(original).expect(0);
-            }
-            eventually(() -> assertThat(topics.idsOf(topic)).containsSubsequence(waiting));
+        // A recovery would also repair a silent gap, so it runs only if the task asks for it.
+        if (original.hasFailed()) {
+            assertThat(original.status()).contains("OFFSET_GAP");
+            original.run("slot recover --yes --accept-loss").expect(0);
         }
-    }
-
-    private static CommandResult recover(Team team) {
-        Map<String, String> environment = new HashMap<>(team.environment());
-        environment.put("KAFKA_BOOTSTRAP_SERVERS", stack.bootstrapServers());
-        return Outboxctl.run(environment, "slot", "recover", "--yes", "--accept-loss");
+        original.assertArrive(waiting);
     }
 
     private void assertEachRestartsOnlyItsOwn(Team first, Team second) throws Exception {
         for (Team team : List.of(first, second)) {
-            try (DiscoveredPipelines monitor = monitor(team)) {
-                monitor.awaitConnectors(Map.of("outbox", team.connector()));
+            try (DiscoveredPipelines monitor = team.monitor(folder)) {
+                monitor.awaitConnectors(Map.of("outbox", team.connector));
             }
-            assertThat(Outboxctl.run(team.environment(), "resume", "--output=json")
-                            .expect(0)
-                            .json()
-                            .findValuesAsText("name"))
-                    .containsExactly(team.connector());
+            assertThat(team.run("resume --output=json").expect(0).json().findValuesAsText("name"))
+                    .containsExactly(team.connector);
         }
-        for (Team team : List.of(first, second)) {
-            fail(team);
-        }
-        try (DiscoveredPipelines monitor = monitor(second)) {
-            assertDelivers(second);
+        first.fail();
+        second.fail();
+        try (DiscoveredPipelines monitor = second.monitor(folder)) {
+            second.assertDelivers();
             monitor.awaitSamples(10);
             assertThat(first.hasFailed()).isTrue();
         }
-        try (DiscoveredPipelines monitor = monitor(first)) {
-            assertDelivers(first);
+        try (DiscoveredPipelines monitor = first.monitor(folder)) {
+            first.assertDelivers();
         }
         for (Team team : List.of(first, second)) {
             assertThat(team.server().one("SELECT owes_events FROM outbox_slot")).isEqualTo("f");
         }
     }
 
-    private static void fail(Team team) throws SQLException {
-        team.server().run("SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots");
-        eventually(() -> assertThat(team.hasFailed()).isTrue());
-    }
-
-    private DiscoveredPipelines monitor(Team team, String... options) throws Exception {
-        return DiscoveredPipelines.start(folder.resolve("monitor-" + team.connector()), team.environment(), options);
-    }
-
-    private static Team team(String connector, TestServer server) {
-        return new Team(connector, server, "team" + ++teams);
-    }
-
-    private TestServer installed(String name) throws IOException, SQLException {
-        TestServer server = server(name);
-        install(server);
-        return server;
-    }
-
-    private TestServer withOwnTable(String name) throws IOException, SQLException {
-        TestServer server = server(name);
-        server.run(
-                "CREATE ROLE outbox_cdc LOGIN REPLICATION",
-                "CREATE TABLE outbox (id uuid PRIMARY KEY, aggregate_type text, aggregate_id text, event_type text, payload text, headers text)",
-                "CREATE PUBLICATION outbox FOR TABLE outbox",
-                "SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
-        return server;
-    }
-
-    private TestServer server(String name) throws IOException {
-        TestServer server = TestServer.start(PostgresVersion.PG18, folder.resolve(name));
-        servers.add(server);
-        return server;
-    }
-
-    private static void install(TestServer server) throws SQLException {
-        try (Connection connection = server.connect()) {
-            SqlScripts.bundled().applyTo(connection);
-        }
-    }
-
-    private static Team deploy(Team team, Map<String, String> changes) throws Exception {
-        Map<String, String> settings = ConnectorVariant.shipped("minimal/outbox-connector.json");
-        settings.putAll(Map.of(
-                "database.port",
-                        String.valueOf(stack.proxy().forward(team.server().port())),
-                "database.dbname", "postgres",
-                "topic.prefix", team.topic(),
-                "errors.max.retries", "0",
-                "topic.creation.default.partitions", "1",
-                "topic.creation.default.replication.factor", "1"));
-        settings.putAll(changes);
-        stack.connect().put(team.connector(), ConnectorVariant.json(settings));
-        assertDelivers(team);
+    private Team team(String connector, String server) throws IOException {
+        Team team = new Team(stack, connector, folder.resolve(server));
+        teams.add(team);
         return team;
     }
 
-    private static void assertDelivers(Team team) throws SQLException {
-        UUID id = write(team);
-        try (Topics topics = new Topics(stack.bootstrapServers())) {
-            topics.await("outbox.event." + team.topic(), id, SOON);
-        }
+    private Team copyOf(Team original, String connector) throws IOException, SQLException {
+        BaseBackup.take(original.server(), folder.resolve("copy"));
+        return team(connector, "copy");
     }
 
-    private static UUID write(Team team) throws SQLException {
-        UUID id = UUID.randomUUID();
+    private static Team withOwnTable(Team team) throws SQLException {
         team.server()
                 .run(
-                        "INSERT INTO outbox (id, aggregate_type, aggregate_id, event_type, payload) VALUES ('%s', '%s', '1', 'Placed', '{}')"
-                                .formatted(id, team.topic()));
-        return id;
+                        "CREATE ROLE outbox_cdc LOGIN REPLICATION",
+                        "CREATE TABLE outbox (id uuid PRIMARY KEY, aggregate_type text, aggregate_id text, event_type text, payload text, headers text)",
+                        "CREATE PUBLICATION outbox FOR TABLE outbox",
+                        "SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
+        return team;
     }
 }

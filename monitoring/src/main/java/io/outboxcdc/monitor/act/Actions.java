@@ -14,6 +14,7 @@ import io.outboxcdc.health.internal.sample.Sources;
 import io.outboxcdc.health.internal.state.EscalationPolicy;
 import io.outboxcdc.health.internal.state.PendingReplay;
 import io.outboxcdc.health.internal.state.SlotState;
+import io.outboxcdc.monitor.act.LoginProbe.Login;
 import io.outboxcdc.monitor.config.Configuration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,7 +94,7 @@ public final class Actions {
             Optional<ConnectorFacts> facts = slot.observation().connectorFacts();
             if (connector.isPresent() && facts.isPresent()) {
                 restart(healthSample.time(), slot, connector.get(), facts.get());
-                stop(slot, connector.get(), facts.get());
+                stop(healthSample.time(), slot, connector.get(), facts.get());
             }
             heartbeat(healthSample.time(), slot);
             if (settings.terminate()) {
@@ -135,8 +136,14 @@ public final class Actions {
         boolean canComeUp = slot.observation().connectReadsKafka() && RestartRules.databaseAnswers(slot);
         Optional<String> refusal = failed || stuck ? RestartRules.refusal(slot, facts, plan) : Optional.empty();
         boolean due = settings.restart() && refusal.isEmpty() && ((failed && canComeUp) || stuck) && plan.isDue(now);
-        if (due && login.isRefused(now, sources.connect(connector.cluster()), connector, facts)) {
-            logOnce(connector, Optional.of(" until its worker can log in to the database"));
+        Login probed = due ? probe(now, slot, connector, facts) : Login.POSSIBLE;
+        if (probed != Login.POSSIBLE) {
+            logOnce(
+                    connector,
+                    Optional.of(
+                            probed == Login.REFUSED
+                                    ? " until its worker can log in to the database"
+                                    : ", because its worker logs in to another server than the monitor does"));
             return;
         }
         if (settings.restart()) {
@@ -161,6 +168,15 @@ public final class Actions {
         }
     }
 
+    private Login probe(Instant now, SlotStatus slot, ConnectorRef connector, ConnectorFacts facts) {
+        return login.probe(
+                now,
+                sources.connect(connector.cluster()),
+                connector,
+                facts,
+                slot.observation().server().value());
+    }
+
     private RestartPlan plan(ConnectorRef connector) {
         return plans.computeIfAbsent(connector.toString(), key -> new RestartPlan());
     }
@@ -172,7 +188,7 @@ public final class Actions {
     }
 
     /** Stops a connector whose slot is gone, if it is known to have read that slot on this primary. */
-    private void stop(SlotStatus status, ConnectorRef connector, ConnectorFacts facts) {
+    private void stop(Instant now, SlotStatus status, ConnectorRef connector, ConnectorFacts facts) {
         SlotState state = status.finding().state();
         boolean gone = state == SlotState.MISSING || state == SlotState.LOST;
         if (!settings.stop() || !gone || facts.reported().connector() == RunState.STOPPED) {
@@ -184,7 +200,10 @@ public final class Actions {
 
         boolean reads = facts.slotOtherThan(expected.slot()).isEmpty()
                 && !plan(connector).readsElsewhere(facts.database());
-        if (!wasUsed || !reads || !status.observation().isExpectedPrimary()) {
+        if (!wasUsed
+                || !reads
+                || !status.observation().isExpectedPrimary()
+                || probe(now, status, connector, facts) == Login.TO_ANOTHER_SERVER) {
             return;
         }
         perform(

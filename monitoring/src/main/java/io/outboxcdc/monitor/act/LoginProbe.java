@@ -1,50 +1,62 @@
 package io.outboxcdc.monitor.act;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.admin.connect.ConnectRestException;
+import io.outboxcdc.admin.internal.read.WorkerAnswer;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
+import io.outboxcdc.health.internal.state.ServerFacts;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
- * Asks the worker whether a connector could log in to its database now. While it cannot, a restart would fail a task that is waiting
- * or still connected, and would lengthen the backoff of a failed one. Not thread-safe.
+ * Asks the worker whether a connector could log in now, and to which server. While it cannot, a restart would fail a task that is
+ * waiting or still connected, and would lengthen the backoff of a failed one. Not thread-safe.
  */
 final class LoginProbe {
-
     private static final Duration INTERVAL = Duration.ofSeconds(15);
 
-    private final Map<ConnectorRef, Instant> refusedAt = new HashMap<>();
-
-    boolean isRefused(Instant now, ConnectClient connect, ConnectorRef connector, ConnectorFacts facts) {
-        Instant last = refusedAt.getOrDefault(connector, Instant.EPOCH);
-        if (Duration.between(last, now).abs().compareTo(INTERVAL) < 0) {
-            return true;
-        }
-        boolean refused = failsValidation(connect, facts);
-        if (refused) {
-            refusedAt.put(connector, now);
-        }
-        return refused;
+    enum Login {
+        /** Also without an answer: a proxy that forbids the request must not disable restarts. */
+        POSSIBLE,
+        REFUSED,
+        /** A copy's monitor takes its original's failed connector for its own. */
+        TO_ANOTHER_SERVER
     }
 
-    /** Debezium validates a configuration by connecting, and attributes every failure of that to the host name. */
-    private static boolean failsValidation(ConnectClient connect, ConnectorFacts facts) {
-        try {
-            for (JsonNode setting : connect.validate(facts.name(), facts.config())) {
-                if (setting.at("/value/name").asText().equals("database.hostname")) {
-                    return !setting.at("/value/errors").isEmpty();
-                }
-            }
-            return false;
-        } catch (ConnectRestException unknown) {
-            // A proxy that forbids the request must not disable restarts.
-            return false;
+    private record Obstacle(Instant time, Login login) {}
+
+    private final Map<ConnectorRef, Obstacle> obstacles = new HashMap<>();
+
+    Login probe(
+            Instant now,
+            ConnectClient connect,
+            ConnectorRef connector,
+            ConnectorFacts facts,
+            Optional<ServerFacts> own) {
+        Obstacle last = obstacles.get(connector);
+        if (last != null && Duration.between(last.time, now).abs().compareTo(INTERVAL) < 0) {
+            return last.login;
         }
+        Login login = login(WorkerAnswer.ask(connect, facts.name(), facts.config()), own);
+        if (login != Login.POSSIBLE) {
+            obstacles.put(connector, new Obstacle(now, login));
+        }
+        return login;
+    }
+
+    private static Login login(WorkerAnswer answer, Optional<ServerFacts> own) {
+        if (answer.loginError().isPresent()) {
+            return Login.REFUSED;
+        }
+        // Either server may be a standby of the other.
+        boolean another = own.filter(server -> !server.inRecovery())
+                .flatMap(server -> answer.server()
+                        .filter(read -> !read.standby() && !read.started().equals(server.started())))
+                .isPresent();
+        return another ? Login.TO_ANOTHER_SERVER : Login.POSSIBLE;
     }
 }

@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Tries the connections and privileges that a recovery uses only after it has stopped the connector. Changes nothing. */
+/**
+ * Checks that the connector reads this server, and tries the connections and privileges that a recovery uses only after it has
+ * stopped the connector. Changes nothing.
+ */
 record RecoveryPreflight(Connection connection, RecoveryTarget target, SlotContext found) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String TOO_MANY_CONNECTIONS = "53300";
@@ -40,6 +43,11 @@ record RecoveryPreflight(Connection connection, RecoveryTarget target, SlotConte
             "SELECT count(*) >= current_setting('max_wal_senders')::int FROM pg_stat_replication";
 
     List<String> problems(RecoveryOptions options) throws SQLException {
+        Optional<String> veto =
+                target.connector().veto(connection, target.connector().demand());
+        if (veto.isPresent()) {
+            return List.of(veto.get());
+        }
         Pipeline pipeline = target.scope().tables().pipeline();
         List<String> problems =
                 new ArrayList<>(Sql.texts(connection, SERVER_PROBLEMS, target.slot(), !pipeline.usesOutboxConnector()));

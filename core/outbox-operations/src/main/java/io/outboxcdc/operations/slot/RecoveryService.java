@@ -10,36 +10,46 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Watches a connector or all its shards, one after the other, and outlasts any failure. Reports only changes. Not thread-safe. */
 public final class RecoveryService implements AutoCloseable {
-    private final SlotConnector pipeline;
-    private final Function<String, RecoveryTarget> targets;
+    private final Choice choice;
+    private final BiFunction<SlotConnector, String, RecoveryTarget> targets;
     private final Function<Consumer<Update>, SlotWatcher> newWatcher;
     private final BiConsumer<String, Update> listener;
     private final Map<String, SlotWatcher> watchers = new HashMap<>();
     private final Map<String, Update> reported = new HashMap<>();
     private final ServicePresence presence = new ServicePresence();
 
-    /** {@code targets} and {@code listener} take a connector's name. */
+    /** Decides before each check which pipeline the service may change. */
+    @FunctionalInterface
+    public interface Choice {
+        /** If there is none, it tells {@code waiting} the likeliest connector and the reason. */
+        Optional<SlotConnector> pipeline(BiConsumer<String, Update> waiting);
+    }
+
+    /** {@code targets} takes the pipeline and the name of one of its connectors, and {@code listener} takes such a name. */
     public RecoveryService(
-            SlotConnector pipeline,
-            Function<String, RecoveryTarget> targets,
+            Choice choice,
+            BiFunction<SlotConnector, String, RecoveryTarget> targets,
             Function<Consumer<Update>, SlotWatcher> newWatcher,
             BiConsumer<String, Update> listener) {
-        this.pipeline = pipeline;
+        this.choice = choice;
         this.targets = targets;
         this.newWatcher = newWatcher;
         this.listener = listener;
     }
 
     public void checkAll() throws InterruptedException {
-        for (String name : connectors()) {
+        Optional<SlotConnector> pipeline = choice.pipeline(this::reportAlone);
+        for (String name : pipeline.map(this::connectors).orElse(List.of())) {
             try {
-                RecoveryTarget target = targets.apply(name);
+                RecoveryTarget target = targets.apply(pipeline.orElseThrow(), name);
                 presence.announce(target.address(), target.slot());
                 watchers.computeIfAbsent(name, key -> newWatcher.apply(update -> report(name, update)))
                         .check(target);
@@ -57,7 +67,7 @@ public final class RecoveryService implements AutoCloseable {
     }
 
     /** Lists the connectors for every check, because resharding replaces them. */
-    private List<String> connectors() {
+    private List<String> connectors(SlotConnector pipeline) {
         try {
             List<String> names = pipeline.client().withShards(pipeline.name());
             // Checking a connector that does not exist reports that.
@@ -65,10 +75,14 @@ public final class RecoveryService implements AutoCloseable {
             reported.keySet().retainAll(checked);
             return checked;
         } catch (ConnectRestException e) {
-            reported.keySet().retainAll(List.of(pipeline.name()));
-            report(pipeline.name(), new Update(State.RETRYING, String.valueOf(e.getMessage())));
+            reportAlone(pipeline.name(), new Update(State.RETRYING, String.valueOf(e.getMessage())));
             return List.of();
         }
+    }
+
+    private void reportAlone(String pipeline, Update update) {
+        reported.keySet().retainAll(List.of(pipeline));
+        report(pipeline, update);
     }
 
     private void report(String connector, Update update) {

@@ -8,6 +8,8 @@ import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.connect.ReportedState;
 import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.internal.read.ConnectorOffsets;
+import io.outboxcdc.admin.internal.read.WorkerAnswer;
+import io.outboxcdc.admin.internal.read.WorkerAnswer.Demand;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.model.Pipeline;
@@ -16,8 +18,11 @@ import io.outboxcdc.operations.PostgresOnly;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.sql.internal.task.ListPosition;
 import io.outboxcdc.sql.internal.task.OffsetKey;
+import io.outboxcdc.sql.internal.task.ServerIdentity;
 
 import java.net.URI;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +30,19 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** The connector that reads a slot, in its Connect cluster. */
-public record SlotConnector(String name, URI url, ConnectClient client, Supplier<ConnectReader> newReader) {
+/**
+ * The connector that reads a slot, in its Connect cluster.
+ *
+ * @param demand what its worker must say before its offset is changed
+ * @param confirmation fails if it may no longer be changed
+ */
+public record SlotConnector(
+        String name,
+        URI url,
+        ConnectClient client,
+        Supplier<ConnectReader> newReader,
+        Demand demand,
+        Runnable confirmation) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /**
@@ -84,6 +100,12 @@ public record SlotConnector(String name, URI url, ConnectClient client, Supplier
                         .valueStream()
                         .map(error -> value.path("name").asText() + ": " + error.asText()))
                 .toList();
+    }
+
+    /** Why the worker forbids a change of the offset from this session, which is on the slot's server. */
+    Optional<String> veto(Connection connection, Demand required) throws SQLException {
+        WorkerAnswer answer = WorkerAnswer.ask(client, name, client.config(name).orElseThrow(this::missing));
+        return answer.objection(ServerIdentity.read(connection), required);
     }
 
     /** Keeps the connector from taking a snapshot once its offset is deleted, which would duplicate or skip events. */

@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.connect.ConnectRestException;
+import io.outboxcdc.admin.internal.read.WorkerAnswer.Demand;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.operations.OperationException;
@@ -50,6 +51,7 @@ public final class SlotRecovery {
             throws SQLException, InterruptedException {
         RecoveryPlan plan = planned.plan();
         SlotChange.refuse(slot, plan.refusals());
+        connector.confirmation().run();
         Optional<SlotReplay.Result> result = Optional.empty();
         if (plan.action().replays()) {
             // From here on retention deletes nothing.
@@ -168,6 +170,10 @@ public final class SlotRecovery {
 
     private void changeOffsets(RecoveryPlanner.Planned planned, String step, Runnable change)
             throws SQLException, InterruptedException {
+        // The connector's address may lead elsewhere by now.
+        connector.veto(planner.connection(), Demand.NO_OTHER_SERVER).ifPresent(veto -> {
+            throw new OperationException("The offset is unchanged, and the connector stays stopped: " + veto);
+        });
         // Until now, the old offset has kept a resumed task from reading past the gap.
         keepStopped(planned);
         progress.accept(step);

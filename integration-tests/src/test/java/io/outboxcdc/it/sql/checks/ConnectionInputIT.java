@@ -3,6 +3,7 @@ package io.outboxcdc.it.sql.checks;
 import io.outboxcdc.health.internal.read.PostgresReader;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.Outboxctl;
+import io.outboxcdc.it.fixture.PgBouncer;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
@@ -21,7 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -236,26 +236,8 @@ class ConnectionInputIT extends EachPostgresVersion {
     }
 
     private Process startPgBouncer(int port, String role, String mode, String ignored) throws IOException {
-        // PgBouncer refuses to run as root.
-        String user = System.getProperty("user.name").equals("root") ? "user = nobody" : "";
-        Path settings = Files.writeString(
-                folder.resolve("pgbouncer.ini"), """
-    [databases]
-    * = host=127.0.0.1 port=%d user=%s
-    [pgbouncer]
-    listen_addr = 127.0.0.1
-    listen_port = %d
-    unix_socket_dir =
-    auth_type = any
-    default_pool_size = 1
-    pool_mode = %s
-    ignore_startup_parameters = %s
-    %s
-    """.formatted(database.port(), role, port, mode, ignored, user));
-        return new ProcessBuilder("pgbouncer", settings.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("log").toFile())
-                .start();
+        return PgBouncer.start(
+                folder, port, "* = host=127.0.0.1 port=" + database.port() + " user=" + role, mode, ignored);
     }
 
     private static String sessionState(String url) throws SQLException {

@@ -5,6 +5,7 @@ import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.DiscoveredPipelines;
 import io.outboxcdc.it.fixture.MockConnect;
 import io.outboxcdc.it.fixture.Outboxctl;
+import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.TestWebhook;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
@@ -170,7 +171,12 @@ class SharedConnectIT extends EachPostgresVersion {
         Map<String, Object> offset = offsetAt("outbox");
         database.run("SELECT pg_drop_replication_slot('outbox')");
         connect.put("outbox", readme(Map.of()), "RUNNING", offset);
-        assertThat(run("slot", "recover", "--watch").expect(1).errors()).contains("outbox", "--connector");
+        Outboxctl service = Outboxctl.startWith(withKafka(), "slot", "recover", "--watch");
+        try {
+            service.awaitLine("outbox WAITING .*--connector", TestStacks.SOON);
+        } finally {
+            service.interrupt();
+        }
         assertThat(run("slot", "recover", "--yes").expect(1).errors()).contains("outbox", "--connector");
         assertThat(run("restart").expect(1).errors()).contains("outbox", "--connector");
         try (DiscoveredPipelines monitor = DiscoveredPipelines.start(folder, environment())) {
@@ -183,6 +189,23 @@ class SharedConnectIT extends EachPostgresVersion {
 
             assertThat(monitor.connectors()).isEmpty();
             assertThat(connect.requests(CHANGES)).isEmpty();
+        }
+    }
+
+    @Test
+    void aCopysMonitorDoesNotStopAFailedOriginalWhoseWorkerNamesAnotherServer() throws Exception {
+        database.apply();
+        connect.put("outbox", readme(Map.of()), "FAILED", offsetAt("outbox"));
+        database.run("SELECT pg_drop_replication_slot('outbox')");
+        connect.validateHost(List.of("2020-01-01T00:00:00Z primary " + database.name()), List.of());
+
+        try (DiscoveredPipelines monitor = DiscoveredPipelines.start(folder, environment(), "action.stop=on")) {
+            eventually(() -> assertThat(connect.requests(".*/validate")).isNotEmpty());
+            monitor.awaitSamples(3);
+            assertThat(connect.requests(CHANGES)).isEmpty();
+
+            connect.validateHost(List.of(), List.of());
+            eventually(() -> assertThat(connect.requests(CHANGES)).contains("PUT /connectors/outbox/stop"));
         }
     }
 
@@ -267,6 +290,10 @@ class SharedConnectIT extends EachPostgresVersion {
     }
 
     private CommandResult run(String... arguments) {
-        return Outboxctl.run(with("KAFKA_BOOTSTRAP_SERVERS", connect.url().replace("http://", "")), arguments);
+        return Outboxctl.run(withKafka(), arguments);
+    }
+
+    private Map<String, String> withKafka() {
+        return with("KAFKA_BOOTSTRAP_SERVERS", connect.url().replace("http://", ""));
     }
 }

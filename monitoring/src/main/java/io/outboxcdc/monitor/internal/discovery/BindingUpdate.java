@@ -4,6 +4,8 @@ import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.health.internal.binding.Access;
+import io.outboxcdc.health.internal.binding.Certainty;
 import io.outboxcdc.health.internal.binding.Claim;
 import io.outboxcdc.health.internal.binding.ConnectorSearch;
 import io.outboxcdc.health.internal.binding.ServerEvidence;
@@ -69,11 +71,15 @@ record BindingUpdate(
     /** A new connector that has yet to create its slot is left for later, because a missing slot would page. */
     private boolean isWatched(Claim claim) {
         boolean hasSlotName = claim.connector().pipeline().slot().isPresent();
-        return claim.standing().isWatched()
+        return mayAct(claim)
                 && (server.expects(claim.slot())
                         || claim.pipeline().equals(ConnectorSearch.DEFAULT)
                         || before.of(claim.name()).isPresent()
                         || (hasSlotName && (claim.hasOffset() || isNamed(claim))));
+    }
+
+    private static boolean mayAct(Claim claim) {
+        return Certainty.of(claim).permits(Access.UNATTENDED) == Certainty.Permission.YES;
     }
 
     private Binding binding(Claim claim, Connection connection) throws SQLException {
@@ -109,7 +115,7 @@ record BindingUpdate(
     private Set<String> doubted() {
         Set<String> doubted = new HashSet<>(before.doubted());
         for (Claim claim : claims) {
-            if (claim.standing().isWatched()) {
+            if (mayAct(claim)) {
                 doubted.remove(claim.name());
             } else if (claim.standing() == Standing.DOUBTFUL
                     || (claim.standing() == Standing.FOREIGN && claim.hasOffset())) {

@@ -181,6 +181,12 @@ record BindingRule(PriorKnowledge prior, Set<String> ownAddresses) {
     }
 
     private static Claim claim(Candidate candidate, Standing standing, String reason) {
-        return new Claim(candidate.connector(), candidate.slot(), candidate.hasOffset(), standing, reason);
+        return new Claim(
+                candidate.connector(),
+                candidate.slot(),
+                candidate.look().isPresent(),
+                candidate.position(),
+                standing,
+                reason);
     }
 }

@@ -72,10 +72,15 @@ record Candidate(ConnectorFacts connector, Optional<OffsetLook> look, ServerEvid
 
     /** The database that it reads in place of this one. */
     Optional<String> otherDatabase() {
-        return pipeline()
+        return otherDatabase(connector, server.database());
+    }
+
+    static Optional<String> otherDatabase(ConnectorFacts connector, String own) {
+        return connector
+                .pipeline()
                 .settings()
-                .resolved("database.dbname", server.database())
-                .filter(database -> !database.equals(server.database()));
+                .resolved("database.dbname", own)
+                .filter(database -> !database.equals(own));
     }
 
     boolean hasOtherIdentifier() {
@@ -132,7 +137,11 @@ record Candidate(ConnectorFacts connector, Optional<OffsetLook> look, ServerEvid
     }
 
     boolean hasOffset() {
-        return look.flatMap(OffsetLook::position).isPresent();
+        return position().isPresent();
+    }
+
+    Optional<Lsn> position() {
+        return look.flatMap(OffsetLook::position);
     }
 
     /** Whether it runs, at an offset that this server's idle slot could not resume from. A standby's slots are always idle. */

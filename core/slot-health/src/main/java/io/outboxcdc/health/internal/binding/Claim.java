@@ -1,15 +1,29 @@
 package io.outboxcdc.health.internal.binding;
 
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.model.Shard;
+
+import java.util.Optional;
 
 /**
  * A connector's claim to a slot.
  *
- * @param hasOffset whether a stored offset was among the evidence
+ * @param offsetRead whether Connect was asked for its offset, and answered
+ * @param offset the stored position, if it was among the evidence
  * @param reason why the connector is not watched, as the end of a sentence; empty text if it is
  */
-public record Claim(ConnectorFacts connector, String slot, boolean hasOffset, Standing standing, String reason) {
+public record Claim(
+        ConnectorFacts connector,
+        String slot,
+        boolean offsetRead,
+        Optional<Lsn> offset,
+        Standing standing,
+        String reason) {
+
+    public boolean hasOffset() {
+        return offset.isPresent();
+    }
 
     public String name() {
         return connector.name();

@@ -81,8 +81,11 @@ public final class ConnectorSearch {
     }
 
     /** For a command. It reads no offset if the database alone confirms every claim, because that can take seconds. */
-    public Result once(Connection connection, List<ConnectorFacts> connectors) throws SQLException {
-        return search(connection, connectors, PriorKnowledge.NONE, true);
+    Result once(Connection connection, List<ConnectorFacts> connectors, PriorKnowledge prior) throws SQLException {
+        Result result = search(connection, connectors, prior, true);
+        // A recovery must not wait out a pause that has grown during a Kafka outage.
+        looks.forgetFailures();
+        return result;
     }
 
     /** For the monitor, which repeats the search, and whose bindings last. */

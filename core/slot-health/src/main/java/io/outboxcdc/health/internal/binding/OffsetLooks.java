@@ -55,6 +55,10 @@ final class OffsetLooks {
         entries.put(candidate.name(), new Entry(Context.of(candidate), look.or(candidate::look), first, nanos));
     }
 
+    void forgetFailures() {
+        entries.values().removeIf(entry -> entry.look.isEmpty());
+    }
+
     void retain(Set<String> connectors) {
         entries.keySet().retainAll(connectors);
     }

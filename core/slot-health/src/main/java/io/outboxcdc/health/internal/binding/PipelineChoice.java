@@ -1,111 +1,119 @@
 package io.outboxcdc.health.internal.binding;
 
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.read.ConnectReader;
-import io.outboxcdc.admin.internal.read.ConnectTarget;
+import io.outboxcdc.admin.internal.read.WorkerAnswer.Demand;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
-import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.health.internal.binding.Certainty.Permission;
 
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import static io.outboxcdc.health.internal.binding.ConnectorSearch.DEFAULT;
 
 /**
- * The pipelines that a command could mean when no connector is named.
+ * The pipeline that a command means.
  *
- * @param names of connectors, without shard suffixes; the default name if nothing is found
- * @param claim the best claim of the only pipeline; empty if there are several, it is not deployed, or a source was not read
+ * @param name of its connector, without a shard's suffix
+ * @param doubt why not everything is permitted, in sentences
+ * @param byHistory whether the choice may rest on what a copy shares with its original
  */
-public record PipelineChoice(List<String> names, Optional<Claim> claim) {
+public record PipelineChoice(String name, Certainty certainty, String doubt, boolean byHistory) {
 
-    /** A publication outlives a lost slot, and has the same name. */
-    private static final String NAMES =
-            "SELECT slot_name FROM pg_replication_slots WHERE database = current_database() UNION SELECT pubname FROM pg_publication";
+    static final String ADVICE = " Check --jdbc-url, or name the connector with --connector or OUTBOX_CONNECTOR.";
 
-    /** Without both sources there is no evidence, so the other's names decide. The command reports an unreadable source itself. */
-    public static PipelineChoice find(
-            Optional<ConnectTarget> cluster, Optional<DatabaseAddress> database, Duration timeout) {
-        if (cluster.isEmpty()) {
-            return byName(database.map(PipelineChoice::installed).orElse(Stream.empty()));
-        }
-        if (database.isEmpty()) {
-            return byName(routing(
-                    new ConnectReader(cluster.get(), timeout).read().value().orElse(Map.of())));
-        }
-        ConnectorSearch search = new ConnectorSearch(database.get(), cluster.get(), timeout);
-        Optional<Map<String, ConnectorFacts>> deployed = search.deployed().value();
-        if (deployed.isEmpty()) {
-            return byName(installed(database.get()));
-        }
-        try (Connection connection = search.connect()) {
-            return of(search.once(connection, ConnectorSearch.withRivals(deployed.get(), PipelineChoice::isProposed)));
-        } catch (SQLException e) {
-            return byName(routing(deployed.get()));
-        }
+    private static final Set<Standing> LIKELY = EnumSet.of(Standing.CONFIRMED, Standing.PROVISIONAL, Standing.DOUBTFUL);
+
+    public static PipelineChoice named(String name) {
+        return new PipelineChoice(name, Certainty.NAMED, "", false);
     }
 
-    static PipelineChoice of(ConnectorSearch.Result result) {
-        List<Claim> claims = result.claims().stream()
-                .filter(claim -> isProposed(claim.connector()))
-                .toList();
-        List<Claim> possible = claims.stream()
-                .filter(claim -> claim.standing().allowsCommands() || claim.standing() == Standing.UNCONFIRMED)
-                .toList();
-        Predicate<Claim> ours = claim -> claim.standing().allowsCommands();
-        Predicate<Claim> defaultName = claim -> ConnectorSearch.isDefault(claim.name());
-        Predicate<Claim> defaultSlot = claim -> ConnectorSearch.isDefault(claim.slot());
-        // An installed default pipeline is meant even while its connector is missing.
-        boolean installed = Stream.concat(
-                        result.server().slots().keySet().stream(), result.server().publications().stream())
-                .anyMatch(ConnectorSearch::isDefault);
-        List<Claim> chosen = Stream.of(ours.and(defaultName), ours.and(defaultSlot), defaultSlot.or(any -> !installed))
-                .map(test -> possible.stream().filter(test).toList())
-                .filter(matches -> !matches.isEmpty())
-                .findFirst()
-                .orElseGet(() -> claims.stream().filter(defaultName).toList());
-        List<String> names =
-                chosen.stream().map(Claim::pipeline).distinct().sorted().toList();
+    /** What the worker must say before the connector's offset is changed. */
+    public Demand demand(Access access) {
+        if (certainty.permits(access) == Permission.IF_WORKER_CONFIRMS) {
+            return Demand.THIS_SERVER;
+        }
+        return byHistory ? Demand.A_LOGIN : Demand.NO_OTHER_SERVER;
+    }
+
+    static PipelineChoice unchecked(String name, String reason) {
+        return new PipelineChoice(name, Certainty.UNCHECKED, reason, true);
+    }
+
+    /** {@code reason} is a sentence that says why nothing decides between them, or empty text. */
+    static PipelineChoice several(List<String> names, String reason) {
         return new PipelineChoice(
-                names.isEmpty() ? List.of(DEFAULT) : names,
-                chosen.stream().min(Comparator.comparing(Claim::standing)).filter(any -> names.size() == 1));
+                DEFAULT,
+                names.contains(DEFAULT) ? Certainty.UNPROVEN : Certainty.UNDECIDED,
+                ("There are several pipelines: " + String.join(", ", names)
+                                + ". Choose one with --connector or OUTBOX_CONNECTOR. " + reason)
+                        .strip(),
+                true);
     }
 
-    private static boolean isProposed(ConnectorFacts connector) {
+    /** Empty if the default pipeline is meant, and no claim is its. */
+    static Optional<PipelineChoice> of(List<Claim> claims, ServerEvidence server) {
+        List<Claim> meant = meant(claims, server);
+        if (pipelines(meant.stream()).size() > 1) {
+            return Optional.of(several(pipelines(meant.stream()), ""));
+        }
+        return among(meant, claims, server);
+    }
+
+    /** The choice of a pipeline with these claims, one for each shard; empty if it has none. */
+    static Optional<PipelineChoice> among(List<Claim> shards, List<Claim> claims, ServerEvidence server) {
+        // Of equal shards, a running one has the most to lose.
+        return shards.stream()
+                .min(Comparator.comparing(Claim::standing)
+                        .thenComparing(claim -> !claim.connector().reported().taskRuns()))
+                .map(best -> of(best, claims, server));
+    }
+
+    static boolean isProposed(ConnectorFacts connector) {
         return ConnectorSearch.hasDefaultName(connector)
                 || !connector.pipeline().routers().isEmpty();
     }
 
-    private static PipelineChoice byName(Stream<String> found) {
-        List<String> names = found.distinct().sorted().toList();
-        return new PipelineChoice(
-                names.isEmpty() || names.contains(DEFAULT) ? List.of(DEFAULT) : names, Optional.empty());
-    }
-
-    private static Stream<String> routing(Map<String, ConnectorFacts> deployed) {
-        return deployed.values().stream()
-                .filter(connector -> ConnectorSearch.isDefault(connector.name())
-                        || !connector.pipeline().routers().isEmpty())
-                .map(connector -> Shard.of(connector.name()).base());
-    }
-
-    /** The connector names that {@code outboxctl init} pairs with the database's slots. */
-    private static Stream<String> installed(DatabaseAddress database) {
-        try (Connection connection = database.connect(Map.of("loginTimeout", "3", "socketTimeout", "3"))) {
-            return Sql.texts(connection, NAMES).stream()
-                    .map(name -> Shard.of(name).base())
-                    .filter(name -> name.equals(DEFAULT) || name.endsWith("_outbox"))
-                    .map(slot -> slot.replaceFirst("_outbox$", "").replace('_', '-'));
-        } catch (SQLException e) {
-            return Stream.empty();
+    private static PipelineChoice of(Claim best, List<Claim> claims, ServerEvidence server) {
+        if (best.standing() == Standing.PROVISIONAL && !best.offsetRead()) {
+            List<String> rivals = pipelines(claims.stream()
+                    .filter(claim -> isPossible(claim) && claim.slot().equals(best.slot())));
+            String reason = "Kafka Connect does not return the offset of connector " + best.name() + ".";
+            return rivals.size() > 1 ? several(rivals, reason) : unchecked(best.pipeline(), reason);
         }
+        String address = best.connector().pipeline().server().toLowerCase(Locale.ROOT);
+        return new PipelineChoice(
+                best.pipeline(),
+                Certainty.of(best),
+                best.describe() + ADVICE,
+                !server.addresses().contains(address));
+    }
+
+    private static List<Claim> meant(List<Claim> claims, ServerEvidence server) {
+        Predicate<Claim> ours = claim -> LIKELY.contains(claim.standing());
+        Predicate<Claim> defaultName = claim -> ConnectorSearch.isDefault(claim.name());
+        Predicate<Claim> defaultSlot = claim -> ConnectorSearch.isDefault(claim.slot());
+        // An installed default pipeline is meant even while its connector is missing.
+        boolean installed = Stream.concat(server.slots().keySet().stream(), server.publications().stream())
+                .anyMatch(ConnectorSearch::isDefault);
+        return Stream.of(ours.and(defaultName), ours.and(defaultSlot), defaultSlot.or(any -> !installed))
+                .map(test -> claims.stream()
+                        .filter(test.and(PipelineChoice::isPossible))
+                        .toList())
+                .filter(matches -> !matches.isEmpty())
+                .findFirst()
+                .orElseGet(() -> claims.stream().filter(defaultName).toList());
+    }
+
+    private static boolean isPossible(Claim claim) {
+        return LIKELY.contains(claim.standing()) || claim.standing() == Standing.UNCONFIRMED;
+    }
+
+    private static List<String> pipelines(Stream<Claim> claims) {
+        return claims.map(Claim::pipeline).distinct().sorted().toList();
     }
 }

@@ -9,6 +9,4 @@ import java.util.Set;
  * @param bound the connectors that evidence has confirmed earlier
  * @param doubted the connectors that were {@link Standing#DOUBTFUL}. A copy's original must not be taken for ours once it fails
  */
-public record PriorKnowledge(Set<String> named, Set<String> bound, Set<String> doubted) {
-    public static final PriorKnowledge NONE = new PriorKnowledge(Set.of(), Set.of(), Set.of());
-}
+public record PriorKnowledge(Set<String> named, Set<String> bound, Set<String> doubted) {}

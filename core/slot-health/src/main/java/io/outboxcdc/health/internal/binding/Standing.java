@@ -1,6 +1,6 @@
 package io.outboxcdc.health.internal.binding;
 
-/** How certain it is that a connector reads a slot of this database. */
+/** Whether a connector reads a slot of this database. {@link Certainty} says what that permits. */
 public enum Standing {
     /** The user named it, or evidence binds it to the slot. */
     CONFIRMED,
@@ -13,15 +13,5 @@ public enum Standing {
     /** The database has neither its slot nor its publication. */
     UNRELATED,
     /** It reads another database, or another connector reads the slot. */
-    FOREIGN;
-
-    /** Whether the monitor watches the connector, and acts on it. */
-    public boolean isWatched() {
-        return this == CONFIRMED || this == PROVISIONAL;
-    }
-
-    /** Whether a command may change the connector. An operator who repairs a restored server needs that. */
-    public boolean allowsCommands() {
-        return isWatched() || this == DOUBTFUL;
-    }
+    FOREIGN
 }

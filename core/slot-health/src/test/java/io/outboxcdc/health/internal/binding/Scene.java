@@ -75,8 +75,19 @@ final class Scene {
                 .collect(Collectors.joining("; "));
     }
 
-    PipelineChoice choice() {
-        return PipelineChoice.of(new ConnectorSearch.Result(server, claims()));
+    Optional<PipelineChoice> choice() {
+        return choice(new Sightings());
+    }
+
+    /** The choice of a service that has seen earlier scenes. */
+    Optional<PipelineChoice> choice(Sightings sightings) {
+        PriorKnowledge known =
+                sightings.prior(candidates.stream().collect(Collectors.toMap(Candidate::name, Candidate::connector)));
+        return sightings.choose(
+                BindingRule.apply(candidates, known).stream()
+                        .filter(claim -> PipelineChoice.isProposed(claim.connector()))
+                        .toList(),
+                server);
     }
 
     private void add(Map<String, String> words) {

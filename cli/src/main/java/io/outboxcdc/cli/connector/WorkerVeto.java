@@ -1,0 +1,64 @@
+package io.outboxcdc.cli.connector;
+
+import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.internal.connect.ReportedState;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.admin.internal.read.WorkerAnswer;
+import io.outboxcdc.admin.internal.read.WorkerAnswer.Demand;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.cli.arguments.ConnectorArgument;
+import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.sql.internal.task.ServerIdentity;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+import static io.outboxcdc.cli.arguments.ConnectorArgument.EVIDENCE_TIMEOUT;
+
+/** Refuses to change a connector whose worker logs in to another server than the command does. */
+record WorkerVeto(ConnectorArgument connect, DatabaseAddress database) {
+
+    void beforeOffsetChange(String name) {
+        check(connect.client(), name, connect.demand());
+    }
+
+    /** A copy shows that its original's connector reads elsewhere only while that runs. */
+    void beforeStateChange(String name) {
+        if (connect.demand() == Demand.NO_OTHER_SERVER) {
+            return;
+        }
+        ConnectClient client = connect.target(Set.of(), Map.of()).client(EVIDENCE_TIMEOUT);
+        if (connect.client()
+                .status(name)
+                .filter(status -> !ReportedState.of(status).taskRuns())
+                .isPresent()) {
+            check(client, name, Demand.NO_OTHER_SERVER);
+        }
+    }
+
+    private void check(ConnectClient client, String name, Demand demand) {
+        Optional<Map<String, String>> settings = connect.client()
+                .config(name)
+                .filter(found -> !Pipeline.of(found).readsBinlog());
+        settings.flatMap(found -> ownServer()
+                        .flatMap(own -> WorkerAnswer.ask(client, name, found)
+                                .ignoringReplicasOf(own)
+                                .objection(own, demand)))
+                .ifPresent(objection -> {
+                    throw new CommandFailure("Nothing was changed: " + objection);
+                });
+    }
+
+    private Optional<ServerIdentity> ownServer() {
+        String seconds = Long.toString(EVIDENCE_TIMEOUT.toSeconds());
+        try (Connection connection = database.connect(Map.of("loginTimeout", seconds, "socketTimeout", seconds))) {
+            return Optional.of(ServerIdentity.read(connection));
+        } catch (SQLException e) {
+            // A connector is often stopped because its database is down.
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.outboxcdc.cli.slot;
+
+import io.outboxcdc.cli.arguments.ConnectorArgument;
+import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.health.internal.binding.Access;
+import io.outboxcdc.health.internal.binding.Certainty;
+import io.outboxcdc.health.internal.binding.Certainty.Permission;
+import io.outboxcdc.health.internal.binding.ConnectorSearch;
+import io.outboxcdc.health.internal.binding.PipelineChoice;
+import io.outboxcdc.operations.slot.RecoveryService;
+import io.outboxcdc.operations.slot.SlotConnector;
+import io.outboxcdc.operations.slot.SlotWatcher.State;
+import io.outboxcdc.operations.slot.SlotWatcher.Update;
+
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/** Chooses the recovery service's pipeline before each check, and again before each change. */
+final class UnattendedChoice implements RecoveryService.Choice {
+    private final ConnectorArgument argument;
+    private final Supplier<PipelineChoice> finder;
+
+    UnattendedChoice(ConnectorArgument argument) {
+        // A missing URL is a usage error, and no reason to wait.
+        argument.url();
+        this.argument = argument;
+        this.finder = argument.finder(ConnectorArgument.EVIDENCE_TIMEOUT);
+    }
+
+    @Override
+    public Optional<SlotConnector> pipeline(BiConsumer<String, Update> waiting) {
+        PipelineChoice choice;
+        try {
+            choice = finder.get();
+        } catch (RuntimeException e) {
+            // The service must outlast whatever another team deploys.
+            waiting.accept(ConnectorSearch.DEFAULT, new Update(State.RETRYING, "Cannot choose a connector: " + e));
+            return Optional.empty();
+        }
+        if (choice.certainty().permits(Access.UNATTENDED) != Permission.NO) {
+            return Optional.of(
+                    argument.slotReader(choice.name(), choice.demand(Access.UNATTENDED), () -> confirm(choice)));
+        }
+        boolean outage = choice.certainty() == Certainty.UNCHECKED || choice.certainty() == Certainty.UNLISTED;
+        waiting.accept(choice.name(), new Update(outage ? State.RETRYING : State.WAITING, choice.doubt()));
+        return Optional.empty();
+    }
+
+    /** A plan can take minutes, and holds only for the connector and the worker's answer that it was made with. */
+    private void confirm(PipelineChoice planned) {
+        PipelineChoice now = finder.get();
+        if (now.certainty().permits(Access.UNATTENDED) == Permission.NO
+                || !now.name().equals(planned.name())
+                || now.demand(Access.UNATTENDED).compareTo(planned.demand(Access.UNATTENDED)) > 0) {
+            throw new CommandFailure("Connector " + planned.name() + " is no longer confirmed. " + now.doubt());
+        }
+    }
+}
