@@ -1,5 +1,6 @@
 package io.outboxcdc.admin.catalog;
 
+import io.outboxcdc.admin.internal.harm.StandbyNames;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 
@@ -12,7 +13,7 @@ import java.util.Optional;
  * One server's role in physical replication, and the pipeline's slot on that server. Reading this needs no privileges.
  *
  * @param started the server's start time, which identifies a server that has several addresses
- * @param synchronous whether commits wait for a standby by default
+ * @param synchronous whether commits wait for a standby by default, and no connector or subscription can confirm them instead
  * @param holdsBack whether failover slots wait for a standby
  * @param synchronizes whether it copies its primary's failover slots
  * @param patroni whether Patroni is connected
@@ -39,8 +40,10 @@ public record ClusterNode(
                 FROM pg_stat_replication r JOIN pg_stat_activity a USING (pid) LEFT JOIN pg_replication_slots s ON s.active_pid = r.pid
                 WHERE a.datid IS NULL AND r.application_name !~ '^(pg_basebackup|pg_receivewal|barman_)')
             SELECT pg_postmaster_start_time() AS started, pg_is_in_recovery() AS in_recovery,
-                current_setting('synchronous_standby_names') <> ''
-                    AND current_setting('synchronous_commit') NOT IN ('off', 'local') AS synchronous,
+                current_setting('synchronous_standby_names') AS standby_names,
+                current_setting('synchronous_commit') NOT IN ('off', 'local') AS commits_wait,
+                ARRAY(SELECT application_name FROM pg_stat_replication JOIN pg_replication_slots ON active_pid = pid
+                    WHERE slot_type = 'logical') AS logical_clients,
                 current_setting('synchronized_standby_slots', true) <> '' AS holds_back,
                 current_setting('sync_replication_slots', true) = 'on' AS synchronizes,
                 EXISTS (SELECT FROM pg_stat_activity WHERE application_name LIKE 'Patroni%') AS patroni,
@@ -54,7 +57,9 @@ public record ClusterNode(
                 connection.getMetaData().getDatabaseMajorVersion(),
                 row.getString("started"),
                 row.getBoolean("in_recovery"),
-                row.getBoolean("synchronous"),
+                row.getBoolean("commits_wait")
+                        && StandbyNames.parse(row.getString("standby_names"))
+                                .requiresStandby(Sql.array(row, "logical_clients")),
                 row.getBoolean("holds_back"),
                 row.getBoolean("synchronizes"),
                 row.getBoolean("patroni"),

@@ -118,9 +118,9 @@ public final class FailoverChecks {
             out.on("server")
                     .warn(
                             "REPLICATION_ASYNCHRONOUS",
-                            "commits do not wait for a standby: a failover can lose transactions"
+                            "a commit can return before a standby has it: a failover can lose transactions"
                                     + (heldBack ? "" : " whose events are already in Kafka"),
-                            "Set synchronous_standby_names (synchronous_mode in Patroni) and synchronous_commit = on, or accept the risk; see "
+                            "Name the standbys in synchronous_standby_names, without * (synchronous_mode in Patroni), and set synchronous_commit = on, or accept the risk; see "
                                     + PAGE + ".");
         } else if (slot.failover() && !heldBack) {
             String key = "synchronized_standby_slots";

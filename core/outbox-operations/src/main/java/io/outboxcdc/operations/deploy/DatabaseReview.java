@@ -6,6 +6,7 @@ import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.harm.SlotHarms;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.TableFindings;
@@ -44,6 +45,7 @@ final class DatabaseReview {
         try (Connection connection = database.connect()) {
             Catalog catalog = new CatalogReader(connection).read(Pipeline.of(settings));
             findings.addAll(RowSecurityReview.findings(connection, catalog));
+            findings.addAll(SlotHarms.read(connection).findings());
             NeighbourReview.finding(connection, Pipeline.of(settings), connectors)
                     .ifPresent(findings::add);
             connection.setAutoCommit(false);

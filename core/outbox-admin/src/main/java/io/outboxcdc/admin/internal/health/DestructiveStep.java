@@ -25,6 +25,12 @@ public record DestructiveStep(Evidence evidence) {
                 + "\n" + drop(slot);
     }
 
+    public String dropStandbySlot(String slot) {
+        return evidence
+                + " Without its slot, a standby that returns may have to be rebuilt. If the standby is gone, run with the REPLICATION privilege:\n"
+                + drop(slot);
+    }
+
     public String dropLostSlot(String slot) {
         return evidence
                 + " If it serves no outbox, drop it with the REPLICATION privilege. Its client then needs a new slot and a resynchronization:\n"

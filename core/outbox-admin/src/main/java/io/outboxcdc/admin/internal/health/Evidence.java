@@ -34,6 +34,10 @@ public final class Evidence {
         return new Evidence("The disk has too little room for this WAL.");
     }
 
+    public static Evidence nearWraparound() {
+        return new Evidence("PostgreSQL will refuse writes once the slot is about two billion transactions old.");
+    }
+
     public static Evidence invalidated() {
         return new Evidence("The slot is unusable.");
     }

@@ -1,0 +1,48 @@
+package io.outboxcdc.admin.internal.harm;
+
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The value of {@code synchronous_standby_names}.
+ *
+ * @param required how many replication clients must confirm each commit; 0 if the setting is empty
+ * @param names application names, or {@code *}
+ */
+public record StandbyNames(int required, List<String> names) {
+
+    /** The application name of a connector's replication connection. Debezium does not let a configuration change it. */
+    public static final String CONNECTOR = "Debezium Streaming";
+
+    private static final Pattern COUNTED =
+            Pattern.compile("(?is)\\s*(?:(?:first|any)\\s+)?(\\d{1,9})\\s*\\((.*)\\)\\s*");
+    private static final Pattern NAME = Pattern.compile("\"((?:[^\"]|\"\")*+)\"|[^\\s,\"]+");
+
+    /** Expects a value that the server has accepted. */
+    public static StandbyNames parse(String setting) {
+        Matcher counted = COUNTED.matcher(setting);
+        boolean hasCount = counted.matches();
+        List<String> names = NAME.matcher(hasCount ? counted.group(2) : setting)
+                .results()
+                .map(name ->
+                        name.group(1) == null ? name.group() : name.group(1).replace("\"\"", "\""))
+                .toList();
+        return new StandbyNames(hasCount ? Integer.parseInt(counted.group(1)) : Math.min(1, names.size()), names);
+    }
+
+    public boolean matches(String application) {
+        return names.contains("*") || lists(application);
+    }
+
+    /** Whether it matches by name, and so on purpose. */
+    boolean lists(String application) {
+        return names.stream().anyMatch(application::equalsIgnoreCase);
+    }
+
+    /** Whether each commit must reach a physical standby, because the logical clients cannot stand in for one. */
+    public boolean requiresStandby(List<String> logicalClients) {
+        return !matches(CONNECTOR)
+                && logicalClients.stream().filter(this::matches).count() < required;
+    }
+}
