@@ -860,7 +860,7 @@ tests:
   - name: OutboxCatalogXminOld fires
     interval: 1m
     input_series:
-      - series: 'outbox_slot_catalog_xmin_age_transactions{database="shop", slot="outbox"}'
+      - series: 'outbox_slot_oldest_xmin_age_transactions{database="shop", slot="outbox"}'
         values: '60000000x120'
     alert_rule_test:
       - eval_time: 2m
@@ -871,12 +871,12 @@ tests:
               database: shop
               slot: outbox
             exp_annotations:
-              summary: "The slot is blocking catalog vacuum (database shop, slot outbox)"
+              summary: "The slot is blocking VACUUM (database shop, slot outbox)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxcatalogxminold
   - name: OutboxCatalogXminOld does not fire on the look-alike
     interval: 1m
     input_series:
-      - series: 'outbox_slot_catalog_xmin_age_transactions{database="shop", slot="outbox"}'
+      - series: 'outbox_slot_oldest_xmin_age_transactions{database="shop", slot="outbox"}'
         values: '40000000x120'
     alert_rule_test:
       - eval_time: 10m
@@ -885,7 +885,7 @@ tests:
   - name: OutboxCatalogXminVeryOld fires
     interval: 1m
     input_series:
-      - series: 'outbox_slot_catalog_xmin_age_transactions{database="shop", slot="outbox"}'
+      - series: 'outbox_slot_oldest_xmin_age_transactions{database="shop", slot="outbox"}'
         values: '210000000x120'
     alert_rule_test:
       - eval_time: 2m
@@ -901,7 +901,7 @@ tests:
   - name: OutboxCatalogXminVeryOld does not fire on the look-alike
     interval: 1m
     input_series:
-      - series: 'outbox_slot_catalog_xmin_age_transactions{database="shop", slot="outbox"}'
+      - series: 'outbox_slot_oldest_xmin_age_transactions{database="shop", slot="outbox"}'
         values: '190000000x120'
     alert_rule_test:
       - eval_time: 10m
@@ -1674,6 +1674,24 @@ tests:
             exp_annotations:
               summary: "Checkpoints are blocked, so no WAL is removed (database shop)"
               runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxcheckpointblocked
+  - name: OutboxCommitsDelayed fires, but not while a standby restarts
+    interval: 30s
+    input_series:
+      - series: 'outbox_slot_commits_delayed{database="shop"}'
+        values: '0 1 0x16 1x9'
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: OutboxCommitsDelayed
+        exp_alerts: []
+      - eval_time: 12m
+        alertname: OutboxCommitsDelayed
+        exp_alerts:
+          - exp_labels:
+              severity: page
+              database: shop
+            exp_annotations:
+              summary: "Commits wait for a replication client (database shop)"
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxcommitsdelayed
   - name: OutboxRecoveryServiceGone fires, but not for a restart
     interval: 1m
     input_series:

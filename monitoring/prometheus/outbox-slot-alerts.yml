@@ -20,6 +20,15 @@ groups:
         annotations:
           summary: Checkpoints are blocked, so no WAL is removed (database {{ $labels.database }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxcheckpointblocked
+      - alert: OutboxCommitsDelayed
+        expr: '(outbox_slot_commits_delayed == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxCommitsDelayed", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
+        for: 60s
+        keep_firing_for: 60s
+        labels:
+          severity: page
+        annotations:
+          summary: Commits wait for a replication client (database {{ $labels.database }})
+          runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxcommitsdelayed
       - alert: OutboxSlotMissing
         expr: '(max by (database, slot) (outbox_slot_state{state="MISSING"}) == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxSlotMissing", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
         keep_firing_for: 60s
@@ -253,16 +262,16 @@ groups:
           summary: Logical decoding is spilling heavily to disk (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxspillstorm
       - alert: OutboxCatalogXminOld
-        expr: '(outbox_slot_catalog_xmin_age_transactions > 50000000) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxCatalogXminOld", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
+        expr: '(outbox_slot_oldest_xmin_age_transactions > 50000000) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxCatalogXminOld", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
         for: 60s
         keep_firing_for: 60s
         labels:
           severity: warning
         annotations:
-          summary: The slot is blocking catalog vacuum (database {{ $labels.database }}, slot {{ $labels.slot }})
+          summary: The slot is blocking VACUUM (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxcatalogxminold
       - alert: OutboxCatalogXminVeryOld
-        expr: '(outbox_slot_catalog_xmin_age_transactions > 200000000) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxCatalogXminVeryOld", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
+        expr: '(outbox_slot_oldest_xmin_age_transactions > 200000000) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxCatalogXminVeryOld", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
         for: 60s
         keep_firing_for: 60s
         labels:

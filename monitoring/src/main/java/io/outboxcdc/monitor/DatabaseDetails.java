@@ -57,6 +57,10 @@ record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts>
                 Causes.database(database.reading().reason())
                         .with(STEP, "Check that the server is running and accepts the monitor's login.");
             case CHECKPOINT_BLOCKED -> Diagnosis.NONE.with(STEP, server.flatMap(WalCleanup::unblock));
+            case COMMITS_DELAYED ->
+                server.flatMap(facts -> facts.harms().commits().delay())
+                        .map(delay -> Diagnosis.of(CAUSE, delay.cause()).with(STEP, delay.step()))
+                        .orElse(Diagnosis.NONE);
             case RELAY_LATE, RELAY_VERY_LATE ->
                 server.flatMap(ServerFacts::relay).map(DatabaseDetails::relay).orElse(Diagnosis.NONE);
             case UPKEEP_FAILING ->

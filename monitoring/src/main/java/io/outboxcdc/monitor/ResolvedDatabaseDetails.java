@@ -24,6 +24,7 @@ final class ResolvedDatabaseDetails {
             case UPKEEP_FAILING -> "No maintenance run has failed since.";
             case INBOX_PARKED -> "No message is parked now.";
             case CHECKPOINT_BLOCKED -> "The checkpointer no longer waits for a slot.";
+            case COMMITS_DELAYED -> "Commits no longer wait for a connector or an absent standby.";
             case PREFLIGHT -> "No findings remain.";
             case RELAY_LATE, RELAY_VERY_LATE ->
                 database.lastKnown()

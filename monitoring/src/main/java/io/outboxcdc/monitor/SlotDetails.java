@@ -44,9 +44,11 @@ import static io.outboxcdc.monitor.alert.Diagnosis.Kind.STEP;
 record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
 
     Diagnosis of(AlertRule rule, Map<String, String> labels, boolean over) {
-        return slot(labels)
-                .map(slot ->
-                        (over ? ended(rule, slot) : found(rule, slot)).map(CommandHints.of(slot.expected())::complete))
+        return new VacuumDetails(healthSample)
+                .of(rule, labels, over)
+                .or(() -> slot(labels)
+                        .map(slot -> (over ? ended(rule, slot) : found(rule, slot))
+                                .map(CommandHints.of(slot.expected())::complete)))
                 .orElse(Diagnosis.of(FINDING, over ? "The slot was dropped, or is no longer watched." : ""));
     }
 
@@ -90,7 +92,6 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
             // The advice for any other state, such as to start the connector, could make the loss permanent.
             case SLOT_LOSS, OFFSET_AHEAD -> skipsEvents(slot) ? explained(slot).and(own) : withState;
             case PUBLICATION -> withState.with(slot.finding().remedy());
-            case WRAPAROUND -> withState.and(steps(slot));
             case CRITICAL_RETENTION, RETENTION -> own.with(FINDING, held(slot)).and(explained(slot));
             case STANDBY, SLOT_LIMIT, STALL -> own.and(explained(slot));
             default ->
@@ -200,8 +201,6 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
                 advise(
                         Words.bytes(count) + " in the last ten minutes, for large transactions.",
                         "Raise logical_decoding_work_mem, or use smaller transactions.");
-            case CATALOG_XMIN_OLD, CATALOG_XMIN_VERY_OLD ->
-                advise("It retains the catalog rows of the last " + count + " transactions.", "");
             case SLOT_LOST_SOON, SLOT_LOST_IN_HOURS ->
                 slot.finding().state() == SlotState.OK && !slot.observation().isSlotActive()
                         ? advise(slot.finding().describe(), "Run its client now, or raise max_slot_wal_keep_size.")

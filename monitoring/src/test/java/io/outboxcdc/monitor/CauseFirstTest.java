@@ -2,6 +2,11 @@ package io.outboxcdc.monitor;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.outboxcdc.admin.internal.harm.SlotHarms;
+import io.outboxcdc.admin.internal.harm.StandbyNames;
+import io.outboxcdc.admin.internal.harm.SynchronousCommits;
+import io.outboxcdc.admin.internal.harm.SynchronousCommits.Sender;
+import io.outboxcdc.admin.internal.harm.VacuumHorizon;
 import io.outboxcdc.admin.internal.state.HeldCount;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.ServiceReport;
@@ -144,6 +149,54 @@ class CauseFirstTest {
 
         assertThat(firstLine()).contains("recovery service", "log");
         assertThat(page().toString()).doesNotContain("private");
+    }
+
+    @Test
+    void delayedCommitsLeadWithTheConnectorAndTheSetting() throws Exception {
+        SynchronousCommits commits = new SynchronousCommits(
+                StandbyNames.parse("*"),
+                true,
+                OptionalDouble.of(40),
+                List.of(
+                        new Sender(StandbyNames.CONNECTOR, "outbox", true, "sync", 40),
+                        new Sender("db2", "", false, "potential", 0)));
+
+        watch(1, TestSamples.of(healthy(), "harms", new SlotHarms(commits, List.of())));
+
+        assertThat(incidents)
+                .extracting(Incident::latest)
+                .filteredOn(Notification::pages)
+                .singleElement()
+                .satisfies(paged -> {
+                    assertThat(paged.rule()).isEqualTo(AlertRule.COMMITS_DELAYED);
+                    assertThat(paged.text().lines().findFirst().orElseThrow())
+                            .containsSubsequence(
+                                    "Commits", "slot outbox", "synchronous_standby_names", "Next: ", "db2");
+                });
+    }
+
+    @Test
+    void anUnwatchedStandbyThatBlocksVacuumPagesWithAStepForAStandby() throws Exception {
+        watch(1, blockingVacuum(healthy(), new VacuumHorizon("db2", false, false, 1_600_000_000, 0)));
+
+        assertThat(notification().rule()).isEqualTo(AlertRule.CATALOG_XMIN_VERY_OLD);
+        assertThat(firstLine())
+                .containsSubsequence("slot db2", "VACUUM", "Next: ", "standby")
+                .doesNotContain("connector", "pg_drop_replication_slot");
+        assertThat(page().at("/alerts/0/detail").asText()).contains("pg_drop_replication_slot('db2')");
+    }
+
+    @Test
+    void anOutboxThatBlocksVacuumIsNotOfferedADrop() throws Exception {
+        watch(1, blockingVacuum(healthy().inactive(), new VacuumHorizon("outbox", true, false, 0, 1_600_000_000)));
+
+        assertThat(notification().rule()).isEqualTo(AlertRule.CATALOG_XMIN_VERY_OLD);
+        assertThat(firstLine()).containsSubsequence("slot outbox", "VACUUM", "Next: ", "connector");
+        assertThat(page().toString()).doesNotContain("pg_drop_replication_slot");
+    }
+
+    private static HealthSample blockingVacuum(SampleBuilder sample, VacuumHorizon horizon) {
+        return TestSamples.of(sample, "harms", new SlotHarms(SynchronousCommits.NONE, List.of(horizon)));
     }
 
     private static HealthSample lostSlot(Optional<ServiceReport> service) {

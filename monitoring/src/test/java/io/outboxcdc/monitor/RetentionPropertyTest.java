@@ -2,6 +2,7 @@ package io.outboxcdc.monitor;
 
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.catalog.ServerSettings;
+import io.outboxcdc.admin.internal.harm.SlotHarms;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Reading;
@@ -164,7 +165,8 @@ class RetentionPropertyTest {
                 Map.of(),
                 Map.of(),
                 Map.of(),
-                Optional.empty());
+                Optional.empty(),
+                SlotHarms.NONE);
     }
 
     private static SlotFacts slot(Random random, boolean logical, long head) {

@@ -30,8 +30,13 @@ final class AgedServer {
     private AgedServer() {}
 
     static TestServer start(Path data) throws IOException, SQLException, InterruptedException {
+        return start(data, STEPS);
+    }
+
+    /** A server whose next transaction id is the last of the steps. */
+    static TestServer start(Path data, List<Long> steps) throws IOException, SQLException, InterruptedException {
         Path programs = PgUpgrade.programs(VERSION);
-        for (long next : STEPS) {
+        for (long next : steps) {
             try (TestServer server = open(data)) {
                 freeze(server);
             }

@@ -3,6 +3,7 @@ package io.outboxcdc.it.monitor.simulation;
 import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.catalog.ServerSettings;
+import io.outboxcdc.admin.internal.harm.SlotHarms;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.model.Pipeline;
@@ -156,7 +157,8 @@ final class Engine {
                 Map.of(),
                 Map.of(),
                 Map.of(),
-                Optional.empty());
+                Optional.empty(),
+                SlotHarms.NONE);
     }
 
     private SlotFacts slot(Sample sample) {

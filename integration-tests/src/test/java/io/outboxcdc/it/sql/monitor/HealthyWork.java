@@ -11,7 +11,7 @@ import java.sql.Statement;
 
 import static io.outboxcdc.it.sql.monitor.WalIncident.SLOT;
 
-/** Ordinary work that retains WAL, or looks as if it might. Each is still in progress when its step returns. */
+/** Ordinary work that retains WAL or rows, or that commits wait for. Each is still in progress when its step returns. */
 @SuppressWarnings("ImmutableEnumChecker") // the steps have no state
 enum HealthyWork {
     LOAD_THEN_QUIET("up to date", incident -> {}),
@@ -29,7 +29,14 @@ enum HealthyWork {
         incident.set("recovery_min_apply_delay", "4h");
         incident.watchStandby();
         incident.watched = incident.primary;
-    });
+    }),
+    SYNCHRONOUS_STANDBY("the standby is", incident -> {
+        incident.watchStandby();
+        incident.watched = incident.primary;
+        makeSynchronous(incident, "walreceiver");
+    }),
+    SYNCHRONOUS_SUBSCRIPTION("the client is", HealthyWork::subscribeSynchronously),
+    LONG_QUERY_ON_STANDBY("the standby is", HealthyWork::queryStandby);
 
     static final String LITERAL = "4111-1111";
 
@@ -67,6 +74,35 @@ enum HealthyWork {
                     + "' PUBLICATION cards WITH (create_slot = false)");
         }
         incident.awaitRow("pg_stat_activity WHERE wait_event = 'PgSleep'");
+    }
+
+    /** The subscriber shares the server, so its own commits must not wait for itself. */
+    private static void subscribeSynchronously(WalIncident incident) throws SQLException {
+        incident.primary.run(
+                "CREATE DATABASE reports", "SELECT pg_create_logical_replication_slot('reports', 'pgoutput')");
+        try (Connection reports = incident.subscriber();
+                Statement statement = reports.createStatement()) {
+            statement.execute("CREATE TABLE events (id int PRIMARY KEY, body text)");
+            statement.execute("CREATE SUBSCRIPTION reports CONNECTION '" + incident.primaryConnection()
+                    + "' PUBLICATION events WITH (create_slot = false, copy_data = false, synchronous_commit = local)");
+        }
+        makeSynchronous(incident, "reports");
+    }
+
+    private static void makeSynchronous(WalIncident incident, String application) throws SQLException {
+        incident.set("synchronous_standby_names", application);
+        incident.awaitRow("pg_stat_replication WHERE sync_state = 'sync'");
+    }
+
+    private static void queryStandby(WalIncident incident) throws Exception {
+        incident.set("hot_standby_feedback", "on");
+        incident.set("wal_receiver_status_interval", "1s");
+        incident.watchStandby();
+        incident.own(incident.watched.connect())
+                .createStatement()
+                .execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM events");
+        incident.watched = incident.primary;
+        incident.awaitRow("pg_replication_slots WHERE xmin IS NOT NULL");
     }
 
     private static void buildIndex(WalIncident incident) throws SQLException {

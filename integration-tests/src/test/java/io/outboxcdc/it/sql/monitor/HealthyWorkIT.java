@@ -3,6 +3,7 @@ package io.outboxcdc.it.sql.monitor;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.read.InactiveSlots;
+import io.outboxcdc.it.fixture.ServerDoctor;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import org.junit.jupiter.api.Tag;
@@ -29,11 +30,13 @@ import static org.awaitility.Awaitility.await;
 @Tag("full")
 class HealthyWorkIT {
 
+    private static final String REPLICAS = "SYNCHRONOUS_.*|LONG_QUERY_ON_STANDBY";
+
     @TempDir
     Path folder;
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = REPLICAS)
     void healthyWorkNeitherPagesNorIsOfferedADrop(HealthyWork work) throws Exception {
         assertLeftAlone(work, PostgresVersion.PG18);
     }
@@ -43,6 +46,33 @@ class HealthyWorkIT {
     @Tag("ci")
     void workThatRetainsWalIsLeftAloneOnTheOldestServer(HealthyWork work) throws Exception {
         assertLeftAlone(work, PostgresVersion.PG14);
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = REPLICAS)
+    @Tag("ci")
+    void aReplicaThatWorksAsConfiguredRaisesNoAlertAndNoFinding(HealthyWork work) throws Exception {
+        try (WalIncident incident = new WalIncident(folder, PostgresVersion.PG18)) {
+            work.begin(incident);
+            incident.repeat(() -> incident.primary.one(
+                    "INSERT INTO events SELECT coalesce(max(id), 0) + 1 FROM events RETURNING id"));
+            incident.awaitRow("events WHERE id > 1");
+            incident.watch();
+
+            List<String> causes = new ArrayList<>();
+            Set<Long> samples = new HashSet<>();
+            await().atMost(SOON).until(() -> {
+                JsonNode detail = TestMonitors.detail(incident.monitor.url());
+                assertThat(detail.path("alerts")).isEmpty();
+                causes.addAll(detail.findValuesAsText("cause"));
+                samples.add(detail.path("time").asLong());
+                return samples.size() > 5;
+            });
+            assertThat(causes).anyMatch(cause -> cause.contains(work.named));
+            assertThat(ServerDoctor.findings(incident.url("dba")))
+                    .containsKey("SLOT_MISSING")
+                    .doesNotContainKeys("synchronous_standby_names", "SLOT_BLOCKS_VACUUM");
+        }
     }
 
     @Test

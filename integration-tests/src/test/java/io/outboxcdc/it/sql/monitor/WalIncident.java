@@ -126,12 +126,15 @@ final class WalIncident implements AutoCloseable {
     }
 
     void connect(String slot, Client client) throws SQLException {
-        PGReplicationStream stream = TestDatabase.outboxStream(replicate())
+        follow(stream(replicate(), slot), client);
+    }
+
+    static PGReplicationStream stream(Connection replication, String slot) throws SQLException {
+        return TestDatabase.outboxStream(replication)
                 .withSlotName(slot)
                 .withSlotOption("publication_names", "events")
                 .withAutomaticFlush(false)
                 .start();
-        follow(stream, client);
     }
 
     void follow(PGReplicationStream stream, Client client) {

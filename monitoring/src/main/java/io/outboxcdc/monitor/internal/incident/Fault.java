@@ -44,6 +44,7 @@ public enum Fault {
             AlertRule.RETAINED_MUCH,
             AlertRule.HELD_BY_TRANSACTION,
             AlertRule.CATALOG_XMIN_OLD),
+    DELAYED_COMMITS(Concern.COMMITS, AlertRule.COMMITS_DELAYED),
     DISK_EMERGENCY(Concern.WAL_DISK, AlertRule.DISK_FULL_IN_MINUTES, AlertRule.DISK_NEARLY_FULL),
     BLOCKED_CHECKPOINT(Concern.WAL_DISK, AlertRule.CHECKPOINT_BLOCKED),
     DISK_FORECAST(Concern.WAL_DISK, AlertRule.DISK_FULL_IN_HOURS, AlertRule.DISK_FULL_IN_A_DAY),
@@ -65,6 +66,7 @@ public enum Fault {
     /** A subject has one incident per concern, so that an old dead letter neither hides an outage nor keeps it open. */
     public enum Concern {
         DELIVERY,
+        COMMITS,
         WAL_DISK,
         DEAD_LETTERS,
         MAINTENANCE,

@@ -87,7 +87,7 @@ public record IncidentText(AlertGroup group, SlotDependencies dependencies) {
         boolean ofSlot =
                 group.subject().type() == Scope.Type.PIPELINE || group.subject().type() == Scope.Type.SLOT;
         if (ofSlot && slots.isEmpty()) {
-            sentences.add("The slot was dropped, or is no longer watched.");
+            sentences.add("The slot was dropped, or is not watched.");
         } else if (history.losses().isEmpty()) {
             sentences.add(
                     names(slots, slot -> slot.safety() == Safety.MAY_BE_MISSING || slot.safety() == Safety.IN_OUTBOX)

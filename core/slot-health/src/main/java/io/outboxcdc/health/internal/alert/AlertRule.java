@@ -1,5 +1,6 @@
 package io.outboxcdc.health.internal.alert;
 
+import io.outboxcdc.admin.internal.harm.VacuumHorizon;
 import io.outboxcdc.health.internal.metric.Metric;
 import io.outboxcdc.health.internal.state.EscalationPolicy;
 import io.outboxcdc.health.internal.state.Retention;
@@ -31,6 +32,7 @@ public enum AlertRule {
             "The WAL disk will be full within 45 minutes"),
     CHECKPOINT_BLOCKED(
             PAGE, is(Metric.CHECKPOINT_BLOCKED, 1), Hold.MINUTE, "Checkpoints are blocked, so no WAL is removed"),
+    COMMITS_DELAYED(PAGE, is(Metric.COMMITS_DELAYED, 1), Hold.MINUTE, "Commits wait for a replication client"),
     SLOT_MISSING(PAGE, state(SlotState.MISSING), Hold.NONE, "The slot does not exist"),
     SLOT_LOST(PAGE, state(SlotState.LOST), Hold.NONE, "The slot has been invalidated"),
     OFFSET_GAP(
@@ -135,12 +137,12 @@ public enum AlertRule {
             "Logical decoding is spilling heavily to disk"),
     CATALOG_XMIN_OLD(
             WARNING,
-            above(Metric.CATALOG_XMIN_AGE_TRANSACTIONS, 50e6),
+            above(Metric.OLDEST_XMIN_AGE_TRANSACTIONS, VacuumHorizon.OLD),
             Hold.MINUTE,
-            "The slot is blocking catalog vacuum"),
+            "The slot is blocking VACUUM"),
     CATALOG_XMIN_VERY_OLD(
             PAGE,
-            above(Metric.CATALOG_XMIN_AGE_TRANSACTIONS, 200e6),
+            above(Metric.OLDEST_XMIN_AGE_TRANSACTIONS, VacuumHorizon.VERY_OLD),
             Hold.MINUTE,
             "The slot risks transaction ID wraparound"),
 

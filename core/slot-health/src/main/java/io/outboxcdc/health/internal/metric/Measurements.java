@@ -1,6 +1,7 @@
 package io.outboxcdc.health.internal.metric;
 
 import io.outboxcdc.admin.internal.connect.RunState;
+import io.outboxcdc.admin.internal.harm.VacuumHorizon;
 import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.AuditFacts.Progress;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
@@ -125,6 +126,9 @@ public final class Measurements {
         add(
                 Metric.CATALOG_XMIN_AGE_TRANSACTIONS,
                 facts.filter(found -> !found.isLost()).map(SlotFacts::catalogXminAge));
+        add(
+                Metric.OLDEST_XMIN_AGE_TRANSACTIONS,
+                server.flatMap(known -> known.harms().horizon(name)).map(VacuumHorizon::age));
         add(Metric.SPILLED_RECENTLY_BYTES, measures.spilledRecently());
         add(
                 Metric.SPILL_ON_DISK_BYTES,
@@ -207,6 +211,12 @@ public final class Measurements {
         flag(
                 Metric.CHECKPOINT_BLOCKED,
                 wal.filter(found -> found.cleanup().checkpointBlocked()).isPresent());
+        flag(
+                Metric.COMMITS_DELAYED,
+                known.flatMap(facts -> facts.harms().commits().delay()).isPresent());
+        for (VacuumHorizon other : healthSample.otherOldHorizons(status)) {
+            add(Metric.OLDEST_XMIN_AGE_TRANSACTIONS, List.of(status.name(), other.slot()), other.age());
+        }
         add(Metric.ARCHIVE_READY_SEGMENTS, wal.map(ServerFacts.Wal::readyToArchive));
         flag(Metric.ARCHIVER_FAILING, wal.map(ServerFacts.Wal::archiverFailing).orElse(false));
         OptionalLong free = wal.map(ServerFacts.Wal::diskFree).orElse(OptionalLong.empty());

@@ -35,6 +35,9 @@ public enum Metric {
     SERVER_CHANGED(Of.SLOT, "1 if the system identifier is not the expected one"),
     PUBLICATION_INTACT(Of.SLOT, "0 if the publication omits outbox rows"),
     CATALOG_XMIN_AGE_TRANSACTIONS(Of.SLOT, "Age of the slot's catalog_xmin; 0 if the slot is lost"),
+    OLDEST_XMIN_AGE_TRANSACTIONS(
+            Of.SLOT,
+            "Age of the slot's xmin or catalog_xmin, whichever is older; above 50 million also for an unmonitored slot"),
     SPILLED_RECENTLY_BYTES(Of.SLOT, "Data spilled to disk by logical decoding in the last ten minutes"),
     SPILL_ON_DISK_BYTES(Of.SLOT, "Current size of spill files; PostgreSQL 15 and later"),
     FAILOVER_READY(Of.SLOT, "0 if failover is required and the slot would not survive it"),
@@ -69,6 +72,7 @@ public enum Metric {
     WAL_HELD_BY_OTHERS_LEVEL(
             Of.DATABASE, "Highest retention level of an unmonitored slot, the archiver or a late checkpoint"),
     CHECKPOINT_BLOCKED(Of.DATABASE, "1 while the checkpointer waits for a slot's process to exit"),
+    COMMITS_DELAYED(Of.DATABASE, "1 while commits wait for a connector, or for a synchronous standby that is absent"),
     ARCHIVE_READY_SEGMENTS(Of.DATABASE, "WAL segments waiting to be archived"),
     ARCHIVER_FAILING(Of.DATABASE, "Whether the last archive attempt failed"),
     DISK_KNOWN(Of.DATABASE, "Whether the size of the WAL volume is known"),

@@ -2,6 +2,7 @@ package io.outboxcdc.health.internal.read;
 
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.ServerSettings;
+import io.outboxcdc.admin.internal.harm.SlotHarms;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.AuditReading;
 import io.outboxcdc.admin.internal.read.SlotRegistrations;
@@ -51,6 +52,7 @@ record ServerReading(Connection connection, DatabaseTarget target, Replies repli
         replies.retain(rows.stream().map(SlotFacts::name).collect(Collectors.toSet()));
 
         List<OpenWriter> writers = writers();
+        SlotHarms harms = SlotHarms.read(connection);
         Map<String, PublicationFacts> publications = source.read(connection);
         Map<String, AuditFacts> audits = audits(source);
         ServerSettings settings = new CatalogReader(connection).server();
@@ -82,7 +84,8 @@ record ServerReading(Connection connection, DatabaseTarget target, Replies repli
                     outboxes,
                     registered,
                     audits,
-                    relay);
+                    relay,
+                    harms);
         };
         return Sql.list(connection, ServerSql.server(capabilities), facts).get(0);
     }

@@ -138,9 +138,10 @@ final class ServerSql {
 
     /**
      * Emits a heartbeat message. It is transactional, because the commit flushes the message, and the walsender reads only
-     * flushed WAL.
+     * flushed WAL. The commit waits for no standby, which could be the idle connector itself.
      */
-    static final String HEARTBEAT = "SELECT pg_logical_emit_message(true, 'heartbeat', '')";
+    static final String HEARTBEAT =
+            "SELECT set_config('synchronous_commit', 'local', true), pg_logical_emit_message(true, 'heartbeat', '')";
 
     /** On a standby, the slots that would survive a promotion. */
     static final String READY_COPIES = """

@@ -1,5 +1,6 @@
 package io.outboxcdc.health.internal.sample;
 
+import io.outboxcdc.admin.internal.harm.VacuumHorizon;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.GroupLag;
@@ -126,15 +127,24 @@ public record HealthSample(
     /** What retains WAL besides the monitored slots, largest first. */
     public List<Holder> otherHolders(DatabaseStatus database) {
         return database.lastKnown().stream()
-                .flatMap(server -> server.holders().stream().filter(holder -> !isWatched(server, holder)))
+                .flatMap(server -> server.holders().stream().filter(holder -> !isWatched(server, holder.name())))
+                .toList();
+    }
+
+    /** The slots that block VACUUM, besides the monitored ones. */
+    public List<VacuumHorizon> otherOldHorizons(DatabaseStatus database) {
+        return database.lastKnown().stream()
+                .flatMap(server -> server.harms().horizons().stream()
+                        .filter(horizon -> horizon.isOld() && !isWatched(server, horizon.slot()))
+                        .filter(horizon -> slot(database.name(), horizon.slot()).isEmpty()))
                 .toList();
     }
 
     /** Slot names are unique across the databases of a server. */
-    private boolean isWatched(ServerFacts server, Holder holder) {
+    private boolean isWatched(ServerFacts server, String name) {
         return slots.stream()
                 .map(SlotStatus::expected)
-                .filter(slot -> slot.slot().equals(holder.name()))
+                .filter(slot -> slot.slot().equals(name))
                 .anyMatch(slot -> lastKnown(slot)
                         .filter(known -> known.systemIdentifier().equals(server.systemIdentifier()))
                         .flatMap(known -> known.slot(slot))

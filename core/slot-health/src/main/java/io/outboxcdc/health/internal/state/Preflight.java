@@ -33,6 +33,9 @@ public final class Preflight {
         List<Finding> findings = new ArrayList<>(general);
         findings.removeIf(
                 finding -> server.publications().isEmpty() && finding.code().equals("WAL_LEVEL_NOT_LOGICAL"));
+        if (!server.publications().isEmpty()) {
+            server.harms().commits().finding().ifPresent(findings::add);
+        }
         WalAllowance.room(server).ifPresent(room -> adviseForDisk(server, room, findings));
         server.publications().forEach((slot, found) -> {
             Facts facts = clusterFacts.getOrDefault(slot, Facts.none(slot));

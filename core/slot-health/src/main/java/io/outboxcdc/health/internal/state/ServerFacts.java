@@ -2,6 +2,7 @@ package io.outboxcdc.health.internal.state;
 
 import io.outboxcdc.admin.catalog.ServerSettings;
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.harm.SlotHarms;
 import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.Lsn;
@@ -51,7 +52,8 @@ public record ServerFacts(
         Map<String, OutboxFacts> outboxes,
         Map<String, SlotRegistration> registered,
         Map<String, AuditFacts> audits,
-        Optional<Reading<RelayFacts>> relay) {
+        Optional<Reading<RelayFacts>> relay,
+        SlotHarms harms) {
 
     /** The WAL on disk. The sizes of its volume are empty if unknown. */
     public record Wal(
@@ -153,7 +155,8 @@ public record ServerFacts(
                 outboxes,
                 registered,
                 audits,
-                relay);
+                relay,
+                harms);
     }
 
     /** Whether invalidating slots would free space. A failing archiver retains WAL regardless, and only a checkpoint removes it. */

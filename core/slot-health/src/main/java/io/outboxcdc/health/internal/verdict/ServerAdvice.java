@@ -1,5 +1,6 @@
 package io.outboxcdc.health.internal.verdict;
 
+import io.outboxcdc.admin.internal.harm.VacuumHorizon;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
@@ -15,7 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What a single check says about a server, apart from its watched slots. */
+/** What a single check says about a server, apart from the states of its watched slots. */
 public final class ServerAdvice {
 
     private ServerAdvice() {}
@@ -25,6 +26,10 @@ public final class ServerAdvice {
         Set<String> advice = new LinkedHashSet<>();
         for (DatabaseStatus database : healthSample.databases()) {
             database.reading().value().ifPresent(server -> {
+                server.harms().commits().delay().ifPresent(delay -> advice.add(delay.cause() + " " + delay.step()));
+                server.harms().horizons().stream()
+                        .filter(VacuumHorizon::isOld)
+                        .forEach(horizon -> advice.add(horizon.cause() + " " + horizon.step()));
                 WalCleanup.unblock(server)
                         .filter(remedy -> healthSample.slots().stream()
                                 .noneMatch(slot -> slot.finding().next().contains(remedy)))

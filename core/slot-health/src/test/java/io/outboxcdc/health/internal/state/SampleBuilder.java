@@ -5,6 +5,7 @@ import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.catalog.ServerSettings;
 import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.harm.SlotHarms;
 import io.outboxcdc.admin.internal.state.Cadence;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
@@ -635,7 +636,8 @@ public final class SampleBuilder {
                 outboxes,
                 registered.map(registration -> Map.of("outbox", registration)).orElse(Map.of()),
                 Map.of(),
-                Optional.empty());
+                Optional.empty(),
+                SlotHarms.NONE);
     }
 
     private List<Holder> holders() {

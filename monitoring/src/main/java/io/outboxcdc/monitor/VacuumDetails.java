@@ -1,0 +1,43 @@
+package io.outboxcdc.monitor;
+
+import io.outboxcdc.admin.internal.harm.VacuumHorizon;
+import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.internal.sample.HealthSample;
+import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
+import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.state.SlotState;
+import io.outboxcdc.monitor.alert.Diagnosis;
+
+import java.util.Map;
+import java.util.Optional;
+
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.CAUSE;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.STEP;
+
+/** Diagnoses a slot that blocks VACUUM, whether or not it is watched. */
+record VacuumDetails(HealthSample healthSample) {
+
+    /** Empty for any other rule, and if the slot is gone. */
+    Optional<Diagnosis> of(AlertRule rule, Map<String, String> labels, boolean over) {
+        String slot = labels.getOrDefault("slot", "");
+        return healthSample
+                .database(labels.get("database"))
+                .filter(any -> rule.metrics().contains(Metric.OLDEST_XMIN_AGE_TRANSACTIONS))
+                .flatMap(DatabaseStatus::lastKnown)
+                .flatMap(server -> server.harms().horizon(slot))
+                .map(horizon -> over
+                        ? Diagnosis.of(FINDING, "The slot's oldest xmin is now " + horizon.age() + " transactions old.")
+                        : found(horizon, healthSample.slot(labels.get("database"), slot)));
+    }
+
+    /** If a logical slot's client has stopped, its state has the better step. A standby's problem is on the standby. */
+    private static Diagnosis found(VacuumHorizon horizon, Optional<SlotStatus> watched) {
+        Diagnosis cause = Diagnosis.of(CAUSE, horizon.cause());
+        return watched.filter(slot -> horizon.logical() && slot.finding().state() != SlotState.OK)
+                .map(slot -> cause.with(FINDING, slot.finding().describe()).and(SlotDetails.steps(slot)))
+                .filter(explained -> explained.first(STEP).isPresent())
+                .orElse(cause.with(STEP, horizon.step()).with(STEP, horizon.lastResort()));
+    }
+}
