@@ -9,7 +9,6 @@ import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import org.springframework.context.support.AbstractApplicationContext;
 import org.springframework.core.PriorityOrdered;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
@@ -78,12 +77,7 @@ final class AggregateEventListener implements ApplicationListener<ApplicationEve
                 && context.getBean(AbstractApplicationContext.APPLICATION_EVENT_MULTICASTER_BEAN_NAME)
                         instanceof SimpleApplicationEventMulticaster multicaster
                 && new DirectFieldAccessor(multicaster).getPropertyValue("errorHandler") != null) {
-            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-                @Override
-                public void beforeCommit(boolean readOnly) {
-                    throw failure;
-                }
-            });
+            CommitVeto.add(failure);
         }
     }
 

@@ -1,7 +1,5 @@
 package io.outboxcdc.spring;
 
-import jakarta.transaction.Synchronization;
-import org.hibernate.Transaction;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.EntityManagerHolder;
@@ -65,7 +63,7 @@ final class CommitHook implements TransactionExecutionListener {
         }
     }
 
-    /** Hibernate calls its synchronizations in order, after its flush and its own final writes. Loaded only with JPA. */
+    /** Loaded only with JPA. */
     private static final class Hibernate {
 
         static Optional<Consumer<Runnable>> runLast(PlatformTransactionManager manager) {
@@ -74,25 +72,11 @@ final class CommitHook implements TransactionExecutionListener {
                 return Optional.empty();
             }
             Object factory = Objects.requireNonNull(jpa.getEntityManagerFactory());
-            return Optional.of(step -> Last.register(
-                    (EntityManagerHolder)
-                            Objects.requireNonNull(TransactionSynchronizationManager.getResource(factory)),
+            return Optional.of(step -> JpaTransactions.AfterFlush.register(
+                    ((EntityManagerHolder)
+                                    Objects.requireNonNull(TransactionSynchronizationManager.getResource(factory)))
+                            .getEntityManager(),
                     step));
-        }
-
-        private record Last(Runnable step) implements Synchronization {
-
-            static void register(EntityManagerHolder holder, Runnable step) {
-                ((Transaction) holder.getEntityManager().getTransaction()).registerSynchronization(new Last(step));
-            }
-
-            @Override
-            public void beforeCompletion() {
-                step.run();
-            }
-
-            @Override
-            public void afterCompletion(int status) {}
         }
 
         private Hibernate() {}

@@ -10,6 +10,7 @@ import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.WeakHashMap;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /**
@@ -54,9 +56,23 @@ final class TransactionTracker implements BeanPostProcessor, PriorityOrdered {
                 };
             }
         }
+        guardUntracked();
         throw new IllegalTransactionStateException(
                 "There is no transaction on the outbox's DataSource. Use"
                         + " @Transactional or TransactionTemplate, with a JDBC or JPA transaction manager bean for that DataSource.");
+    }
+
+    /** Guards a transaction whose manager is not a bean. Its resources are unknown if a tracked transaction encloses it. */
+    private static void guardUntracked() {
+        List<Object> bound =
+                List.copyOf(TransactionSynchronizationManager.getResourceMap().values());
+        if (TransactionSynchronizationManager.isActualTransactionActive()
+                && TransactionSynchronizationManager.isSynchronizationActive()
+                && RollbackGuard.currentResources().isEmpty()
+                && bound.stream()
+                        .noneMatch(each -> each instanceof ConnectionHolder holder && STATES.containsKey(holder))) {
+            RollbackGuard.register(bound);
+        }
     }
 
     /** The key under which a transaction manager binds the connection of {@code dataSource}. */
@@ -71,7 +87,7 @@ final class TransactionTracker implements BeanPostProcessor, PriorityOrdered {
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
         if (bean instanceof PlatformTransactionManager && bean instanceof ConfigurableTransactionManager manager) {
-            addListener(manager, new Begin());
+            addListener(manager, new Boundaries(manager));
         }
         return bean;
     }
@@ -88,13 +104,18 @@ final class TransactionTracker implements BeanPostProcessor, PriorityOrdered {
         return LOWEST_PRECEDENCE;
     }
 
-    private static final class Begin implements TransactionExecutionListener {
+    private record Boundaries(ConfigurableTransactionManager manager) implements TransactionExecutionListener {
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
             if (failure != null
                     || !transaction.isNewTransaction()
                     || !TransactionSynchronizationManager.isSynchronizationActive()) {
                 return;
+            }
+            if (manager instanceof ResourceTransactionManager owner) {
+                RollbackGuard.register(
+                        Stream.ofNullable(TransactionSynchronizationManager.getResource(owner.getResourceFactory()))
+                                .toList());
             }
             State state = transaction.isReadOnly() ? State.READ_ONLY : State.WRITABLE;
             for (Object resource :
@@ -103,6 +124,13 @@ final class TransactionTracker implements BeanPostProcessor, PriorityOrdered {
                 if (resource instanceof ConnectionHolder holder && STATES.putIfAbsent(holder, state) == null) {
                     TransactionSynchronizationManager.registerSynchronization(new End(holder));
                 }
+            }
+        }
+
+        @Override
+        public void beforeCommit(TransactionExecution transaction) {
+            if (transaction.isNewTransaction() && TransactionSynchronizationManager.isSynchronizationActive()) {
+                CommitVeto.check();
             }
         }
     }
