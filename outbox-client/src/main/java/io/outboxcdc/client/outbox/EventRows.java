@@ -17,8 +17,7 @@ record EventRows(Supplier<UUID> ids, PropagatedHeaders trace, JsonWriter json, E
         List<String> problems = new ArrayList<>();
         for (int i = 0; i < events.size(); i++) {
             OutboxEvent event = events.get(i);
-            String name = (events.size() == 1 ? "Event" : "Event " + (i + 1)) + " of aggregate " + event.aggregateType()
-                    + " '" + event.aggregateId() + "'";
+            String name = name(i, events.size(), event.aggregateType(), event.aggregateId());
             OutboxRow row = row(event, name);
             Stream.concat(EventChecks.payload(event.payload()).stream(), checks.problems(row).stream())
                     .forEach(problem -> problems.add(name + ": " + problem + "."));
@@ -28,6 +27,25 @@ record EventRows(Supplier<UUID> ids, PropagatedHeaders trace, JsonWriter json, E
             throw new InvalidEventException(problems);
         }
         return rows.stream().map(row -> trace.addTo(row, encodable)).toList();
+    }
+
+    /** Why a {@code jsonb} column would reject these rows. Columns of the other types store them. */
+    static List<String> jsonbProblems(List<OutboxRow> rows) {
+        List<String> problems = new ArrayList<>();
+        for (int i = 0; i < rows.size(); i++) {
+            OutboxRow row = rows.get(i);
+            Optional<String> problem = row.payloadText().flatMap(JsonbEscapes::problem);
+            if (problem.isPresent()) {
+                problems.add(name(i, rows.size(), row.aggregateType(), row.aggregateId()) + ": the payload "
+                        + problem.get() + ". Remove the character, or store payloads as json instead of jsonb.");
+            }
+        }
+        return problems;
+    }
+
+    private static String name(int index, int events, String aggregateType, String aggregateId) {
+        return (events == 1 ? "Event" : "Event " + (index + 1)) + " of aggregate " + aggregateType + " '" + aggregateId
+                + "'";
     }
 
     private OutboxRow row(OutboxEvent event, String name) {

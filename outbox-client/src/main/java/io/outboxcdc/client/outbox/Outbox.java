@@ -105,7 +105,11 @@ public final class Outbox {
         if (checked.isEmpty()) {
             return ids;
         }
+        List<String> jsonbProblems = EventRows.jsonbProblems(checked);
         try {
+            if (!jsonbProblems.isEmpty() && writer.payloadIs(connection, "jsonb")) {
+                throw new InvalidEventException(jsonbProblems);
+            }
             writer.write(connection, checked, locking ? locksOf(checked) : null);
         } catch (SQLException e) {
             throw OutboxWriteException.of(table, ids, e);

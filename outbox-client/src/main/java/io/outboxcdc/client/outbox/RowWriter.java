@@ -33,8 +33,8 @@ final class RowWriter {
     private static final long MAX_PAYLOAD_LENGTH = 16_000_000;
 
     /** Reads the catalog, because the driver has no parameter metadata with {@code preferQueryMode=simple}. */
-    private static final String PAYLOAD_IS_BYTES = """
-            SELECT 'bytea'::regtype IN (t.oid, t.typbasetype) FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
+    private static final String PAYLOAD_IS = """
+            SELECT ?::regtype IN (t.oid, t.typbasetype) FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
             WHERE a.attrelid = ?::regclass AND a.attname = 'payload'""";
 
     private final String table;
@@ -60,6 +60,12 @@ final class RowWriter {
             payloadIsBytes = null;
             throw e;
         }
+    }
+
+    /** Asks the database whether the payload's column has this type, or a domain over it. */
+    boolean payloadIs(Connection connection, String type) throws SQLException {
+        return Jdbc.first(connection, PAYLOAD_IS, row -> row.getBoolean(1), type, table)
+                .orElse(false);
     }
 
     private static int endOfStatement(List<OutboxRow> rows, int from) {
@@ -131,8 +137,7 @@ final class RowWriter {
                 || (!known
                         && texts.stream()
                                 .anyMatch(text -> OTHER_AS_BYTES.matcher(text).find()))) {
-            known = Jdbc.first(connection, PAYLOAD_IS_BYTES, row -> row.getBoolean(1), table)
-                    .orElse(false);
+            known = payloadIs(connection, "bytea");
             payloadIsBytes = known;
         }
         return known;

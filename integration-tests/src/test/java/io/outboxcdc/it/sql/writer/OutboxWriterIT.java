@@ -152,8 +152,6 @@ class OutboxWriterIT extends EachPostgresVersion {
     void aDatabaseRefusalIsReportedWithoutThePayload() throws SQLException {
         List<OutboxEvent> refused = List.of(
                 EVENT.withPayloadText("{\"secret\":"),
-                EVENT.withPayloadText("{\"secret\": \"\\u0000\"}"),
-                EVENT.withPayloadText("{\"secret\": \"\\ud83d\"}"),
                 OutboxEvent.of("order", "42").withHeader("secret", "secret"));
         for (OutboxEvent event : refused) {
             for (List<OutboxEvent> events : List.of(List.of(event), List.of(EVENT, event))) {
@@ -170,6 +168,40 @@ class OutboxWriterIT extends EachPostgresVersion {
             }
         }
         assertThat(database.insertsInSlot()).isZero();
+    }
+
+    @Test
+    void aCharacterThatJsonbCannotStoreIsRefusedAndTheTransactionContinues() throws SQLException {
+        Map<OutboxEvent, String> refused = Map.of(
+                EVENT.withPayload(Map.of("secret", "a\0b")), "U+0000",
+                EVENT.withPayloadText("{\"secret\": \"\\\\\\u0000\"}"), "U+0000",
+                EVENT.withPayloadText("{\"secret\": \"\\ud83d\"}"), "unpaired surrogate",
+                EVENT.withPayloadText("{\"secret\": \"\\uD83D\\n\\uDE00\"}"), "unpaired surrogate");
+        try (Connection connection = begin()) {
+            refused.forEach((event, problem) -> assertThatThrownBy(
+                            () -> OUTBOX.append(connection, List.of(EVENT, event)))
+                    .isInstanceOf(InvalidEventException.class)
+                    .hasMessageContainingAll("Event 2 of aggregate order '42'", problem)
+                    .hasMessageNotContaining("secret"));
+            OUTBOX.append(
+                    connection, EVENT.withPayloadText("\"\\\\u0000 \\uD83D\\uDE00 \\u005cu0000 \\u0024 \\u0001\""));
+            connection.commit();
+        }
+        assertThat(database.insertsInSlot()).isEqualTo(1);
+    }
+
+    @Test
+    void aJsonColumnKeepsThoseCharacters() throws SQLException {
+        database.run(
+                "CREATE TABLE outbox_of_json (LIKE outbox INCLUDING DEFAULTS)",
+                "ALTER TABLE outbox_of_json ALTER payload TYPE json",
+                "GRANT INSERT ON outbox_of_json TO shop");
+        String text = "\"\\u0000 \\ud83d\"";
+        try (Connection connection = begin()) {
+            Outbox.builder().table("outbox_of_json").build().append(connection, EVENT.withPayloadText(text));
+            connection.commit();
+        }
+        assertThat(database.query("SELECT payload FROM outbox_of_json")).containsExactly(text);
     }
 
     @Test
