@@ -60,11 +60,13 @@ public final class InboxAutoConfiguration {
             InboxDatabase database,
             OutboxProperties properties,
             ObjectProvider<ObservationRegistry> observations,
-            ObjectProvider<InboxGroups.Observer> observers) {
+            ObjectProvider<InboxGroups.Observer> observers,
+            ListableBeanFactory beans) {
         return new InboxGroups(
                 database,
                 properties.inbox(),
                 observations.getIfUnique(() -> ObservationRegistry.NOOP),
+                UnsampledScopes.of(beans),
                 observers.stream().toList());
     }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 
 /** Calls the listener of one consumer group that subscribes to a message's topic, within the message's trace. */
 final class InboxDispatcher implements MessageHandler, Admission, MessageTrace.Source, AutoCloseable {
@@ -27,12 +28,18 @@ final class InboxDispatcher implements MessageHandler, Admission, MessageTrace.S
 
     private final String group;
     private final ObservationRegistry observations;
+    private final Supplier<MessageTrace> unsampled;
     private final WorkerConnections connections;
     private final List<InboxEndpoint> endpoints = new CopyOnWriteArrayList<>();
 
-    InboxDispatcher(String group, ObservationRegistry observations, WorkerConnections connections) {
+    InboxDispatcher(
+            String group,
+            ObservationRegistry observations,
+            Supplier<MessageTrace> unsampled,
+            WorkerConnections connections) {
         this.group = group;
         this.observations = observations;
+        this.unsampled = unsampled;
         this.connections = connections;
     }
 
@@ -83,6 +90,11 @@ final class InboxDispatcher implements MessageHandler, Admission, MessageTrace.S
     @Override
     public MessageTrace begin(TracedMessage message) {
         return MessageObservation.start(message, group, observations);
+    }
+
+    @Override
+    public MessageTrace unsampled() {
+        return unsampled.get();
     }
 
     @Override

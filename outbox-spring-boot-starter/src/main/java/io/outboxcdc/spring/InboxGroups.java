@@ -4,12 +4,14 @@ import io.micrometer.observation.ObservationRegistry;
 import io.outboxcdc.client.inbox.Inbox;
 import io.outboxcdc.client.inbox.InboxReceiver;
 import io.outboxcdc.client.inbox.InboxRetention;
+import io.outboxcdc.client.internal.MessageTrace;
 import io.outboxcdc.sql.TableName;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /** One inbox consumer per Kafka consumer group, with its retries and retention. These run only while a listener of the group does. */
@@ -39,6 +42,7 @@ final class InboxGroups implements DisposableBean {
     private final WorkerConnections connections;
     private final OutboxProperties.Inbox properties;
     private final ObservationRegistry observations;
+    private final Supplier<MessageTrace> unsampled;
     private final List<Observer> observers;
     private final Map<String, Group> groups = new ConcurrentSkipListMap<>();
     private final List<Closeable> workers = new ArrayList<>();
@@ -48,12 +52,14 @@ final class InboxGroups implements DisposableBean {
             InboxDatabase database,
             OutboxProperties.Inbox properties,
             ObservationRegistry observations,
+            Supplier<MessageTrace> unsampled,
             List<Observer> observers) {
         this.dataSource = database.dataSource();
         this.transactions = new ManagedTransactions(dataSource, database.manager());
         this.connections = new WorkerConnections(dataSource, properties.workers());
         this.properties = properties;
         this.observations = observations;
+        this.unsampled = unsampled;
         this.observers = observers;
         CustomizableThreadFactory threads = new CustomizableThreadFactory("inbox-");
         threads.setDaemon(true);
@@ -70,7 +76,7 @@ final class InboxGroups implements DisposableBean {
 
     private Group create(String name) {
         TableName table = TableName.parse(properties.table());
-        InboxDispatcher dispatcher = new InboxDispatcher(name, observations, connections);
+        InboxDispatcher dispatcher = new InboxDispatcher(name, observations, unsampled, connections);
         InboxReceiver receiver = InboxReceiver.of(
                 transactions, Inbox.of(name, table), properties.retry().policy(), dispatcher);
         String subject = "Inbox consumer '" + name + "' cannot ";
@@ -92,7 +98,7 @@ final class InboxGroups implements DisposableBean {
                     + "delete old claims. That needs the inbox's owner role; outbox.inbox.retention.enabled=false turns it off.";
             schedule(retention.interval(), LATEST_FIRST_RUN_MILLIS, failure, () -> {
                 if (dispatcher.isActive()) {
-                    claims.forget();
+                    forget(claims, dispatcher);
                 }
             });
         }
@@ -106,9 +112,17 @@ final class InboxGroups implements DisposableBean {
         return group;
     }
 
+    @SuppressWarnings("try") // The trace is only closed.
+    private static void forget(InboxRetention claims, InboxDispatcher dispatcher) throws SQLException {
+        try (MessageTrace ignored = MessageTrace.unsampled(dispatcher)) {
+            claims.forget();
+        }
+    }
+
     /** Also counts while the listeners are stopped, because other instances store messages too. A failure is then not worth a warning. */
+    @SuppressWarnings("try") // The trace is only closed.
     private static void count(Group group) {
-        try {
+        try (MessageTrace ignored = MessageTrace.unsampled(group.dispatcher())) {
             group.stored().refresh();
         } catch (RuntimeException e) {
             if (group.dispatcher().isActive()) {

@@ -23,6 +23,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
+import java.util.Objects;
 import java.util.Optional;
 import javax.sql.DataSource;
 
@@ -114,7 +115,9 @@ final class ManagedTransactions extends AbstractDataSource {
                 };
             }
             try {
-                if (name.equals("commit")) {
+                if (name.equals("beforeRelease")) {
+                    LastCallback.register((Runnable) Objects.requireNonNull(arguments)[0]);
+                } else if (name.equals("commit")) {
                     check = arguments == null ? check : (CheckedCommit.Check) arguments[0];
                     commit();
                 } else if (name.equals("close") || (name.equals("rollback") && arguments == null)) {

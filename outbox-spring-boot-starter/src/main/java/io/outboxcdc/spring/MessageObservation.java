@@ -7,7 +7,8 @@ import io.outboxcdc.client.internal.MessageTrace;
 import io.outboxcdc.client.internal.TracedMessage;
 
 /** Micrometer's timer and span for one attempt. */
-record MessageObservation(Observation observation, Observation.Scope scope) implements MessageTrace {
+record MessageObservation(Observation observation, Observation.Scope scope, ObservationRegistry registry)
+        implements MessageTrace {
 
     static MessageObservation start(TracedMessage message, String group, ObservationRegistry registry) {
         ReceiverContext<TracedMessage> context = new ReceiverContext<>(
@@ -20,7 +21,7 @@ record MessageObservation(Observation observation, Observation.Scope scope) impl
         // High-cardinality values reach only the span, so the timer's tags stay as they are.
         message.attributes().forEach(observation::highCardinalityKeyValue);
         observation.highCardinalityKeyValue("messaging.consumer.group.name", group);
-        return new MessageObservation(observation, observation.start().openScope());
+        return new MessageObservation(observation, observation.start().openScope(), registry);
     }
 
     @Override
@@ -30,7 +31,14 @@ record MessageObservation(Observation observation, Observation.Scope scope) impl
 
     @Override
     public void close() {
+        // Hibernate can be set to return the connection during the commit. That closes the connection's scope, which
+        // this one
+        // would make current again.
+        boolean outlivedParent = registry.getCurrentObservationScope() == null;
         scope.close();
+        if (outlivedParent) {
+            registry.setCurrentObservationScope(null);
+        }
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.outboxcdc.spring;
 
 import io.outboxcdc.client.internal.DatabaseError;
-import io.outboxcdc.client.internal.MessageTrace;
 import io.outboxcdc.sql.TableName;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -52,9 +51,8 @@ final class StoredMessages {
         return readable;
     }
 
-    @SuppressWarnings("try") // The trace is only closed.
     void refresh() {
-        try (MessageTrace ignored = MessageTrace.unsampled()) {
+        try {
             counts = jdbc.query(
                             COUNT.formatted(table), (row, number) -> new Counts(row.getLong(1), row.getLong(2)), group)
                     .get(0);

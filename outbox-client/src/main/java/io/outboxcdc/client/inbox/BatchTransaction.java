@@ -48,7 +48,7 @@ final class BatchTransaction {
                 store.remove(messages).then(transaction.commitGuard()).run(transaction.connection());
             }
             Attempt attempt = new Attempt(context);
-            Connection handlersView = transaction.forHandlers();
+            Connection handlersView = transaction.forHandlers(traces);
             // Handlers run last, so that any later failure can be attributed to them.
             long begin = System.nanoTime();
             for (StoredMessage stored : messages) {

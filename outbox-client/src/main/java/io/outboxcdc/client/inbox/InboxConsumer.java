@@ -98,7 +98,7 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
                         ConsumerSettings.forConsumer(settings.kafka, settings.inbox.consumer()),
                         new ByteArrayDeserializer(),
                         new ByteArrayDeserializer())) {
-            OffsetTracker tracker = new OffsetTracker(kafka, settings.dataSource, settings.inbox);
+            OffsetTracker tracker = new OffsetTracker(kafka, context);
             Consumer<byte[], byte[]> tracked = TrackingProxy.of(
                     kafka,
                     tracker,

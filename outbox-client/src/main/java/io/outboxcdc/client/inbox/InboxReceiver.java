@@ -92,7 +92,7 @@ public final class InboxReceiver {
             throw new IllegalArgumentException(
                     "The consumer has already subscribed. Attach it first, and subscribe with the returned consumer.");
         }
-        OffsetTracker tracker = new OffsetTracker(kafka, context.dataSource(), context.inbox());
+        OffsetTracker tracker = new OffsetTracker(kafka, context);
         Workers running = workers;
         return TrackingProxy.of(
                 kafka,

@@ -214,7 +214,7 @@ final class Intake {
             if (toHandle.isEmpty()) {
                 transaction.commit();
             } else {
-                Connection handlersView = transaction.forHandlers();
+                Connection handlersView = transaction.forHandlers(traces);
                 for (InboxMessage message : toHandle) {
                     attempt.run(connection, handlersView, message, traces);
                 }

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import javax.sql.DataSource;
 
 /** The table {@code inbox_offset}, for one consumer. */
 final class OffsetTable {
@@ -79,22 +78,22 @@ final class OffsetTable {
         }
     }
 
-    private final DataSource dataSource;
+    private final InboxContext context;
     private final Inbox inbox;
     private final String table;
     private final String extendSql;
 
-    OffsetTable(DataSource dataSource, Inbox inbox) {
-        this.dataSource = dataSource;
-        this.inbox = inbox;
+    OffsetTable(InboxContext context) {
+        this.context = context;
+        this.inbox = context.inbox();
         this.table = inbox.table().related("offset").sql();
         this.extendSql = EXTEND.formatted(table, SEGMENT_OFFSETS);
     }
 
     @SuppressWarnings("try") // The trace is only closed.
     Snapshot read(Set<TopicPartition> partitions) throws SQLException {
-        try (MessageTrace ignored = MessageTrace.unsampled();
-                Transaction transaction = Transaction.begin(dataSource)) {
+        try (MessageTrace ignored = MessageTrace.unsampled(context.handler());
+                Transaction transaction = Transaction.begin(context.dataSource())) {
             Access access = Jdbc.list(transaction.connection(), ACCESS, OffsetTable::access, table)
                     .get(0);
             Snapshot snapshot = new Snapshot(

@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import javax.sql.DataSource;
 
 /**
  * Detects that the database has lost commits, as in an asynchronous failover or a restore, and makes one Kafka consumer reread them.
@@ -41,10 +40,10 @@ final class OffsetTracker implements Claims {
     private long nextCheck = System.nanoTime();
     private @Nullable SQLException checkFailure;
 
-    OffsetTracker(Consumer<byte[], byte[]> kafka, DataSource dataSource, Inbox inbox) {
+    OffsetTracker(Consumer<byte[], byte[]> kafka, InboxContext context) {
         this.kafka = kafka;
-        this.inbox = inbox;
-        this.table = new OffsetTable(dataSource, inbox);
+        this.inbox = context.inbox();
+        this.table = new OffsetTable(context);
         this.partitions = new AssignedPartitions(kafka, inbox);
     }
 

@@ -47,6 +47,7 @@ final class Transaction implements AutoCloseable {
     private final boolean autoCommit;
     private final int networkTimeout;
     private String session = "";
+    private Runnable beforeRelease = () -> {};
     private boolean guarded;
     private boolean withHandlers;
     private boolean sessionChanged;
@@ -113,6 +114,19 @@ final class Transaction implements AutoCloseable {
     }
 
     /**
+     * As {@link #forHandlers()}, and leaves the handlers' traces before the connection is returned. A traced data source keeps a
+     * scope open until then, and scopes that close out of order stay on the thread.
+     */
+    Connection forHandlers(TransactionTraces traces) throws SQLException {
+        if (connection instanceof CheckedCommit managed) {
+            managed.beforeRelease(traces::leaveCurrent);
+        } else {
+            beforeRelease = traces::leaveCurrent;
+        }
+        return forHandlers();
+    }
+
+    /**
      * Commits. If handlers ran, a statement first verifies that the transaction is intact. PostgreSQL silently turns
      * the COMMIT of a failed transaction into a rollback, so a handler that swallowed an SQL error would make its
      * message count as handled without any effect. A ROLLBACK in a handler's SQL would do the same to the earlier
@@ -158,6 +172,7 @@ final class Transaction implements AutoCloseable {
 
     @Override
     public void close() throws SQLException {
+        beforeRelease.run();
         try (Connection closing = connection) {
             if (sessionChanged || (!ended && !withHandlers)) {
                 closing.abort(Runnable::run);

@@ -51,7 +51,8 @@ final class TransactionTraces implements AutoCloseable {
         current.push(trace);
     }
 
-    private void leaveCurrent() {
+    /** Restores the trace that was current before the first message. The spans stay open. */
+    void leaveCurrent() {
         while (!current.isEmpty()) {
             harmlessly(current.pop()::close);
         }

@@ -22,6 +22,9 @@ public interface CheckedCommit {
     /** Runs the callbacks and the check, and then commits. */
     void commit(Check check) throws SQLException;
 
+    /** Runs a step after the transaction's last callback. The commit or rollback itself then returns the connection to the pool. */
+    void beforeRelease(Runnable step);
+
     /** Whether {@link #THEN_COMMIT} is safe. The {@code commit()} of an unknown wrapper may still write. */
     static boolean commitsWithoutWriting(Connection connection) throws SQLException {
         Connection inner = connection.getClass().getName().startsWith("com.zaxxer.hikari.")

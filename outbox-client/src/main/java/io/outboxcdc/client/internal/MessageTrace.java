@@ -13,6 +13,11 @@ public interface MessageTrace extends AutoCloseable {
     /** A handler with a tracer of its own. The inbox begins that trace before each call, and ends it after the transaction. */
     interface Source {
         MessageTrace begin(TracedMessage message);
+
+        /** Keeps that tracer from starting traces. */
+        default MessageTrace unsampled() {
+            return NONE;
+        }
     }
 
     MessageTrace NONE = () -> {};
@@ -27,6 +32,16 @@ public interface MessageTrace extends AutoCloseable {
     /** Keeps OpenTelemetry from starting a trace for each query of a periodic poll. No handler may run inside it. */
     static MessageTrace unsampled() {
         return OPENTELEMETRY_PRESENT ? OpenTelemetryTraces.unsampled() : NONE;
+    }
+
+    /** As {@link #unsampled()}, and also for the tracer of a handler that is a {@link Source}. */
+    static MessageTrace unsampled(Object handler) {
+        MessageTrace own = handler instanceof Source source ? source.unsampled() : NONE;
+        MessageTrace common = unsampled();
+        return () -> {
+            common.close();
+            own.close();
+        };
     }
 
     /** Records that the handler or its transaction has failed. */
