@@ -110,7 +110,8 @@ class RelayIT extends OnRelayStack {
 
         topics.await("outbox.event.present", other, SOON);
         assertThat(stack.number("SELECT count(*) FROM outbox WHERE aggregate_type = 'absent' AND attempts > 0"))
-                .isPositive();
+                .as("one failed event for each time that a shard was acquired")
+                .isBetween(1L, 100L);
         stack.stopRelays();
         outbox.execute("DELETE FROM outbox WHERE aggregate_type = 'absent'");
     }

@@ -9,6 +9,8 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.sql.SQLException;
 import java.time.Duration;
@@ -88,6 +90,41 @@ class RelayRefusalsIT extends OnRelayStack {
         kafka.configure(topic, "message.timestamp.before.max.ms", "86400000");
         awaitPublished("true");
         assertResumedInOrder(List.of(topic), 30_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dead-letter", "hold"})
+    void aMissingTopicFailsOneEventPerShardAndItsEventsResumeInOrder(String onInvalid) throws Exception {
+        String type = "missing-" + onInvalid;
+        TestKafka kafka = TestKafka.of(stack.parts());
+        kafka.createTopic("outbox.event.beside-" + onInvalid, Map.of());
+        kafka.createTopic("position-" + onInvalid, Map.of());
+        outbox.execute("""
+                INSERT INTO outbox (id, aggregate_type, aggregate_id, event_type, payload)
+                SELECT gen_random_uuid(), '%s', n, type, '{}'
+                FROM unnest('{First,Second}'::text[]) AS type, generate_series(1, 20000) AS n ORDER BY type""".formatted(type));
+        Map<String, String> options = new HashMap<>(OPTIONS);
+        options.put("topics.create", "false");
+        options.put("position.topic", "position-" + onInvalid);
+        options.put("router.on.invalid.event", onInvalid);
+
+        RelayProcess relay = stack.relay(type, options).awaitReady();
+        publishHealthy("beside-" + onInvalid);
+        relay.awaitMetric(BLOCKED, 4);
+
+        assertThat(stack.number("SELECT count(*) FROM outbox WHERE attempts > 0"))
+                .isEqualTo(4);
+        relay.awaitMetric("outbox_relay_batches_total", 4);
+
+        stack.stopRelays();
+        relay = stack.relay(type + "-successor", options).awaitReady();
+        publishHealthy("beside-" + onInvalid);
+        relay.awaitMetric(BLOCKED, 4);
+        kafka.createTopic("outbox.event." + type, Map.of());
+
+        awaitPublished("true");
+        relay.awaitMetric(BLOCKED, 0);
+        assertResumedInOrder(List.of("outbox.event." + type), 20_000);
     }
 
     @Test

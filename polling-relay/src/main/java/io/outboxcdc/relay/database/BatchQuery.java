@@ -37,6 +37,10 @@ public final class BatchQuery {
             "(coalesce(%s, ''), coalesce(%s, '')) NOT IN (SELECT * FROM unnest((SELECT ?::text[]), (SELECT ?::text[])))"
                     .formatted(TYPE, ID);
 
+    /** Parameter: the blocked types, hidden from the planner as in {@link #NOT_BLOCKED}. */
+    static final String TYPE_NOT_BLOCKED =
+            "coalesce(%s, '') NOT IN (SELECT unnest((SELECT ?::text[])))".formatted(TYPE);
+
     /** OFFSET 0 keeps the planner from converting a value once for each use. */
     private static final String ROW = """
             SELECT seq, event, of_type, of_id, attempts, created_at, %s, %s AS bytes FROM (

@@ -55,19 +55,26 @@ public final class ShardRows {
      * Reads the next unpublished events, in order.
      *
      * @param blocked aggregates whose events are omitted
+     * @param blockedTypes aggregate types whose events are omitted
      * @param mostBytes the limit on their uncompressed size; at least one event is read
      * @param fetchLimit values with more bytes stay on the server; see {@link EventRow#unfetched}
      */
-    public List<EventRow> read(Set<AggregateKey> blocked, int mostRows, long mostBytes, long fetchLimit)
+    public List<EventRow> read(
+            Set<AggregateKey> blocked, Set<String> blockedTypes, int mostRows, long mostBytes, long fetchLimit)
             throws SQLException {
+        boolean all = blocked.isEmpty() && blockedTypes.isEmpty();
         String candidates = "SELECT ctid FROM %s WHERE %s AND %s ORDER BY seq LIMIT ?"
-                .formatted(table.sql(), ofShard, blocked.isEmpty() ? "true" : BatchQuery.NOT_BLOCKED);
-        return blocked.isEmpty()
+                .formatted(
+                        table.sql(),
+                        ofShard,
+                        all ? "true" : BatchQuery.TYPE_NOT_BLOCKED + " AND " + BatchQuery.NOT_BLOCKED);
+        return all
                 ? query(candidates, fetchLimit, shard, mostRows, mostBytes)
                 : query(
                         candidates,
                         fetchLimit,
                         shard,
+                        blockedTypes.toArray(String[]::new),
                         AggregateKey.parts(blocked, AggregateKey::type),
                         AggregateKey.parts(blocked, AggregateKey::id),
                         mostRows,

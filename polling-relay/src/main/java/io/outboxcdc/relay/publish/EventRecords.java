@@ -35,6 +35,7 @@ public final class EventRecords {
     private final ChangeRecords changes;
     private final String deadLetterTopic;
     private final OversizedRows oversized;
+    private final boolean routesByType;
     private final OutboxRouter<SourceRecord> router = new OutboxRouter<>();
     private final OutboxConverter keys = new OutboxConverter();
     private final OutboxConverter values = new OutboxConverter();
@@ -50,6 +51,11 @@ public final class EventRecords {
         this.changes = changes;
         Settings settings = SettingsReader.read(options);
         deadLetterTopic = settings.deadLetterTopic();
+        routesByType = settings.columns().aggregateType().stream()
+                .filter(name -> changes.columns().stream()
+                        .anyMatch(column -> column.name().equals(name)))
+                .findFirst()
+                .equals(Optional.of("aggregate_type"));
         Map<String, String> routing = new HashMap<>(options);
         if (settings.onInvalidEvent() == Choice.OnInvalidEvent.HOLD) {
             // The relay implements holds itself, and needs only the dead letters from the router.
@@ -61,6 +67,11 @@ public final class EventRecords {
         String keyColumn =
                 options.getOrDefault("table.field.event.key", "aggregate_id").strip();
         oversized = new OversizedRows(changes.tableName(), changes.columns(), settings, keyColumn);
+    }
+
+    /** Whether the column {@code aggregate_type} determines an event's topic. With another, an aggregate can have several topics. */
+    public boolean routesByType() {
+        return routesByType;
     }
 
     /** A value with more bytes than this makes its row a dead letter, and need not be fetched. */

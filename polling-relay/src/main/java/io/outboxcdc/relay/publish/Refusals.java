@@ -53,8 +53,8 @@ public final class Refusals {
     }
 
     /**
-     * Whether the error certainly applies to this record. Other errors, such as an exceeded size limit, fail every
-     * record in the same partition's batch.
+     * Whether the error certainly applies to this record, because its topic accepts none. Other errors, such as an
+     * exceeded size limit, fail every record in the same partition's batch.
      */
     public static boolean isOfRecordAlone(Throwable failure) {
         return failure instanceof TopicAuthorizationException || failure instanceof InvalidTopicException;

@@ -4,6 +4,7 @@ import io.outboxcdc.relay.core.AggregateKey;
 import io.outboxcdc.relay.core.EventRow;
 import io.outboxcdc.relay.core.Letter;
 import io.outboxcdc.relay.publish.EventRecords;
+import io.outboxcdc.relay.publish.Refusals;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,8 @@ import java.util.stream.Stream;
 
 /**
  * The events of one poll, divided into publishable, failed and postponed ones. After the latter two, the later events of the
- * aggregate are omitted to keep their order. Not thread-safe.
+ * aggregate are omitted to keep their order. If a topic accepts no event at all, only its first one fails, and the others of that
+ * aggregate type are omitted. Not thread-safe.
  */
 final class Batch {
 
@@ -42,17 +44,30 @@ final class Batch {
     private final List<EventRow> postponed = new ArrayList<>();
     private final Set<AggregateKey> stopped = new HashSet<>();
     private final Map<Long, Letter> letters = new HashMap<>();
+    private final Map<String, AggregateKey> refusedTypes = new HashMap<>();
+    private final boolean byType;
 
-    private Batch() {}
+    private Batch(boolean byType) {
+        this.byType = byType;
+    }
 
     /**
      * If {@code holding}, also omits the events that follow a dead letter in its aggregate. The next poll queues them.
+     *
+     * @param byType whether an unusable topic stops the whole aggregate type, which must then determine the topic
      */
-    static Batch of(List<EventRow> next, EventRecords records, Destinations topics, Instant now, boolean holding) {
+    static Batch of(
+            List<EventRow> next,
+            EventRecords records,
+            Destinations topics,
+            Instant now,
+            boolean holding,
+            boolean byType) {
         Set<AggregateKey> held = new HashSet<>();
-        Batch batch = new Batch();
+        Batch batch = new Batch(byType);
         for (EventRow row : next) {
             if (!batch.stopped.contains(row.aggregate())
+                    && !batch.isOfRefusedType(row)
                     && !held.contains(row.aggregate())
                     && !held.contains(row.aggregate().ofAnyType())) {
                 batch.add(row, records, topics, now);
@@ -77,6 +92,10 @@ final class Batch {
         Optional<String> problem = topics.problem(record.topic(), record.partition());
         if (problem.isPresent()) {
             fail(row, problem.get());
+            if (record.partition() == null
+                    || topics.problem(record.topic(), null).isPresent()) {
+                refuseType(row);
+            }
             return;
         }
         rows.add(row);
@@ -134,7 +153,7 @@ final class Batch {
         int kept = 0;
         for (int i = 0; i < rows.size(); i++) {
             EventRow row = rows.get(i);
-            if (removed.contains(row.aggregate()) || selected.test(i, row)) {
+            if (removed.contains(row.aggregate()) || isOfRefusedType(row) || selected.test(i, row)) {
                 removed.add(row.aggregate());
             } else {
                 rows.set(kept, row);
@@ -148,7 +167,27 @@ final class Batch {
     private boolean fails(EventRow row, Optional<Exception> error) {
         error.ifPresent(
                 why -> fail(row, why.getMessage() == null ? why.getClass().getSimpleName() : why.getMessage()));
+        if (error.filter(Refusals::isOfRecordAlone).isPresent()) {
+            refuseType(row);
+        }
         return error.isPresent();
+    }
+
+    /** A dead letter says nothing about the topic of its aggregate type. */
+    private void refuseType(EventRow failed) {
+        String type = failed.aggregate().type();
+        if (byType && type != null && !letters.containsKey(failed.seq())) {
+            refusedTypes.put(type, failed.aggregate());
+        }
+    }
+
+    private boolean isOfRefusedType(EventRow row) {
+        return refusedTypes.containsKey(row.aggregate().type());
+    }
+
+    /** The aggregate types whose topic accepts no event, each with the aggregate whose event failed. */
+    Map<String, AggregateKey> refusedTypes() {
+        return Collections.unmodifiableMap(refusedTypes);
     }
 
     /** The dead letters that failed or were postponed. */

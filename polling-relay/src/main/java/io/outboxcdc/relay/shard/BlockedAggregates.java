@@ -1,6 +1,7 @@
 package io.outboxcdc.relay.shard;
 
 import io.outboxcdc.relay.core.AggregateKey;
+import io.outboxcdc.relay.core.EventRow;
 import io.outboxcdc.sql.internal.Backoff;
 
 import java.time.Duration;
@@ -15,7 +16,9 @@ import java.util.Set;
 
 /**
  * Aggregates that wait for the retry of a failed event. Polls omit them until that retry succeeds, so that their later events cannot
- * overtake it, and their retries cannot fill a poll's batch. Not thread-safe.
+ * overtake it, and their retries cannot fill a poll's batch.
+ *
+ * <p>If a topic accepts no event at all, one aggregate stands for its whole aggregate type, which polls then omit. Not thread-safe.
  */
 final class BlockedAggregates {
 
@@ -24,6 +27,10 @@ final class BlockedAggregates {
 
     private final Backoff backoff;
     private final Map<AggregateKey, Retry> retries = new HashMap<>();
+
+    /** For each blocked aggregate type, the aggregate whose retry shows whether the topic is usable again. */
+    private final Map<String, AggregateKey> types = new HashMap<>();
+
     private Instant pausedAt = Instant.EPOCH;
     private Instant pausedUntil = Instant.EPOCH;
 
@@ -31,8 +38,23 @@ final class BlockedAggregates {
         this.backoff = backoff;
     }
 
+    /** Blocks the aggregates whose events a batch has failed or postponed. */
+    void add(Batch batch, Instant now) {
+        for (EventRow row : batch.failures().keySet()) {
+            block(row.aggregate(), row.seq(), row.attempts() + 1, now);
+        }
+        batch.postponed().forEach(row -> postpone(row.aggregate(), row.seq(), now));
+        batch.refusedTypes().forEach((type, aggregate) -> {
+            AggregateKey former = types.put(type, aggregate);
+            if (former != null && !former.equals(aggregate)) {
+                retries.remove(former);
+            }
+        });
+    }
+
     /** Blocks an aggregate whose first event has now failed this many times. */
     void block(AggregateKey aggregate, long seq, int failures, Instant now) {
+        release(aggregate);
         retries.put(aggregate, new Retry(aggregate, seq, now.plus(backoff.delay(failures))));
     }
 
@@ -43,11 +65,22 @@ final class BlockedAggregates {
 
     void release(AggregateKey aggregate) {
         retries.remove(aggregate);
+        types.remove(aggregate.type(), aggregate);
     }
 
     /** A view of all blocked aggregates, whether or not they are due. */
     Set<AggregateKey> all() {
         return Collections.unmodifiableSet(retries.keySet());
+    }
+
+    /** A view of the aggregate types that are blocked as a whole. */
+    Set<String> types() {
+        return Collections.unmodifiableSet(types.keySet());
+    }
+
+    /** Whether polls omit this aggregate. */
+    boolean covers(AggregateKey aggregate) {
+        return retries.containsKey(aggregate) || types.containsKey(aggregate.type());
     }
 
     /** Makes no retry due for this long. */

@@ -19,17 +19,18 @@ final class FailureLog {
     private final Map<String, Integer> countsByCause = new HashMap<>();
     private Instant since = Instant.EPOCH;
 
-    void failed(EventRow row, String why, Instant now) {
+    void failed(EventRow row, String why, boolean blocksType, Instant now) {
         if (Duration.between(since, now).abs().compareTo(INTERVAL) >= 0) {
             summarize();
             since = now;
         }
         if (countsByCause.merge(why, 1, Integer::sum) <= MAX_LOGGED) {
             LOG.warn(
-                    "Event {} of aggregate type {} was not published, attempt {}; its aggregate is blocked: {}",
+                    "Event {} of aggregate type {} was not published, attempt {}; its {} is blocked: {}",
                     row.id(),
                     row.aggregate().type(),
                     row.attempts() + 1,
+                    blocksType ? "aggregate type" : "aggregate",
                     why);
         }
     }

@@ -24,9 +24,9 @@ import java.util.stream.Collectors;
  */
 final class ShardPoller {
 
-    /** Publishes what it can of these events, and returns the aggregates that it has blocked. */
+    /** Publishes what it can of these events, and returns the aggregates that it has blocked. It blocks a whole type only if {@code byType}. */
     interface Sink {
-        Set<AggregateKey> publish(List<EventRow> events) throws SQLException;
+        Set<AggregateKey> publish(List<EventRow> events, boolean byType) throws SQLException;
     }
 
     /** Retries that fail again pause for this many times their duration, which leaves most of the time to other events. */
@@ -35,6 +35,7 @@ final class ShardPoller {
     private final ShardRows rows;
     private final Holds holds;
     private final BlockedAggregates blocked;
+    private final ReadAhead readAhead;
     private final Configuration.Batches limit;
     private final long fetchLimit;
     private final Sink sink;
@@ -43,12 +44,14 @@ final class ShardPoller {
             ShardRows rows,
             Holds holds,
             BlockedAggregates blocked,
+            boolean holding,
             Configuration.Batches limit,
             long fetchLimit,
             Sink sink) {
         this.rows = rows;
         this.holds = holds;
         this.blocked = blocked;
+        this.readAhead = ReadAhead.of(blocked, limit.mostRows(), holding);
         this.limit = limit;
         this.fetchLimit = fetchLimit;
         this.sink = sink;
@@ -62,12 +65,14 @@ final class ShardPoller {
 
     /** Returns the number of events read, including those that could not be published. */
     int poll() throws SQLException {
-        List<EventRow> next = rows.read(blocked.all(), limit.mostRows(), limit.mostBytes(), fetchLimit);
+        List<EventRow> next =
+                rows.read(blocked.all(), blocked.types(), readAhead.rows(), limit.mostBytes(), fetchLimit);
         List<EventRow> free = holds.admit(next);
         List<EventRow> released = holds.release(
                 blocked.all(), limit.mostRows(), ids -> rows.readByIds(ids, limit.mostBytes(), fetchLimit));
-        sink.publish(fitting(released));
-        sink.publish(fitting(free));
+        // Followers are blocked one aggregate at a time, because only the retry of an aggregate resumes its queue.
+        sink.publish(fitting(released), false);
+        readAhead.publish(free, batch -> sink.publish(batch, true));
         int retried = retry();
         return Math.max(next.size() + released.size() + retried, holds.isReleasing() ? 1 : 0);
     }
@@ -80,7 +85,7 @@ final class ShardPoller {
             return 0;
         }
         List<EventRow> first = fitting(firstEvents(due));
-        Set<AggregateKey> failed = sink.publish(holds.admit(first));
+        Set<AggregateKey> failed = sink.publish(holds.admit(first), true);
         Set<AggregateKey> resumed =
                 first.stream().map(EventRow::aggregate).collect(Collectors.toCollection(HashSet::new));
         resumed.removeAll(failed);

@@ -89,8 +89,8 @@ final class ShardSession implements AutoCloseable {
                 this::publish,
                 new KnownRefusals(configuration.kafka()),
                 configuration.pauses().longestRetry());
-        this.poller =
-                new ShardPoller(rows, holds, blocked, configuration.batches(), records.fetchLimit(), this::publish);
+        this.poller = new ShardPoller(
+                rows, holds, blocked, holding, configuration.batches(), records.fetchLimit(), this::publish);
         // A process that froze while it locked the shard's row would keep other instances from acquiring the shard.
         sql.run("SET idle_in_transaction_session_timeout = "
                 + context.configuration().lease().toMillis());
@@ -184,18 +184,19 @@ final class ShardSession implements AutoCloseable {
         return poller.poll();
     }
 
-    private Set<AggregateKey> publish(List<EventRow> events) throws SQLException {
+    private Set<AggregateKey> publish(List<EventRow> events, boolean byType) throws SQLException {
         if (events.isEmpty()) {
             return Set.of();
         }
         // While Kafka is slow, the database session must not reach a sleeping shard's idle timeout.
         idleLock.end();
-        Batch batch = Batch.of(events, records, context.topics()::problem, Instant.now(), holding);
+        Batch batch = Batch.of(
+                events, records, context.topics()::problem, Instant.now(), holding, byType && records.routesByType());
         sender.send(batch);
         if (holding) {
             progress.holdUnpublished(batch.unpublishedLetters());
         }
-        return block(batch.failures(), batch.postponed());
+        return block(batch);
     }
 
     private Map<Integer, Exception> publish(Batch.Part part) throws SQLException {
@@ -219,18 +220,16 @@ final class ShardSession implements AutoCloseable {
         context.counts().add(RelayMetric.DEAD_LETTERS, part.letters().size());
     }
 
-    private Set<AggregateKey> block(Map<EventRow, String> failures, List<EventRow> postponed) throws SQLException {
+    private Set<AggregateKey> block(Batch batch) throws SQLException {
+        Map<EventRow, String> failures = batch.failures();
         if (!failures.isEmpty()) {
             rows.countAttempt(failures.keySet().stream().map(EventRow::seq).toList());
             context.counts().add(RelayMetric.FAILED_ATTEMPTS, failures.size());
         }
         Instant now = Instant.now();
-        failures.forEach((row, why) -> {
-            blocked.block(row.aggregate(), row.seq(), row.attempts() + 1, now);
-            log.failed(row, why, now);
-        });
-        postponed.forEach(row -> blocked.postpone(row.aggregate(), row.seq(), now));
-        return Stream.concat(failures.keySet().stream(), postponed.stream())
+        blocked.add(batch, now);
+        failures.forEach((row, why) -> log.failed(row, why, batch.refusedTypes().containsValue(row.aggregate()), now));
+        return Stream.concat(failures.keySet().stream(), batch.postponed().stream())
                 .map(EventRow::aggregate)
                 .collect(Collectors.toSet());
     }

@@ -153,7 +153,7 @@ class BatchSenderTest implements BatchSender.Transactions {
     }
 
     private Batch send() throws SQLException {
-        Batch batch = Batch.of(written, records, (topic, partition) -> Optional.empty(), Instant.EPOCH, false);
+        Batch batch = Batch.of(written, records, (topic, partition) -> Optional.empty(), Instant.EPOCH, false, true);
         KnownRefusals known = new KnownRefusals(new ClientSettings(Map.of("compression.type", "none")));
         new BatchSender(this, known, Duration.ofMinutes(1)).send(batch);
         return batch;
