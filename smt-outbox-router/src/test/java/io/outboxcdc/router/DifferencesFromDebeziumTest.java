@@ -64,7 +64,15 @@ class DifferencesFromDebeziumTest {
     Stream<DynamicTest> rows() {
         differ("Aggregate type NULL", "", row().with("aggregatetype", null), TOPIC, STOPS, REASON, "TYPE_MISSING");
         differ(
-                "Aggregate type blank, or invalid in a topic name",
+                "Aggregate type blank, `.` or `..`",
+                "",
+                row().with("aggregatetype", ""),
+                TOPIC,
+                "outbox.event.",
+                REASON,
+                "TYPE_MISSING");
+        differ(
+                "Invalid topic name",
                 "",
                 row().with("aggregatetype", "a/b"),
                 TOPIC,
@@ -114,7 +122,7 @@ class DifferencesFromDebeziumTest {
                 "PAYLOAD_MISSING");
         Schema defaulted = SchemaBuilder.string().optional().defaultValue("{}").build();
         differ(
-                "Payload NULL in a column with a default",
+                "NULL key or payload in a column with a default",
                 "route.tombstone.on.empty.payload=true",
                 row().with("payload", defaulted, null),
                 VALUE,
@@ -130,7 +138,7 @@ class DifferencesFromDebeziumTest {
                 record -> record.value() == null,
                 true);
         differ(
-                "Larger than `max.record.bytes`",
+                "Larger than `max.record.bytes` or, uncompressed, than the topic's limit",
                 "max.record.bytes=500",
                 row().with("payload", "x".repeat(500)),
                 TOPIC,
@@ -354,7 +362,7 @@ class DifferencesFromDebeziumTest {
 
     @Test
     void theCasesAreTheRowsOfThePage() throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "reference", "differences.md"));
+        String page = page();
         String tables = page.substring(page.indexOf("## Rows"), page.indexOf("## Options"));
         rows();
         documents();
@@ -375,7 +383,16 @@ class DifferencesFromDebeziumTest {
                     .as("Debezium's")
                     .isEqualTo(stocks);
             assertThat(look(new OutboxRouter<>(), options, our, row)).as("ours").isEqualTo(ours);
+            if (page().lines().anyMatch(line -> line.startsWith("| " + name + " |") && line.contains("†"))) {
+                assertThat(look(new OutboxRouter<>(), options + ";stock.compatible=true", stock, row))
+                        .as("ours with stock.compatible")
+                        .isEqualTo(stocks);
+            }
         }));
+    }
+
+    private static String page() throws IOException {
+        return Files.readString(Path.of("..", "docs", "reference", "differences.md"));
     }
 
     /** The second row is looked at: the first has left something behind. The same row twice is the same record. */

@@ -1,5 +1,6 @@
 package io.outboxcdc.router;
 
+import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import io.outboxcdc.router.internal.smt.model.HeaderNames;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
@@ -12,7 +13,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.util.Set;
 import java.util.regex.Pattern;
 
 import static io.outboxcdc.router.OutboxRow.aRow;
@@ -131,8 +131,7 @@ class RoutingTest {
 
     @Test
     void routesAreRememberedWithinABound() {
-        Topics topics =
-                new Topics(Pattern.compile("(.*)"), "$1", Set.of(), "dead", Integer.MAX_VALUE, TopicCatalog.UNKNOWN);
+        Topics topics = new Topics(new Settings.Routing(Pattern.compile("(.*)"), "$1"), "dead", TopicCatalog.UNKNOWN);
 
         for (int i = 0; i < 10_000; i++) {
             topics.of("type" + i);

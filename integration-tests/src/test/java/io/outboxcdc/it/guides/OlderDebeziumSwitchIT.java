@@ -114,7 +114,7 @@ class OlderDebeziumSwitchIT {
     }
 
     private void assertAnInvalidRowStopsNothing() throws SQLException {
-        topics.await(LETTERS, connector.insert("NULL"), SOON);
+        topics.await(LETTERS, connector.insertInvalid(), SOON);
         deliverOne();
     }
 

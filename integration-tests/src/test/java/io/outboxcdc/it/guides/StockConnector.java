@@ -36,7 +36,7 @@ record StockConnector(LocalStack stack, Path home, Map<String, String> settings)
               "transforms.copy.fields": "type", "transforms.copy.headers": "type", "transforms.copy.operation": "copy"
             }""";
     private static final String INSERT =
-            "INSERT INTO events VALUES (gen_random_uuid(), 'Order', '1', 'Placed', %s) RETURNING id";
+            "INSERT INTO events VALUES (gen_random_uuid(), '%s', %s, 'Placed', %s) RETURNING id";
 
     static StockConnector start(LocalStack stack, Path home) throws IOException, SQLException {
         PostgresAddress db = stack.postgres();
@@ -51,7 +51,17 @@ record StockConnector(LocalStack stack, Path home, Map<String, String> settings)
 
     /** The payload is an SQL expression. */
     UUID insert(String payload) throws SQLException {
-        return UUID.fromString(new OutboxTable(stack.postgres()).text(INSERT.formatted(payload)));
+        return insert("Order", "'1'", payload);
+    }
+
+    /** Inserts a row that would stop the stock router, because its topic name is invalid. */
+    UUID insertInvalid() throws SQLException {
+        return insert("no topic", "'1'", "'a'");
+    }
+
+    /** The key and the payload are SQL expressions. */
+    UUID insert(String type, String key, String payload) throws SQLException {
+        return UUID.fromString(new OutboxTable(stack.postgres()).text(INSERT.formatted(type, key, payload)));
     }
 
     /** Adds the settings that a section of the switch guide shows. */

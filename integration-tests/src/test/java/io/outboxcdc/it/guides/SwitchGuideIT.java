@@ -9,6 +9,7 @@ import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.StackOptions;
 import io.outboxcdc.stack.StartupProgress;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,8 @@ import static org.awaitility.Awaitility.await;
 /** Follows the switch guide under writes, on an at-least-once worker, with Debezium's defaults and none of our SQL. */
 @Tag("ci")
 class SwitchGuideIT {
+
+    private static final String COMPATIBLE = "transforms.outbox.stock.compatible";
 
     private final List<UUID> written = new CopyOnWriteArrayList<>();
     private volatile boolean writing = true;
@@ -52,20 +55,28 @@ class SwitchGuideIT {
             await().atMost(SOON).until(() -> !topics.records(TOPIC).isEmpty() && database.slotIsRead("debezium"));
 
             connector.follow("Switch");
+            settings.remove(COMPATIBLE);
             assertThat(connector.deploy(0, "--dry-run"))
-                    .contains("[SWITCH_NULL_PAYLOAD]")
+                    .contains("[SWITCH_INVALID_ROWS]", "[SWITCH_NULL_PAYLOAD]", "[SWITCH_RECORD_SIZE]", COMPATIBLE)
                     .doesNotContain("[SWITCH_NULL_KEY]", "[SWITCH_EXPANSION]");
 
             database.execute("ALTER TABLE events ALTER aggregateid DROP NOT NULL");
             settings.put("transforms.outbox.table.expand.json.payload", "true");
             assertThat(connector.deploy(0, "--dry-run")).contains("[SWITCH_NULL_KEY]", "[SWITCH_EXPANSION]");
-            database.execute("ALTER TABLE events ALTER aggregateid SET NOT NULL");
             settings.remove("transforms.outbox.table.expand.json.payload");
 
-            settings.put("transforms.outbox.on.null.payload", "publish");
-            assertThat(connector.deploy(0)).contains("shop delivers").doesNotContain("[SWITCH_");
+            connector.follow("Switch");
+            assertThat(connector.deploy(0))
+                    .contains("shop delivers")
+                    .doesNotContainPattern("\\[SWITCH_(?!RECORD_SIZE)");
+            for (String key : List.of("''", "NULL")) {
+                topics.await("outbox.event.Keyless", connector.insert("Keyless", key, "'a'"), SOON);
+            }
+            assertThat(topics.records("outbox.event.Keyless"))
+                    .extracting(ConsumerRecord::key)
+                    .containsExactly(new byte[0], null);
 
-            settings.remove("transforms.outbox.on.null.payload");
+            settings.remove(COMPATIBLE);
             connector.follow("Roll back");
             connector.follow("Keep Debezium's connector class");
             assertThat(connector.deploy(1)).contains("is not deployed", "[HEARTBEAT_REJECTED]");

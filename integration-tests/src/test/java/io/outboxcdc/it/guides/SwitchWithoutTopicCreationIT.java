@@ -70,7 +70,7 @@ class SwitchWithoutTopicCreationIT {
             assertThat(connector.deploy(0))
                     .contains("shop delivers")
                     .doesNotContain(HEARTBEATS, "topic outbox.dead-letter");
-            topics.await("outbox.dead-letter", connector.insert("NULL"), SOON);
+            topics.await("outbox.dead-letter", connector.insertInvalid(), SOON);
             deliverOne(connector, topics);
             assertThat(topics.idsOf(TOPIC).stream().distinct()).isEqualTo(written);
         }

@@ -134,7 +134,7 @@ public record Router(String alias, boolean stock, ConnectorSettings options) {
             if (type.matches()) {
                 return Optional.of(type.replaceFirst(replacement()));
             }
-            return stock ? Optional.of(aggregateType) : Optional.empty();
+            return stock || options.flag("stock.compatible", false) ? Optional.of(aggregateType) : Optional.empty();
         } catch (IllegalArgumentException | IndexOutOfBoundsException invalidOption) {
             return Optional.empty();
         }

@@ -119,7 +119,8 @@ record Transform(String alias, ConnectorSettings connector) {
 
     private boolean routesTombstones() {
         return connector.raw().keySet().stream()
-                .anyMatch(key -> (key.endsWith(".route.tombstone.on.empty.payload") && connector.flag(key, true))
+                .anyMatch(key -> (key.matches(".*\\.(route\\.tombstone\\.on\\.empty\\.payload|stock\\.compatible)")
+                                && connector.flag(key, true))
                         || (key.endsWith(".on.null.payload")
                                 && !connector.keyword(key, "invalid").equals("invalid")));
     }

@@ -29,6 +29,13 @@ record SwitchReview(Pipeline running, Pipeline next, Optional<DatabaseAddress> d
     private static final List<String> EXPANSION_OPTIONS =
             List.of("table.json.payload.null.behavior", "table.json.payload.empty.array.behavior");
 
+    private static final String COMPATIBLE = "stock.compatible";
+    private static final String MAX_BYTES = "max.record.bytes";
+    private static final long DEFAULT_REQUEST_BYTES = 1_048_576;
+
+    /** The batch header and record framing, which the router's size limit does not count. */
+    private static final int FRAMING_BYTES = 100;
+
     /** {@code tables} are the outboxes, or none if they are unknown. */
     List<Finding> findings(List<CatalogTable> tables) {
         if (running.routers().stream().noneMatch(Router::stock)) {
@@ -42,37 +49,93 @@ record SwitchReview(Pipeline running, Pipeline next, Optional<DatabaseAddress> d
 
     private List<Finding> findings(Router router, List<CatalogTable> tables) {
         List<Finding> findings = new ArrayList<>();
-        String object = "transform " + router.alias();
+        if (!router.options().flag(COMPATIBLE, false)) {
+            findings.addAll(invalidRows(router, tables));
+            expansion(router).ifPresent(findings::add);
+        }
+        recordSize(router).ifPresent(findings::add);
+        if (next.chain().renames()) {
+            findings.add(Finding.warning(
+                    "SWITCH_TOPIC_NAME",
+                    object(router),
+                    "OutboxRouter rejects a row whose topic name is invalid, even if a later transform would correct the name",
+                    "If an aggregate type has a character that Kafka forbids, such as a space, remove it with "
+                            + router.setting("route.topic.regex") + " and " + router.setting("route.topic.replacement")
+                            + "."));
+        }
+        return findings;
+    }
+
+    private List<Finding> invalidRows(Router router, List<CatalogTable> tables) {
+        List<Finding> findings = new ArrayList<>();
         String effect = ": the stock router publishes such a row, but for OutboxRouter it is invalid";
+        String keep = "To keep those records, set " + router.setting(COMPATIBLE) + "=true";
+        // No column type rules out a blank text, so this one does not depend on the table.
+        findings.add(Finding.warning(
+                "SWITCH_INVALID_ROWS",
+                object(router),
+                "a row may have a blank key, id or aggregate type"
+                        + (router.options().text("route.topic.regex").isPresent()
+                                ? ", or a type that route.topic.regex does not match"
+                                : "")
+                        + (router.expandsPayload() ? ", or a payload that cannot be expanded" : "")
+                        + effect,
+                keep + "."));
         boolean decided = router.options().text("on.null.payload").isPresent()
                 || router.options().flag("route.tombstone.on.empty.payload", false);
         if (!decided) {
             nullable(router, ColumnRole.PAYLOAD, tables)
                     .forEach(table -> findings.add(Finding.warning(
                             "SWITCH_NULL_PAYLOAD",
-                            object,
+                            object(router),
                             "the payload in " + table + " may be NULL" + effect,
-                            "To keep those records, set " + router.setting("on.null.payload") + "=publish.")));
+                            keep + ", or only " + router.setting("on.null.payload") + "=publish.")));
         }
         nullable(router, ColumnRole.KEY, tables)
                 .forEach(table -> findings.add(Finding.warning(
                         "SWITCH_NULL_KEY",
-                        object,
+                        object(router),
                         "the key in " + table + " may be NULL" + effect,
-                        "Check that the application gives every event a key.")));
+                        keep + ".")));
+        return findings;
+    }
+
+    private static Optional<Finding> expansion(Router router) {
         List<String> unset = EXPANSION_OPTIONS.stream()
-                .filter(option ->
-                        router.expandsPayload() && router.options().text(option).isEmpty())
+                .filter(option -> router.options().text(option).isEmpty())
                 .map(option -> router.setting(option) + "=ignore")
                 .toList();
-        if (!unset.isEmpty()) {
-            findings.add(Finding.warning(
-                    "SWITCH_EXPANSION",
-                    object,
-                    "by default, the stock router omits a payload's null members and empty arrays, but OutboxRouter keeps them",
-                    "To keep the same records, set " + String.join(" and ", unset) + "."));
+        if (!router.expandsPayload() || unset.isEmpty()) {
+            return Optional.empty();
         }
-        return findings;
+        return Optional.of(Finding.warning(
+                "SWITCH_EXPANSION",
+                object(router),
+                "by default, the stock router omits a payload's null members and empty arrays, but OutboxRouter keeps them",
+                "To keep the same records, set " + router.setting(COMPATIBLE) + "=true, or only "
+                        + String.join(" and ", unset) + "."));
+    }
+
+    /** Only a note with Kafka's default, which is just above the router's. Connect does not reveal whether the worker raises it. */
+    private Optional<Finding> recordSize(Router router) {
+        long accepted = next.maxRequestBytes() - FRAMING_BYTES;
+        long limit = router.maxRecordBytes().orElse(Long.MAX_VALUE);
+        if (router.options().text(MAX_BYTES).isPresent() || limit >= accepted) {
+            return Optional.empty();
+        }
+        boolean raised = next.maxRequestBytes() > DEFAULT_REQUEST_BYTES;
+        return Optional.of(new Finding(
+                "SWITCH_RECORD_SIZE",
+                raised ? Finding.Level.WARNING : Finding.Level.INFO,
+                object(router),
+                "OutboxRouter rejects an event over " + limit
+                        + " bytes, but the stock router publishes any that fits the producer's max.request.size",
+                "To keep larger events, set " + router.setting(MAX_BYTES) + "=" + accepted
+                        + (raised ? "." : ", or more if the worker raises that limit.")));
+    }
+
+    private static String object(Router router) {
+        return "transform " + router.alias();
     }
 
     private Stream<String> nullable(Router router, ColumnRole role, List<CatalogTable> tables) {

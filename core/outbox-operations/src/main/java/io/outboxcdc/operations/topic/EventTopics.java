@@ -2,6 +2,7 @@ package io.outboxcdc.operations.topic;
 
 import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.admin.model.Router;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 import java.util.List;
@@ -40,15 +41,19 @@ public record EventTopics(Pattern events, Set<String> deadLetters, Origin origin
     public static EventTopics of(Pipeline pipeline) {
         Set<String> deadLetters = new TreeSet<>(pipeline.deadLetterTopics());
         List<String> patterns = pipeline.routers().stream()
-                // The stock router uses an aggregate type that its regex rejects as the topic name.
-                .filter(router -> !router.stock()
-                        || router.options().text("route.topic.regex").isEmpty())
+                .filter(router -> !routesUnmatchedTypes(router))
                 .flatMap(router -> router.eventTopics().stream())
                 .map(EventTopics::readable)
                 .toList();
         return patterns.size() == pipeline.routers().size() && !pipeline.chain().renames()
                 ? new EventTopics(Pattern.compile(String.join("|", patterns)), deadLetters, Origin.ROUTER)
                 : new EventTopics(NOT_INTERNAL, deadLetters, Origin.ANY);
+    }
+
+    /** By the stock router's rules, an aggregate type that the regex rejects is its own topic name. */
+    private static boolean routesUnmatchedTypes(Router router) {
+        return (router.stock() || router.options().flag("stock.compatible", false))
+                && router.options().text("route.topic.regex").isPresent();
     }
 
     /** The names that a routed topic can have after the transforms that follow the routers; see {@link Destination#topics()}. */

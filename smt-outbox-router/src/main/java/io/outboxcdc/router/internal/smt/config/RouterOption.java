@@ -189,6 +189,15 @@ public enum RouterOption {
             "How to handle a NULL payload when route.tombstone.on.empty.payload is false: invalid treats the row as invalid;"
                     + " publish produces the stock router's record. Its value is an envelope without a payload or, if there"
                     + " is no envelope, a null that most converters write as a tombstone."),
+    STOCK_COMPATIBLE(
+            "stock.compatible",
+            Group.ROUTER,
+            "Accept the stock router's rows",
+            OptionKind.flag(Check.ANY),
+            MEDIUM,
+            "Whether to publish the rows that only the stock router accepts, such as those with a blank key, instead of"
+                    + " treating them as invalid. It also changes the default of on.null.payload to publish, and that of"
+                    + " both table.json.payload options to ignore."),
     EVENT_TYPE_HEADER(
             "event.type.header",
             Group.EVENTS,
@@ -237,8 +246,9 @@ public enum RouterOption {
             "Snapshot rows",
             OptionKind.text("route", Check.oneOf(Choice.SnapshotEvents.class)),
             MEDIUM,
-            "Whether to route or drop rows read by a snapshot. Use route with snapshot.mode=initial: drop"
-                    + " would lose the events committed before the snapshot with the stock connector class."),
+            "How to handle the rows that a snapshot reads from the outbox: route publishes them, drop skips them. Keep"
+                    + " route if the connector has snapshot.mode=initial. Under Debezium's connector class, the snapshot can"
+                    + " be the only source of the events that were committed before it, so drop would lose them."),
     ON_INVALID(
             "on.invalid.event",
             Group.SAFETY,

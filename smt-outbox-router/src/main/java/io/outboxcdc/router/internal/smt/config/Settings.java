@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
  * @param maxRecordBytes measured before conversion
  * @param lastPartition  the highest partition that a row may name
  * @param expansion      empty unless JSON payloads are expanded
+ * @param stockCompatible whether rows that only the stock router accepts are published
  * @param messagePrefix  empty unless logical messages are routed
  */
 public record Settings(
@@ -28,6 +29,7 @@ public record Settings(
         Choice.OnUpdate onUpdate,
         boolean tombstoneOnEmptyPayload,
         Choice.OnNullPayload onNullPayload,
+        boolean stockCompatible,
         Optional<Expansion> expansion,
         boolean cloudEvents,
         Optional<String> cloudEventsSource,
@@ -36,8 +38,23 @@ public record Settings(
         Choice.SpanFormat spanFormat,
         Choice.Broker broker) {
 
-    /** How aggregate types map to topics. An empty {@code allowedTypes} allows all. */
-    public record Routing(Pattern regex, String replacement, Set<String> allowedTypes, int maxTopics) {}
+    /**
+     * How aggregate types map to topics.
+     *
+     * @param regex what the whole aggregate type must match
+     * @param replacement the topic, as {@link java.util.regex.Matcher#replaceFirst(String)} reads it
+     * @param allowedTypes the aggregate types that are events; empty for all
+     * @param maxTopics the number of event topics at which no more are created
+     * @param anyType whether every type with a legal topic is accepted. As in the stock router, a type that does not match is
+     *     then its own topic
+     */
+    public record Routing(Pattern regex, String replacement, Set<String> allowedTypes, int maxTopics, boolean anyType) {
+
+        /** Applies the expression, without any limit. */
+        public Routing(Pattern regex, String replacement) {
+            this(regex, replacement, Set.of(), Integer.MAX_VALUE, false);
+        }
+    }
 
     /** How JSON payloads become structured data. */
     public record Expansion(

@@ -120,7 +120,7 @@ public final class ChangeReader {
         String operation = envelope.operation(change);
         return switch (operation) {
             case "c" ->
-                record.headers().lastWithName(OLD_KEY) == null
+                settings.stockCompatible() || record.headers().lastWithName(OLD_KEY) == null
                         ? event(record, envelope, change)
                         : new Change.OfOutbox(DropRule.UPDATE, id(envelope.after(change)));
             case "r" ->

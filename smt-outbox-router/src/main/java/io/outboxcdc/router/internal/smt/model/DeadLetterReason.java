@@ -28,7 +28,7 @@ public enum DeadLetterReason {
             "Fix the writer, create the topic yourself or raise the limit, then redrive."),
     KEY_MISSING(
             "The key is NULL or blank, so the event could not be ordered.",
-            "Fix the writer and insert the event with an aggregate id."),
+            "Fix the writer and insert the event with an aggregate id. To publish such rows, set stock.compatible=true."),
     PAYLOAD_MISSING(
             "The payload is NULL and tombstones are disabled.",
             "Set the payload in the INSERT (updates are ignored). To publish such rows, set on.null.payload=publish."),

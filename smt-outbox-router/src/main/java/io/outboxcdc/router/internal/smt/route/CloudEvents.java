@@ -89,10 +89,10 @@ public record CloudEvents(Optional<String> source, Optional<String> payloadType)
         OutboxTable table = event.table();
         Object id = event.id();
         if (!isText(id)) {
-            return new Refused(Optional.of(table.id().name()), "the event id is neither text nor a number");
+            return new Refused(Optional.of(table.id().name()), "the event id is blank, or neither text nor a number");
         }
         Object type = table.eventType().map(column -> column.of(event.row())).orElse(null);
-        if (type == null || !isText(type) || EventRules.isBlank(type)) {
+        if (!isText(type)) {
             return new Refused(table.eventType().map(Column::name), "the event type is NULL, blank or not text");
         }
         Optional<String> origin = source.or(() -> event.connector().map(name -> "/" + name));
@@ -165,8 +165,9 @@ public record CloudEvents(Optional<String> source, Optional<String> payloadType)
         return valueSchema.type() == Schema.Type.BYTES ? Optional.of("application/octet-stream") : Optional.empty();
     }
 
+    /** No attribute may be empty. */
     private static boolean isText(@Nullable Object value) {
-        return value instanceof String || value instanceof Number;
+        return (value instanceof String text && !text.isBlank()) || value instanceof Number;
     }
 
     private static void add(List<EventHeader> headers, String attribute, String value) {

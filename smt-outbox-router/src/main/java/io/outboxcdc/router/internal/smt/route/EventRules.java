@@ -45,14 +45,7 @@ final class EventRules {
         this.catalog = catalog;
         this.settings = settings;
         this.clock = clock;
-        Settings.Routing routing = settings.routing();
-        this.topics = new Topics(
-                routing.regex(),
-                routing.replacement(),
-                routing.allowedTypes(),
-                settings.deadLetterTopic(),
-                routing.maxTopics(),
-                catalog);
+        this.topics = new Topics(settings.routing(), settings.deadLetterTopic(), catalog);
         this.cloudEvents = new CloudEvents(settings.cloudEventsSource(), settings.cloudEventsContentType());
         this.expansion = settings.expansion()
                 .map(options -> JsonExpansion.of(options, settings.columns().payload()))
@@ -79,7 +72,9 @@ final class EventRules {
                             : "the column's type was dropped");
         }
         Object id = event.id();
-        if (id == null || isBlank(id)) {
+        // JetStream deduplicates on the id, so it would drop all but one of the rows without an id at one WAL position.
+        boolean needsId = !settings.stockCompatible() || settings.broker() == Choice.Broker.NATS;
+        if (needsId && (id == null || isBlank(id))) {
             return deadLetter(event, DeadLetterReason.ID_MISSING, table.id(), "the event id is NULL or blank");
         }
         String type = event.aggregateType();
@@ -93,11 +88,11 @@ final class EventRules {
         }
         Topics.To to = (Topics.To) route;
         RecordLimits limits = RecordLimits.of(settings, to.topic(), catalog);
-        Object key = event.key();
-        if (key == null || isBlank(key)) {
+        Object key = value(event, table.key());
+        if (!settings.stockCompatible() && (key == null || isBlank(key))) {
             return deadLetter(event, DeadLetterReason.KEY_MISSING, table.key(), "the key is NULL or blank");
         }
-        Object payload = event.payload();
+        Object payload = value(event, table.payload());
         boolean tombstone = settings.tombstoneOnEmptyPayload() && isEmpty(payload);
         if (payload == null && !tombstone && settings.onNullPayload() == Choice.OnNullPayload.INVALID) {
             return deadLetter(event, DeadLetterReason.PAYLOAD_MISSING, table.payload(), "the payload is NULL");
@@ -129,7 +124,7 @@ final class EventRules {
         long besidePayload = 0;
         if (!tombstone && (expansion != null || table.envelope().isPresent())) {
             try {
-                StructuredValue structured = StructuredValue.of(event, value, type, expansion);
+                StructuredValue structured = structured(event, value, type);
                 valueSchema = structured.schema();
                 value = structured.value();
                 besidePayload = structured.besidePayload();
@@ -168,6 +163,25 @@ final class EventRules {
                 rowHeaders.invalidTrace());
     }
 
+    /** The stock router reads a NULL key or payload as the column's default. */
+    private @Nullable Object value(OutboxEvent event, Column column) {
+        Object value = column.of(event.row());
+        return value == null && settings.stockCompatible() ? column.schema().defaultValue() : value;
+    }
+
+    /** The stock router publishes a payload that it cannot expand as text. */
+    private StructuredValue structured(OutboxEvent event, @Nullable Object payload, String type)
+            throws NotExpressibleException {
+        try {
+            return StructuredValue.of(event, payload, type, expansion);
+        } catch (NotExpressibleException e) {
+            if (!settings.stockCompatible()) {
+                throw e;
+            }
+            return StructuredValue.of(event, payload, type, null);
+        }
+    }
+
     private Optional<Verdict> addAttributes(
             Headers headers,
             OutboxEvent event,
@@ -186,7 +200,7 @@ final class EventRules {
     }
 
     /** The headers that the options add. Their names are unique, because validation rejects duplicates. */
-    private Headers headers(OutboxEvent event, Object id) {
+    private Headers headers(OutboxEvent event, @Nullable Object id) {
         OutboxTable table = event.table();
         Headers headers = new ConnectHeaders().add(HeaderNames.ID, id, event.headerSchema(table.id()));
         for (OutboxTable.PlacedColumn placed : table.placedHeaders()) {

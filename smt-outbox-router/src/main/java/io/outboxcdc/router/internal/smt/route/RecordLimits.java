@@ -28,7 +28,7 @@ record RecordLimits(Settings settings, String topic, TopicLimits ofTopic, TopicC
     }
 
     /** Why the record is too large, if it is. The exact size needs a pass over every character, so a bound is tried first. */
-    Optional<String> exceededBy(Object key, @Nullable Object payload, long besidePayload, Headers headers) {
+    Optional<String> exceededBy(@Nullable Object key, @Nullable Object payload, long besidePayload, Headers headers) {
         if (RecordSize.atMost(key) + RecordSize.atMost(payload) + besidePayload + RecordSize.atMost(headers)
                 <= maxBytes()) {
             return Optional.empty();

@@ -30,7 +30,7 @@ public sealed interface Verdict {
             String topic,
             @Nullable Integer partition,
             Schema keySchema,
-            Object key,
+            @Nullable Object key,
             @Nullable Schema valueSchema,
             @Nullable Object value,
             @Nullable Long timestamp,

@@ -1,12 +1,12 @@
 package io.outboxcdc.router.internal.smt.topic;
 
 import io.outboxcdc.router.internal.smt.config.RouterOption;
+import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.model.BoundedCache;
 import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import io.outboxcdc.router.internal.smt.model.TopicName;
 
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /** Maps aggregate types to topics. Results are cached, because there are few types. Thread-safe. */
 public final class Topics {
 
-    /** A longer aggregate type is not matched against the regular expression. It yields no topic, and matching could be slow. */
+    /** A longer aggregate type is never cached, and by default not matched either, because that could be slow. */
     private static final int LONGEST_TYPE = 1_000;
 
     private static final int TYPES_KEPT = 1_000;
@@ -34,44 +34,29 @@ public final class Topics {
 
     public record Refused(DeadLetterReason reason, String why) implements Route {}
 
-    private final Pattern regex;
-    private final String replacement;
-    private final Set<String> allowed;
+    private final Settings.Routing routing;
     private final String deadLetterTopic;
     private final BoundedCache<String, Route> known = new BoundedCache<>(TYPES_KEPT);
     // Allocated once, because every event uses it.
     private final Function<String, Route> resolve = this::resolve;
     private final TopicAdmission admission;
 
-    /**
-     * @param regex           what the whole aggregate type must match
-     * @param replacement     the topic, as {@link Matcher#replaceFirst(String)} reads it
-     * @param allowed         the aggregate types that are events; empty for all
-     * @param deadLetterTopic the one topic that no event may go to
-     * @param maxTopics       the number of event topics at which no more are created
-     */
-    public Topics(
-            Pattern regex,
-            String replacement,
-            Set<String> allowed,
-            String deadLetterTopic,
-            int maxTopics,
-            TopicCatalog catalog) {
-        this.regex = regex;
-        this.replacement = replacement;
-        this.allowed = Set.copyOf(allowed);
+    /** @param deadLetterTopic the one topic that no event may go to */
+    public Topics(Settings.Routing routing, String deadLetterTopic, TopicCatalog catalog) {
+        this.routing = routing;
         this.deadLetterTopic = deadLetterTopic;
-        this.admission = new TopicAdmission(replacement, deadLetterTopic, maxTopics, catalog);
+        this.admission = new TopicAdmission(routing.replacement(), deadLetterTopic, routing.maxTopics(), catalog);
     }
 
     /** The topic that an event of this type would go to. It does not reserve the name, so a colliding topic can still take it. */
     public Route of(String aggregateType) {
-        if (aggregateType.length() > LONGEST_TYPE) {
+        boolean tooLong = aggregateType.length() > LONGEST_TYPE;
+        if (tooLong && !routing.anyType()) {
             return new Refused(
                     DeadLetterReason.TOPIC_ILLEGAL,
                     "the aggregate type has " + aggregateType.length() + " characters, too many for a topic");
         }
-        Route route = known.get(aggregateType, resolve);
+        Route route = tooLong ? resolve(aggregateType) : known.get(aggregateType, resolve);
         // Not cached: the operator may create or delete a topic at any time.
         return route instanceof To to && !to.inUse()
                 ? admission.refusal(to.topic()).map(Route.class::cast).orElse(to)
@@ -79,29 +64,30 @@ public final class Topics {
     }
 
     private Route resolve(String aggregateType) {
-        if (aggregateType.isBlank()) {
+        if (!routing.anyType() && aggregateType.isBlank()) {
             return new Refused(DeadLetterReason.TYPE_MISSING, "the aggregate type is blank");
         }
-        if (TopicName.isDots(aggregateType)) {
+        if (!routing.anyType() && TopicName.isDots(aggregateType)) {
             return new Refused(DeadLetterReason.TOPIC_ILLEGAL, "the aggregate type is '.' or '..'");
         }
-        if (!allowed.isEmpty() && !allowed.contains(aggregateType)) {
+        if (!routing.allowedTypes().isEmpty() && !routing.allowedTypes().contains(aggregateType)) {
             return new Refused(
                     DeadLetterReason.TYPE_NOT_ALLOWED, "the aggregate type is not in " + RouterOption.ALLOW_LIST.key);
         }
-        Optional<String> topic = topicOf(aggregateType);
-        if (topic.isEmpty()) {
+        Optional<String> matched = topicOf(aggregateType);
+        if (matched.isEmpty() && !routing.anyType()) {
             return new Refused(
                     DeadLetterReason.TYPE_NOT_MATCHED,
                     "the aggregate type does not match " + RouterOption.TOPIC_REGEX.key);
         }
-        if (!TopicName.isLegal(topic.get())) {
+        String topic = matched.orElse(aggregateType);
+        if (!TopicName.isLegal(topic)) {
             return new Refused(DeadLetterReason.TOPIC_ILLEGAL, "the aggregate type does not produce " + TopicName.RULE);
         }
-        if (topic.get().equals(deadLetterTopic)) {
+        if (topic.equals(deadLetterTopic)) {
             return new Refused(DeadLetterReason.TOPIC_RESERVED, "the event's topic is the dead-letter topic");
         }
-        return new To(topic.get(), false);
+        return new To(topic, false);
     }
 
     /**
@@ -118,14 +104,16 @@ public final class Topics {
             return refused.get();
         }
         Route used = new To(to.topic(), true);
-        known.put(aggregateType, used);
+        if (aggregateType.length() <= LONGEST_TYPE) {
+            known.put(aggregateType, used);
+        }
         return used;
     }
 
     /** As Kafka's RegexRouter does it, but empty where the type does not match. */
     public Optional<String> topicOf(String aggregateType) {
-        Matcher matcher = regex.matcher(aggregateType);
-        return matcher.matches() ? Optional.of(matcher.replaceFirst(replacement)) : Optional.empty();
+        Matcher matcher = routing.regex().matcher(aggregateType);
+        return matcher.matches() ? Optional.of(matcher.replaceFirst(routing.replacement())) : Optional.empty();
     }
 
     public int remembered() {

@@ -3,6 +3,7 @@ package io.outboxcdc.router.internal.smt.validate;
 import io.outboxcdc.router.internal.smt.config.Check;
 import io.outboxcdc.router.internal.smt.config.Placement;
 import io.outboxcdc.router.internal.smt.config.RouterOption;
+import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.model.HeaderNames;
 import io.outboxcdc.router.internal.smt.model.TopicName;
 import io.outboxcdc.router.internal.smt.route.CloudEvents;
@@ -174,11 +175,8 @@ record OptionConflict(Check check, Function<Map<String, Object>, Optional<String
         }
         return regexOf(values)
                 .map(regex -> new Topics(
-                        regex,
-                        text(values, RouterOption.TOPIC_REPLACEMENT),
-                        Set.of(),
+                        new Settings.Routing(regex, text(values, RouterOption.TOPIC_REPLACEMENT)),
                         deadLetters(values),
-                        Integer.MAX_VALUE,
                         TopicCatalog.UNKNOWN));
     }
 

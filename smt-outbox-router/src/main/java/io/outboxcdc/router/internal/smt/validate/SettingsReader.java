@@ -118,7 +118,8 @@ public final class SettingsReader {
                         Pattern.compile(required(RouterOption.TOPIC_REGEX)),
                         required(RouterOption.TOPIC_REPLACEMENT),
                         Set.copyOf(entries(RouterOption.ALLOW_LIST)),
-                        values.get(RouterOption.MAX_TOPICS.key) instanceof Integer max ? max : Integer.MAX_VALUE),
+                        values.get(RouterOption.MAX_TOPICS.key) instanceof Integer max ? max : Integer.MAX_VALUE,
+                        stockCompatible()),
                 typeHeader,
                 Choice.parse(Choice.OnInvalidEvent.class, required(RouterOption.ON_INVALID)),
                 (Integer) value(RouterOption.MAX_HELD),
@@ -130,7 +131,8 @@ public final class SettingsReader {
                 Choice.parse(Choice.SnapshotEvents.class, required(RouterOption.SNAPSHOT_EVENTS)),
                 Choice.parse(Choice.OnUpdate.class, required(RouterOption.ON_UPDATE)),
                 (Boolean) value(RouterOption.TOMBSTONES),
-                Choice.parse(Choice.OnNullPayload.class, required(RouterOption.ON_NULL_PAYLOAD)),
+                onNullPayload(),
+                stockCompatible(),
                 expansion(),
                 cloudEvents,
                 text(RouterOption.CLOUDEVENTS_SOURCE),
@@ -140,14 +142,27 @@ public final class SettingsReader {
                 Choice.parse(Choice.Broker.class, required(RouterOption.BROKER)));
     }
 
+    private boolean stockCompatible() {
+        return (Boolean) value(RouterOption.STOCK_COMPATIBLE);
+    }
+
+    private Choice.OnNullPayload onNullPayload() {
+        return stockCompatible() && !given.contains(RouterOption.ON_NULL_PAYLOAD.key)
+                ? Choice.OnNullPayload.PUBLISH
+                : Choice.parse(Choice.OnNullPayload.class, required(RouterOption.ON_NULL_PAYLOAD));
+    }
+
     private Optional<Settings.Expansion> expansion() {
         if (!(Boolean) value(RouterOption.EXPAND_JSON)) {
             return Optional.empty();
         }
-        Optional<Choice.NullMembers> nulls =
-                text(RouterOption.NULL_MEMBERS).map(word -> Choice.parse(Choice.NullMembers.class, word));
-        Optional<Choice.EmptyArrays> emptyArrays =
-                text(RouterOption.EMPTY_ARRAYS).map(word -> Choice.parse(Choice.EmptyArrays.class, word));
+        Optional<String> unset = stockCompatible() ? Optional.of("ignore") : Optional.empty();
+        Optional<Choice.NullMembers> nulls = text(RouterOption.NULL_MEMBERS)
+                .or(() -> unset)
+                .map(word -> Choice.parse(Choice.NullMembers.class, word));
+        Optional<Choice.EmptyArrays> emptyArrays = text(RouterOption.EMPTY_ARRAYS)
+                .or(() -> unset)
+                .map(word -> Choice.parse(Choice.EmptyArrays.class, word));
         return Optional.of(new Settings.Expansion(
                 nulls.isPresent(),
                 nulls.equals(Optional.of(Choice.NullMembers.IGNORE)),

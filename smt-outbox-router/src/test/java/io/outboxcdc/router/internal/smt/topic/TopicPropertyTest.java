@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.smt.topic;
 
+import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.model.TopicName;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -9,7 +10,6 @@ import net.jqwik.api.Provide;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.internals.Topic;
 
-import java.util.Set;
 import java.util.regex.Pattern;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,7 +26,7 @@ class TopicPropertyTest {
     void anEventIsOnlyEverRoutedToATopicThatKafkaTakes(
             @ForAll("names") String type, @ForAll("replacements") String replacement) {
         Topics topics = new Topics(
-                Pattern.compile("(?<type>.*)"), replacement, Set.of(), "dead", Integer.MAX_VALUE, TopicCatalog.UNKNOWN);
+                new Settings.Routing(Pattern.compile("(?<type>.*)"), replacement), "dead", TopicCatalog.UNKNOWN);
 
         Topics.Route route = topics.of(type);
 
