@@ -13,6 +13,7 @@ import org.apache.kafka.connect.connector.Task;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Extends Debezium's PostgreSQL connector to resume exactly after its stored offset. Debezium searches the stream for
@@ -57,6 +58,12 @@ public final class OutboxConnector extends PostgresConnector {
             values.put(option, new ConfigValue(option, config.getString(option), List.of(), hold.problems()));
         }
         return values;
+    }
+
+    @Override
+    protected void validateConnection(Map<String, ConfigValue> values, Configuration config) {
+        super.validateConnection(values, config);
+        Optional.ofNullable(values.get("database.hostname")).ifPresent(LoginErrors::explain);
     }
 
     @Override

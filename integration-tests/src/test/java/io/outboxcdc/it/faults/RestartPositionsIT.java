@@ -162,6 +162,7 @@ class RestartPositionsIT extends PipelineTrials {
             stored.remove(List.of(
                     "outbox_system_id",
                     "outbox_timeline",
+                    "outbox_slot",
                     "outbox_stream",
                     "outbox_acks",
                     "outbox_keepalives",

@@ -336,7 +336,7 @@ class SlotMonitorIT {
         }
     }
 
-    /** The connector would skip events and still confirm their WAL. */
+    /** The task refuses these settings, with which Debezium's class would skip events and still confirm their WAL. */
     @Test
     void aConnectorReconfiguredToReadSomethingElseIsDetected() {
         ObjectNode good = watched.connectorConfig();
@@ -347,11 +347,11 @@ class SlotMonitorIT {
                 .until(() -> watched.one("SELECT confirmed_flush_lsn >= '" + made + "' FROM pg_replication_slots")
                         .equals("t"));
         try {
-            watched.reconfigure(good.deepCopy().put("publication.name", "orders"));
+            assertRefused(good, "publication.name", "orders");
             awaitState("PUBLICATION_BROKEN", "reads publication orders, not outbox");
             awaitTold("firing OutboxPublicationBroken");
 
-            watched.reconfigure(good.deepCopy().put("table.include.list", "public.orders"));
+            assertRefused(good, "table.include.list", "public.orders");
             awaitState("PUBLICATION_BROKEN", "has table.include.list=public.orders");
         } finally {
             watched.reconfigure(good);
@@ -661,6 +661,19 @@ class SlotMonitorIT {
                     .isEqualTo(state);
             assertThat(slot.path("cause").asText()).contains(cause);
         });
+    }
+
+    private static void assertRefused(ObjectNode config, String setting, String value) {
+        watched.connect()
+                .put(
+                        OutboxPipeline.CONNECTOR,
+                        config.deepCopy().put(setting, value).toString());
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(watched.connect()
+                                .status(OutboxPipeline.CONNECTOR)
+                                .orElseThrow()
+                                .tasks())
+                        .anyMatch(task -> task.trace().contains(setting)));
     }
 
     private static void awaitTold(String what) {

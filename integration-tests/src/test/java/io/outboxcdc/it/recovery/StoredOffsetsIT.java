@@ -151,6 +151,8 @@ class StoredOffsetsIT {
                 }));
         // Any transaction that happens to be open, such as autovacuum's, adds this key.
         form.remove("outbox_passed_xmax");
+        // Earlier plugins and tools ignore this later key.
+        form.remove("outbox_slot");
         return form;
     }
 }

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.twin;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.stack.StackProcess;
@@ -12,6 +13,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
@@ -114,6 +116,57 @@ enum Disturbance {
             Twins.BOTH.forEach(twins.stack.connect()::resume);
             // An absolute limit, because whatever frees one slot's WAL also helps the other.
             await().atMost(SOON).until(() -> twins.retainedBytes(NAME) <= Twins.SEGMENT_BYTES);
+        }
+    },
+    /** The installed slot is being read, so a further connector may let Debezium create its own. */
+    SECOND_CONNECTOR {
+        @Override
+        void apply(Twins twins) throws Exception {
+            Map<String, String> settings = twins.pipeline.settings();
+            settings.putAll(Map.of(
+                    "slot.name", "second",
+                    "topic.prefix", "second",
+                    "transforms.outbox.route.topic.replacement", "second.${routedByValue}"));
+            twins.stack.connect().put("second", ConnectorVariant.json(settings));
+            await().atMost(SOON)
+                    .until(() -> twins.stack.connect().offsets("second").isPresent());
+            twins.pipeline.topics.await("second.marker", twins.pipeline.awaitDelivery(), SOON);
+            twins.stop("second");
+            twins.stack.connect().delete("second");
+            twins.database.execute("SELECT pg_drop_replication_slot('second')");
+        }
+    },
+    /** Neither the filters nor the publication are the installed ones, but they capture the outbox. */
+    OTHER_FILTERS_AND_PUBLICATION {
+        @Override
+        void apply(Twins twins) throws Exception {
+            twins.events.write(100);
+            twins.reconfigure(name -> Map.of(
+                    "table.include.list", "PUBLIC\\.out.*x",
+                    "schema.exclude.list", "other",
+                    "publication.name", Twins.STOCK));
+            twins.events.write(100);
+            twins.awaitDelivery();
+            twins.reconfigure(name -> Map.of());
+        }
+    },
+    /** Each start finds an offset of another slot. No sequenced event is written on the copies, because the way back would repeat it. */
+    OTHER_SLOT_AND_BACK {
+        @Override
+        void apply(Twins twins) throws Exception {
+            twins.database.awaitConfirmed(SOON);
+            for (String slot : Twins.BOTH) {
+                twins.stop(slot);
+                twins.database.execute("SELECT pg_copy_logical_replication_slot('%s', '%1$s_copy')".formatted(slot));
+            }
+            twins.reconfigure(name -> Map.of("slot.name", name + "_copy"));
+            twins.awaitDelivery();
+            twins.reconfigure(name -> Map.of());
+            twins.events.write(100);
+            for (String slot : Twins.BOTH) {
+                await().atMost(SOON).until(() -> !twins.database.slotIsRead(slot + "_copy"));
+                twins.database.execute("SELECT pg_drop_replication_slot('" + slot + "_copy')");
+            }
         }
     },
     MANY_PARTITIONS {

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Function;
 
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static io.outboxcdc.it.twin.ReadmePipeline.NAME;
@@ -80,6 +81,23 @@ final class Twins implements AutoCloseable {
                         "database.shop.slot.outbox.connector=main/outbox",
                         "connect.clusters=main",
                         "connect.main.url=" + stack.connectUrl()));
+    }
+
+    /** Restarts both connectors with their own settings and the changes for their name. */
+    void reconfigure(Function<String, Map<String, String>> changes) {
+        for (String name : BOTH) {
+            Map<String, String> settings = name.equals(STOCK) ? stockSettings() : pipeline.settings();
+            settings.putAll(changes.apply(name));
+            stop(name);
+            stack.connect().put(name, ConnectorVariant.json(settings));
+            stack.connect().resume(name);
+        }
+    }
+
+    /** Stops a connector, and waits until it has released the slot with its name. */
+    void stop(String name) {
+        stack.connect().stop(name);
+        await().atMost(SOON).until(() -> !database.slotIsRead(name));
     }
 
     private Map<String, String> stockSettings() {

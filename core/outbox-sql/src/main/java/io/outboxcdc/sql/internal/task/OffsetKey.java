@@ -80,6 +80,11 @@ public enum OffsetKey {
             "0.3.0",
             "The server's system identifier. Inside a recovery list it ends in `+list`, so that a plugin without lists fails instead of skipping events."),
     TIMELINE("outbox_timeline", Type.NUMBER, "0.3.0", "The server's timeline. It is absent on a standby."),
+    SLOT(
+            "outbox_slot",
+            Type.TEXT,
+            "0.10.0",
+            "The slot that the offset was read from. A task that reads another slot starts at that slot's position, and skips nothing."),
     STREAM(
             "outbox_stream",
             Type.TEXT,

@@ -136,7 +136,7 @@ public record Stage(
                     "Connector",
                     DEGRADED,
                     "RUNNING, but [transforms] has no router, so no event reaches its topic. Add OutboxRouter,"
-                            + " then run outboxctl verify to find the events to replay");
+                            + " then replay those events: docs/how-to/find-and-replay-events.md#replay-events");
         }
         if (!stalled && sample.recovery().isPresent()) {
             return new Stage(

@@ -32,6 +32,7 @@ import java.util.Optional;
  */
 record Continuity(
         String connector,
+        String slotName,
         Map<String, ?> stored,
         long deliveredUpTo,
         ServerSnapshot server,
@@ -64,7 +65,7 @@ record Continuity(
     }
 
     Continuity with(Map<String, ?> offset) {
-        return new Continuity(connector, offset, Long.MAX_VALUE, server, kafka, slotMayLead, contents);
+        return new Continuity(connector, slotName, offset, Long.MAX_VALUE, server, kafka, slotMayLead, contents);
     }
 
     static Fail lostByKafka(String loss) {
@@ -109,7 +110,22 @@ record Continuity(
                     TaskCode.OFFSET_GAP,
                     "is older than the slot that the last recovery created, so that recovery may have run on a copy of this server");
         }
-        return withOffset(slot.confirmed(), offset.get(), labels.fork(server));
+        Decision decision = withOffset(slot.confirmed(), offset.get(), labels.fork(server));
+        return labels.slotOtherThan(slotName).isPresent()
+                ? withoutSkipping(
+                        decision, slot.confirmed(), labels.fork(server).isPresent())
+                : decision;
+    }
+
+    /**
+     * The decision for an offset of another slot, which may have begun later than this one or had another publication. A gap
+     * remains a gap. Only a fork shows lost history, because this slot's contents cannot be expected to match the offset.
+     */
+    private Decision withoutSkipping(Decision decision, long slot, boolean forked) {
+        if (decision instanceof StartAt start) {
+            return startAt(slot, start.abandoned().filter(range -> forked || range.to() > server.end()));
+        }
+        return decision instanceof Resume ? startAt(slot, Optional.empty()) : decision;
     }
 
     /** Such an offset is the start of a recovery's new slot. A list with events must also be found in this database. */

@@ -89,7 +89,7 @@ public final class ContinuityGuard {
         detector.ifPresent(kafka -> kafka.failWith(loss -> StartCheck.failure(settings, Continuity.lostByKafka(loss))));
         StartCheck check;
         try {
-            check = StartCheck.run(settings, storedOffset, extent, snapshotter, detector);
+            check = StartCheck.run(settings, new CaptureSettings(config), storedOffset, extent, snapshotter, detector);
         } catch (SQLException e) {
             throw unchecked(e);
         }
@@ -116,7 +116,7 @@ public final class ContinuityGuard {
         }
         report(settings, check.decision(), position, abandoned);
 
-        Map<String, Object> labels = previous.next(check.server(), settings.slotMayLead(), abandoned);
+        Map<String, Object> labels = previous.next(check.server(), settings, abandoned);
         labels.putAll(otherLabels);
         String id = new OffsetLabels(labels).stream();
         extent.streamStarted(id);

@@ -18,6 +18,7 @@ record OffsetLabels(Map<String, ?> offset) {
     private static final List<OffsetKey> OF_STREAM = List.of(
             OffsetKey.SYSTEM_ID,
             OffsetKey.TIMELINE,
+            OffsetKey.SLOT,
             OffsetKey.STREAM,
             OffsetKey.SLOT_MAY_LEAD,
             OffsetKey.ACKS,
@@ -32,6 +33,11 @@ record OffsetLabels(Map<String, ?> offset) {
     /** Where the server left the offset's timeline, if it did. */
     Optional<Long> fork(ServerSnapshot server) {
         return Optional.ofNullable(server.forks().get(OffsetKey.TIMELINE.number(offset)));
+    }
+
+    /** The slot that the offset was read from, if it is known to differ from the given one. */
+    Optional<String> slotOtherThan(String slot) {
+        return Optional.of(OffsetKey.SLOT.text(offset)).filter(name -> !name.isEmpty() && !name.equals(slot));
     }
 
     boolean slotMayLead() {
@@ -55,15 +61,16 @@ record OffsetLabels(Map<String, ?> offset) {
     }
 
     /** The labels of the stream that follows this offset. */
-    Map<String, Object> next(ServerSnapshot server, boolean slotMayLead, Optional<Decision.Abandoned> abandoned) {
+    Map<String, Object> next(ServerSnapshot server, StreamSettings settings, Optional<Decision.Abandoned> abandoned) {
         Map<String, Object> labels = new HashMap<>();
         OffsetKey.STREAM.put(labels, Long.toString(server.nowMicros(), Character.MAX_RADIX));
         OffsetKey.SYSTEM_ID.put(labels, server.systemId());
+        OffsetKey.SLOT.put(labels, settings.slot());
         // Omit a standby's timeline, which can change without ending the stream.
         if (!server.standby()) {
             OffsetKey.TIMELINE.put(labels, server.timeline());
         }
-        if (slotMayLead) {
+        if (settings.slotMayLead()) {
             OffsetKey.SLOT_MAY_LEAD.put(labels, true);
         }
         long nowMillis = server.nowMicros() / 1000;

@@ -13,8 +13,8 @@ import java.util.Optional;
 /** The {@code <outbox>_slot} tables of the captured outboxes. A team's own table has none, and older scripts lack some columns. */
 record RegistryTables(List<Names> outboxes) {
 
-    /** Names are quoted and qualified. {@code log} is empty if the role cannot read it, and {@code writable} lists the columns that it may update. */
-    record Names(String slots, Optional<String> log, String keepEvents, List<String> writable) {}
+    /** The names as text are quoted and qualified. {@code log} is empty if the role cannot read it, and {@code writable} lists the columns that it may update. */
+    record Names(TableId table, String slots, Optional<String> log, String keepEvents, List<String> writable) {}
 
     /**
      * Finds the registry's objects. They must belong to the outbox's owner, because the connector's role must not run another
@@ -58,6 +58,7 @@ record RegistryTables(List<Names> outboxes) {
                 row -> row.getBoolean(6)
                                 || settings.captures().test(new TableId(null, row.getString(1), row.getString(2)))
                         ? Optional.of(new Names(
+                                new TableId(null, row.getString(1), row.getString(2)),
                                 row.getString(3),
                                 Optional.ofNullable(row.getString(4)),
                                 Objects.toString(row.getString(5), ""),

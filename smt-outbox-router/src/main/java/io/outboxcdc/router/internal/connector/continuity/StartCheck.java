@@ -23,6 +23,7 @@ record StartCheck(
     /** Compares the stored offset with the slot and with Kafka. Throws if the task must wait or fail. */
     static StartCheck run(
             StreamSettings settings,
+            CaptureSettings capture,
             Supplier<Map<String, ?>> offset,
             DeliveredExtent extent,
             Snapshotter snapshotter,
@@ -33,6 +34,10 @@ record StartCheck(
         try (Session session = Session.replication(settings)) {
             RegistryTables registry = RegistryTables.find(session, settings);
             ServerSnapshot server = new ServerReader(session).read(settings.slot(), registry);
+            InstallationCheck installation = new InstallationCheck(session, settings, capture, registry);
+            if (server.slot().filter(slot -> !slot.lost()).isPresent()) {
+                installation.beforeReading(server.registration());
+            }
             // Read the offset after the slot. An earlier task stores an offset before it confirms it, so this order
             // shows no false gap.
             Map<String, ?> stored = offset.get();
@@ -44,6 +49,7 @@ record StartCheck(
             SlotProbe probe = new SlotProbe(session, settings);
             Continuity continuity = new Continuity(
                     settings.connector(),
+                    settings.slot(),
                     stored,
                     extent.upTo(stored),
                     server,
@@ -68,6 +74,15 @@ record StartCheck(
                     && (snapshotter.shouldSnapshotOnDataError() || settings.trustsSlot())) {
                 continuity = continuity.with(Map.of());
                 decision = continuity.decide();
+            }
+            Optional<String> former = new OffsetLabels(stored).slotOtherThan(settings.slot());
+            if (decision instanceof Decision.CreateSlot) {
+                installation.beforeCreating();
+            } else if (decision instanceof Fail fail
+                    && fail.code() == TaskCode.SLOT_MISSING
+                    && server.registration().isEmpty()
+                    && former.isPresent()) {
+                throw installation.renamed(former.get());
             }
             if (!(decision instanceof Fail || decision instanceof Decision.Wait)
                     && ListPosition.of(continuity.stored()).isEmpty()

@@ -135,11 +135,11 @@ public final class StreamErrors {
 
     /** Returns the exception to throw: the given one, a retriable one, or one that fails the task with the cause. */
     public RuntimeException classify(RuntimeException thrown) {
-        Optional<RuntimeException> changed = causes(thrown)
-                .flatMap(cause -> ChangedPlugin.failure(cause).stream())
+        Optional<RuntimeException> explained = causes(thrown)
+                .flatMap(cause -> ChangedPlugin.failure(cause).or(() -> SettingErrors.failure(cause)).stream())
                 .findFirst();
-        if (changed.isPresent()) {
-            return changed.get();
+        if (explained.isPresent()) {
+            return explained.get();
         }
         RuntimeException error = retriableIfTypeDropped(thrown);
         SQLException sql = null;
@@ -184,8 +184,8 @@ public final class StreamErrors {
         return persists(sql.getSQLState(), PATIENCE) || retriedLongEnough
                 ? new DeliveryException(
                         TaskCode.STREAM_FAILED,
-                        "Streaming failed repeatedly without progress: " + describe(sql)
-                                + ". Fix the cause and restart the task.")
+                        "Streaming failed repeatedly without progress: " + describe(sql) + ". "
+                                + SettingErrors.advice(sql))
                 : error;
     }
 

@@ -199,6 +199,39 @@ class ContinuityTest {
         assertThat(position(decide(offset, slot))).isEqualTo(start);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        // the offset's slot, its last message, slot, start
+        "outbox, COMMIT, 2, 400",
+        "'', COMMIT, 2, 400",
+        "other, COMMIT, 2, 200",
+        "other, INSERT, 2, 200",
+        "other, COMMIT, 4, 400",
+        // Neither slot has delivered transactions 5 and 6.
+        "other, COMMIT, 6, 0"
+    })
+    void anOffsetOfAnotherSlotSkipsNothing(String written, String type, long slot, long start) throws SQLException {
+        Map<String, Object> offset = new HashMap<>(offset(type, 4));
+        OffsetKey.SLOT.putUnlessEmpty(offset, written);
+
+        Decision decision = decide(offset, slot);
+
+        assertThat(position(decision)).isEqualTo(start);
+        if (written.equals("other") && start != 0) {
+            assertThat(decision).isEqualTo(new StartAt(start, 2 * LATER, Optional.empty()));
+        }
+    }
+
+    @Test
+    void anOffsetOfAnotherSlotStillRevealsAFork() throws SQLException {
+        sharedTransactions = 4;
+        forks = Map.of(1L, 400L);
+        Map<String, Object> offset = new HashMap<>(offset("COMMIT", 6));
+        OffsetKey.SLOT.put(offset, "other");
+
+        assertThat(decide(offset, 2)).isEqualTo(new StartAt(200, 2 * LATER, Optional.of(new Abandoned(400, 600))));
+    }
+
     @Test
     void aStandbyIsWaitedFor() throws SQLException {
         standby = true;
@@ -308,6 +341,7 @@ class ContinuityTest {
                 decoded,
                 recordable);
         return new Continuity(
+                        "outbox",
                         "outbox",
                         offset,
                         extent.upTo(offset),
