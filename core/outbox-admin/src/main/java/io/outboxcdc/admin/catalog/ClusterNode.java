@@ -1,7 +1,7 @@
 package io.outboxcdc.admin.catalog;
 
-import io.outboxcdc.admin.internal.harm.StandbyNames;
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.jdbc.StandbyNames;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 
 import java.sql.Connection;

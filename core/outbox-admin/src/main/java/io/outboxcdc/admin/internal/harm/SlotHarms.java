@@ -3,6 +3,7 @@ package io.outboxcdc.admin.internal.harm;
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.harm.SynchronousCommits.Sender;
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.jdbc.StandbyNames;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 
 import java.sql.Connection;

@@ -1,6 +1,7 @@
 package io.outboxcdc.admin.internal.harm;
 
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.jdbc.StandbyNames;
 import io.outboxcdc.admin.internal.state.Words;
 
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.outboxcdc.admin.internal.harm;
 
 import io.outboxcdc.admin.internal.harm.SynchronousCommits.Sender;
+import io.outboxcdc.admin.internal.jdbc.StandbyNames;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

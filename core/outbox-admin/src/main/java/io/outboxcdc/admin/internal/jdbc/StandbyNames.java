@@ -1,4 +1,4 @@
-package io.outboxcdc.admin.internal.harm;
+package io.outboxcdc.admin.internal.jdbc;
 
 import java.util.List;
 import java.util.regex.Matcher;
@@ -36,7 +36,7 @@ public record StandbyNames(int required, List<String> names) {
     }
 
     /** Whether it matches by name, and so on purpose. */
-    boolean lists(String application) {
+    public boolean lists(String application) {
         return names.stream().anyMatch(application::equalsIgnoreCase);
     }
 

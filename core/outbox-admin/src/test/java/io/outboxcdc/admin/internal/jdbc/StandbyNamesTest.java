@@ -1,4 +1,4 @@
-package io.outboxcdc.admin.internal.harm;
+package io.outboxcdc.admin.internal.jdbc;
 
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
