@@ -53,7 +53,7 @@ public final class VerifyReport implements FindingSink {
         line(out, "rows compared", result.tally().committed());
         line(out, "records read", result.records());
         for (Kind kind : Kind.values()) {
-            if (kind == Kind.OUT_OF_ORDER && result.order() instanceof OrderSource.None) {
+            if (!isChecked(kind, result)) {
                 out.printf(Locale.ROOT, "%-24s %12s%n", words(kind), "not checked");
             } else {
                 line(out, words(kind), result.tally().count(kind));
@@ -88,6 +88,14 @@ public final class VerifyReport implements FindingSink {
                         "Undecided: no fault was found, but " + String.join(", and ", result.doubts()) + ".";
                 });
         out.flush();
+    }
+
+    private static boolean isChecked(Kind kind, VerifyResult result) {
+        return switch (kind) {
+            case OUT_OF_ORDER -> !(result.order() instanceof OrderSource.None);
+            case UNKNOWN -> result.everyRow();
+            default -> true;
+        };
     }
 
     private static String words(Kind kind) {

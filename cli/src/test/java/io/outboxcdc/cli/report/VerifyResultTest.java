@@ -71,9 +71,16 @@ class VerifyResultTest {
                         true,
                         List.of(),
                         0,
-                        false)))
+                        false,
+                        true)))
                 .contains("need a replay")
                 .doesNotContain("may still be on the way");
+    }
+
+    @Test
+    void onlyAComparisonOfEveryRowPrintsACountOfUnknownEvents() {
+        assertThat(report(result(1, true, Map.of(), true))).containsPattern("unknown +0");
+        assertThat(report(result(1, true, Map.of(), false))).containsPattern("unknown +not checked");
     }
 
     private static String report(VerifyResult result) {
@@ -87,6 +94,10 @@ class VerifyResultTest {
     }
 
     private static VerifyResult result(long rows, boolean complete, Map<Kind, Long> found) {
+        return result(rows, complete, found, true);
+    }
+
+    private static VerifyResult result(long rows, boolean complete, Map<Kind, Long> found, boolean everyRow) {
         return new VerifyResult(
                 List.of("public.outbox"),
                 new Tally(rows, found, 0, 0, 0, 0, 0),
@@ -98,6 +109,7 @@ class VerifyResultTest {
                 complete,
                 List.of(),
                 0,
-                false);
+                false,
+                everyRow);
     }
 }

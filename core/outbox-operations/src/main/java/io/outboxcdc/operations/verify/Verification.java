@@ -202,7 +202,8 @@ public record Verification(VerifyOptions options, ProgressLog progress, FindingS
                 unread.isNothing() && rows.absentTypes().isEmpty() && !orderByHasNoEffect(tally) && !ambiguous,
                 notes,
                 result.absences().held(),
-                othersFound);
+                othersFound,
+                settlement.everyRow());
     }
 
     /** If the topics to read are derived from the rows, an event without a row can be in a topic that was not read. */

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 /**
  * The result of a comparison. It is {@code complete} if all selected rows, types and topics were read, and a requested order was checked.
  * {@code held} counts the events on the way that wait after a dead letter. {@code othersFound} says that rows were left out
- * because their events had already been found. */
+ * because their events had already been found. Only a comparison of {@code everyRow} can count the events that have no row.
+ */
 public record VerifyResult(
         List<String> tables,
         Tally tally,
@@ -26,7 +27,8 @@ public record VerifyResult(
         boolean complete,
         List<String> notes,
         long held,
-        boolean othersFound) {
+        boolean othersFound,
+        boolean everyRow) {
 
     /** The verdict, each with the exit code of the command. */
     public enum Verdict {
@@ -74,7 +76,18 @@ public record VerifyResult(
 
     public VerifyResult withNotes(List<String> all) {
         return new VerifyResult(
-                tables, tally, records, recordsWithoutId, topics, slots, order, complete, all, held, othersFound);
+                tables,
+                tally,
+                records,
+                recordsWithoutId,
+                topics,
+                slots,
+                order,
+                complete,
+                all,
+                held,
+                othersFound,
+                everyRow);
     }
 
     /** Raises a count to what the caller knows from elsewhere. */
@@ -93,7 +106,18 @@ public record VerifyResult(
                 tally.ordered(),
                 tally.spreadAggregates());
         return new VerifyResult(
-                tables, raised, records, recordsWithoutId, topics, slots, order, complete, notes, held, othersFound);
+                tables,
+                raised,
+                records,
+                recordsWithoutId,
+                topics,
+                slots,
+                order,
+                complete,
+                notes,
+                held,
+                othersFound,
+                everyRow);
     }
 
     /** Why a result without faults is undecided. */

@@ -224,7 +224,7 @@ final class RowSearch {
         }
         affected.removeSettled();
         String note =
-                "Only rows that were missing, duplicated, dead-lettered or replayed were compared again. To check the order of all, run outboxctl verify.";
+                "Only rows that were missing, duplicated, dead-lettered or replayed were compared again. To check the order of all, and to find events without a row, run outboxctl verify.";
         if (!checkpoints().isEmpty()) {
             return Optional.of(
                     new Focus(affected::condition, checkpoints().starts(), Instant.MIN, List.of(note), prior.rewind()));
