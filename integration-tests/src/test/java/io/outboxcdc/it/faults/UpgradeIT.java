@@ -1,14 +1,18 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.it.fixture.DocumentedBlocks;
+import io.outboxcdc.it.fixture.TestMonitors;
+import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.it.sql.fixture.ScriptFolder;
 import io.outboxcdc.it.sql.fixture.TestServer;
+import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.assertj.core.api.ThrowingConsumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,7 +25,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -64,6 +72,33 @@ class UpgradeIT {
         });
     }
 
+    @Test
+    void aMonitorThatIsStoppedForTheUpgradeRaisesNoAlertAfterIt() throws Exception {
+        upgrade(
+                "upgrade with a monitor",
+                PostgresVersion.PG17,
+                Profile.EXACTLY_ONCE,
+                old -> dumpAndRestore(old, upgraded()),
+                this::monitorWithoutAlerts);
+    }
+
+    /** The second monitor has the first one's state file. */
+    private void monitorWithoutAlerts(FaultStack stack) throws Exception {
+        try (SlotMonitor monitor =
+                TestMonitors.start(folder, TestStacks.environment(stack.stack()), List.of("sample.interval=1s"))) {
+            Set<String> alerts = new HashSet<>();
+            await().atMost(SOON)
+                    .during(Duration.ofSeconds(10))
+                    .ignoreException(IOException.class)
+                    .until(() -> {
+                        alerts.addAll(TestMonitors.alerts(monitor.url()));
+                        return TestMonitors.states(TestMonitors.json(monitor.url(), "api/status"))
+                                .equals(Map.of("outbox", "OK"));
+                    });
+            assertThat(alerts).isEmpty();
+        }
+    }
+
     private TestServer upgraded() throws IOException {
         if (newServer == null) {
             newServer = TestServer.start(PostgresVersion.PG18, folder.resolve("new"));
@@ -73,10 +108,21 @@ class UpgradeIT {
 
     private void upgrade(String method, PostgresVersion version, Profile profile, ThrowingConsumer<TestServer> moveData)
             throws Exception {
+        upgrade(method, version, profile, moveData, stack -> {});
+    }
+
+    private void upgrade(
+            String method,
+            PostgresVersion version,
+            Profile profile,
+            ThrowingConsumer<TestServer> moveData,
+            ThrowingConsumer<FaultStack> beforeAndAfter)
+            throws Exception {
         try (TestServer old = TestServer.start(version, folder.resolve("old"));
                 ServiceAddress address = ServiceAddress.leadingTo(old.port());
                 FaultStack stack = FaultStack.startOn(address.postgres(), profile);
                 Trial trial = stack.trial(method + " from " + version + " to PG18")) {
+            beforeAndAfter.accept(stack);
             trial.fault(() -> {
                 old.run(statements(READ_ONLY));
                 await().atMost(SOON)
@@ -98,6 +144,7 @@ class UpgradeIT {
                 address.leadTo(upgraded.port());
                 stack.stack().connect().resume(OutboxPipeline.CONNECTOR);
             });
+            beforeAndAfter.accept(stack);
 
             Outcome outcome = trial.finish();
             assertThat(outcome).matches(Outcome::hasAllInOrder);
