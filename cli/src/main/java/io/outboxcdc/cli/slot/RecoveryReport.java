@@ -40,6 +40,7 @@ record RecoveryReport(CommandOutput output) {
             output.say(
                     "  The offset is from another server, or from before a restore or failover. It will be deleted.");
         }
+        planned.facts().formerDelivery().ifPresent(warning -> output.say(TerminalText.line("warning: " + warning)));
         output.say(undecided ? "The connector is reading the slot, but events may be lost." : plan.summary());
         if (plan.action().replays() && target.scope().tables().pipeline().takesSnapshot()) {
             output.say(

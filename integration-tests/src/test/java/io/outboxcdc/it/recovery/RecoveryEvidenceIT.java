@@ -108,6 +108,7 @@ class RecoveryEvidenceIT {
 
             assertThat(skipped.number("/not_replayed/PASSED")).isEqualTo(10);
             assertThat(skipped.number("/not_replayed/UNCERTAIN")).isEqualTo(300);
+            assertThat(skipped.text()).containsPattern("warning: .*--removed-records=skip.*--watch");
             events.assertAllArriveOnce();
             stack.connect().delete(own.name);
         }
@@ -151,7 +152,9 @@ class RecoveryEvidenceIT {
                 assertThat(run(address, 3, "verify --grace=0s"))
                         .containsPattern("lost +500")
                         .contains("101-300");
-                assertThat(run(address, 0, "slot recover --yes --accept-loss")).contains("ID_REUSED", "101-300");
+                assertThat(run(address, 0, "slot recover --yes --accept-loss"))
+                        .contains("ID_REUSED", "101-300", "HISTORY_DIVERGED")
+                        .doesNotContainPattern("unknown +0");
 
                 assertThat(topics.records(topic).stream().skip(300).map(record -> new String(record.value(), UTF_8)))
                         .containsExactlyElementsOf(IntStream.rangeClosed(1, 500)
@@ -229,8 +232,11 @@ class RecoveryEvidenceIT {
                 }
                 own.deploy(own.shards.get(0), Map.of("database.port", Integer.toString(promoted.port())));
 
-                assertThat(run(address, 0, "slot recover --yes").contains("PASSED 10"))
-                        .isEqualTo(!lagging);
+                String output = run(address, 0, "slot recover --yes");
+
+                assertThat(output.contains("PASSED 10")).isEqualTo(!lagging);
+                assertThat(stack.connect().offsets(name).orElseThrow().contains("outbox_abandoned_from"))
+                        .isEqualTo(lagging);
                 assertThat(topics.records(name + ".event.order")).hasSize(30);
                 stack.connect().delete(name);
             }

@@ -77,6 +77,28 @@ class RecoveryHistoryIT extends WatchedRecovery {
         assertThat(topics.idsOf("outbox.event.older")).isEqualTo(expected);
     }
 
+    @Test
+    void aReceiptOfAnotherConnectorOrKafkaClusterWaitsForAnOperatorAndAMissingOneDoesNot() throws Exception {
+        OutboxRow row = OutboxRow.of("copied");
+        outbox.execute("DELETE FROM outbox");
+        UUID before = delivered(row);
+        UUID missing = loseSlotWith(row);
+        outbox.execute("UPDATE outbox_slot SET receipt = receipt || '{\"connector\": \"production\"}'");
+
+        Outboxctl service = watch();
+        service.awaitLine("WAITING.*production", SOON);
+        outbox.execute(
+                "UPDATE outbox_slot SET receipt = receipt || '{\"connector\": \"outbox\", \"cluster\": \"elsewhere\"}'");
+        service.awaitLine("WAITING.*elsewhere", SOON);
+        assertThat(topics.idsOf("outbox.event.copied")).containsExactly(before);
+        outbox.execute("UPDATE outbox_slot SET receipt = NULL");
+        service.awaitLine("RECOVERED", SOON);
+
+        UUID after = delivered(row);
+        assertThat(topics.idsOf("outbox.event.copied")).containsExactly(before, missing, after);
+        assertThat(service.output()).doesNotContain("HISTORY_DIVERGED");
+    }
+
     private static List<UUID> deliverHistory(OutboxRow row) throws SQLException {
         outbox.execute(
                 "INSERT INTO outbox (aggregate_type, aggregate_id, payload) SELECT '%s', '%s', '{}' FROM generate_series(1, 199)"

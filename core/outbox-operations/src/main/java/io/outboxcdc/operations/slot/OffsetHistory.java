@@ -1,7 +1,6 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.admin.internal.state.Divergence;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.delivery.Rewind;
 import io.outboxcdc.operations.internal.selection.PassedEvidence;
@@ -17,42 +16,35 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Relates the connector's offset to this server's history.
  *
  * @param sameTimeline whether no promotion has followed the offset, as far as the offset tells
  * @param shared the position up to which this server has the WAL of the offset's timeline; 0 if that is unknown
+ * @param lost the delivered WAL that this server lacks
  */
-record OffsetHistory(Map<String, Object> offset, boolean sameSystem, boolean sameTimeline, long shared) {
+record OffsetHistory(
+        Map<String, Object> offset, boolean sameSystem, boolean sameTimeline, long shared, Optional<Divergence> lost) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
-    private record Server(String systemId, long timeline, long end) {}
 
     static OffsetHistory read(RecoveryTarget target) throws SQLException {
         Map<String, Object> offset = target.connector().offset();
         try (Connection replication = RecoverySession.openReplication(target.address(), TIMEOUT)) {
-            Server server = Sql.first(
-                            replication,
-                            "IDENTIFY_SYSTEM",
-                            row -> new Server(
-                                    row.getString("systemid"),
-                                    row.getLong("timeline"),
-                                    Lsn.parse(row.getString("xlogpos")).position()))
-                    .orElseThrow();
-            if (new OffsetFacts(offset).isOfAnotherSystem(server.systemId())) {
-                return new OffsetHistory(offset, false, false, 0);
-            }
-            // Debezium's class stores no timeline, so any promotion may have followed its offset.
-            long timeline = Math.max(1, OffsetKey.TIMELINE.number(offset));
-            if (timeline == server.timeline()) {
-                return new OffsetHistory(offset, true, true, server.end());
-            }
-            return new OffsetHistory(
-                    offset, true, false, timeline < server.timeline() ? fork(replication, server, timeline) : 0);
+            return of(offset, ServerHistory.read(replication));
         }
+    }
+
+    static OffsetHistory of(Map<String, Object> offset, ServerHistory server) {
+        if (new OffsetFacts(offset).isOfAnotherSystem(server.systemId())) {
+            return new OffsetHistory(offset, false, false, 0, Optional.empty());
+        }
+        // Debezium's class stores no timeline, so any promotion may have followed its offset.
+        long timeline = Math.max(1, OffsetKey.TIMELINE.number(offset));
+        boolean sameTimeline = timeline == server.timeline();
+        long shared = sameTimeline ? server.end() : server.fork(timeline).orElse(0L);
+        return new OffsetHistory(offset, true, sameTimeline, shared, server.lostOf(offset));
     }
 
     /** Any promotion counts, because an at-least-once connector delivers beyond its stored offset. */
@@ -83,13 +75,14 @@ record OffsetHistory(Map<String, Object> offset, boolean sameSystem, boolean sam
      * bound. Its end stays where it was until the task has published the list.
      */
     Map<String, Object> carriedTo(Map<String, Object> next, Pipeline pipeline, RecoveryPlan plan) {
-        if (plan.options().since().isPresent() || plan.skipsUncertainRows()) {
-            return next;
+        Map<String, Object> labelled = new HashMap<>(next);
+        labelled.putAll(divergenceLabels());
+        if (plan.omission().isPresent()) {
+            return labelled;
         }
         Optional<PassedTransactions> earlier = passed(pipeline)
                 .filter(passed -> sameTimeline && plan.options().trustsPast())
                 .map(PassedEvidence::transactions);
-        Map<String, Object> labelled = new HashMap<>(next);
         new PassedTransactions(
                         PassedTransactions.Bound.ORIGIN,
                         earlier.map(PassedTransactions::until).orElse(PassedTransactions.Bound.ORIGIN),
@@ -99,19 +92,20 @@ record OffsetHistory(Map<String, Object> offset, boolean sameSystem, boolean sam
         return labelled;
     }
 
-    private static long fork(Connection replication, Server server, long timeline) throws SQLException {
-        try {
-            String history = Sql.first(
-                            replication, "TIMELINE_HISTORY " + server.timeline(), row -> row.getString("content"))
-                    .orElse("");
-            Matcher line = Pattern.compile("(?m)^" + timeline + "\\s+(\\S+)").matcher(history);
-            return line.find() ? Lsn.parse(line.group(1)).position() : 0;
-        } catch (SQLException e) {
-            // Managed services refuse the command, and a restored server can lack the file.
-            if (replication.isClosed()) {
-                throw e;
-            }
-            return 0;
+    /**
+     * The labels by which the next offset reports {@code HISTORY_DIVERGED}, for this loss or an earlier one. The task keeps them
+     * for seven days. Empty unless the offset shows a task that knows them.
+     */
+    Map<String, Object> divergenceLabels() {
+        Map<String, Object> labels = new HashMap<>();
+        if (lost.isPresent() && OffsetKey.SYSTEM_ID.isIn(offset)) {
+            OffsetKey.ABANDONED_FROM.put(labels, lost.get().from().position());
+            OffsetKey.ABANDONED_TO.put(labels, lost.get().to().position());
+            OffsetKey.ABANDONED_AT.put(labels, lost.get().at().toEpochMilli());
+        } else if (OffsetKey.ABANDONED_AT.isIn(offset)) {
+            Stream.of(OffsetKey.ABANDONED_FROM, OffsetKey.ABANDONED_TO, OffsetKey.ABANDONED_AT)
+                    .forEach(key -> key.put(labels, key.number(offset)));
         }
+        return labels;
     }
 }

@@ -5,15 +5,22 @@ import io.outboxcdc.admin.internal.state.OffsetCheck;
 import io.outboxcdc.admin.model.Pipeline;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What decides whether and how a slot is recovered.
  *
  * @param replayPending whether events are known to have been skipped, or an earlier recovery is unfinished
  * @param failure the cause of a failed task, or empty text
+ * @param formerDelivery see {@link FormerDelivery}; read only for a replay that nothing else blocks
  */
 public record RecoveryFacts(
-        SlotStatus slot, OffsetStatus offset, ConnectorStatus connector, boolean replayPending, String failure) {
+        SlotStatus slot,
+        OffsetStatus offset,
+        ConnectorStatus connector,
+        boolean replayPending,
+        String failure,
+        Optional<String> formerDelivery) {
     /** The task's failure codes that indicate a gap. The task can detect gaps that the positions do not show. */
     private static final List<String> GAP_CODES = List.of("OFFSET_GAP", "SLOT_MISSING", "SLOT_LOST", "LIST_UNREADABLE");
 
@@ -46,6 +53,11 @@ public record RecoveryFacts(
         INTERRUPTED,
         /** Without a worker, and possibly stopped or paused. */
         UNASSIGNED
+    }
+
+    RecoveryFacts(
+            SlotStatus slot, OffsetStatus offset, ConnectorStatus connector, boolean replayPending, String failure) {
+        this(slot, offset, connector, replayPending, failure, Optional.empty());
     }
 
     /** Interprets a reading in which the offset was read before the server. */
@@ -91,10 +103,14 @@ public record RecoveryFacts(
     }
 
     RecoveryFacts withSlot(SlotStatus status) {
-        return new RecoveryFacts(status, offset, connector, replayPending, failure);
+        return new RecoveryFacts(status, offset, connector, replayPending, failure, formerDelivery);
     }
 
     RecoveryFacts withReplayPending() {
-        return new RecoveryFacts(slot, offset, connector, true, failure);
+        return new RecoveryFacts(slot, offset, connector, true, failure, formerDelivery);
+    }
+
+    RecoveryFacts withFormerDelivery(Optional<String> description) {
+        return new RecoveryFacts(slot, offset, connector, replayPending, failure, description);
     }
 }

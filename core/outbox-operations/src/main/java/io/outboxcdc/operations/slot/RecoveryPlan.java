@@ -76,6 +76,18 @@ public record RecoveryPlan(
                 .isPresent();
     }
 
+    /** The warning that a replay leaves rows out. Nothing records that choice, so later recoveries find them again. */
+    Optional<String> omission() {
+        String advice =
+                " is not remembered. Until the rows that it left out are deleted, the next recovery finds them again, and --watch ";
+        if (skipsUncertainRows()) {
+            return Optional.of("--removed-records=skip" + advice + "waits for an operator.");
+        }
+        return options.since()
+                .filter(time -> action.replays())
+                .map(time -> "--since" + advice + "replays those that Kafka lacks, or waits for an operator.");
+    }
+
     /** The skipped rows whose records may be those of earlier rows. A verification finds those records. */
     public long skippedUnproven() {
         return skipsUncertainRows() ? unproven() : 0;
@@ -192,6 +204,10 @@ public record RecoveryPlan(
         if (facts.offset() == OffsetStatus.OTHER_SYSTEM) {
             return Optional.of(
                     "the offset is from a server with another system identifier. Check --jdbc-url, then recover without --watch.");
+        }
+        if (facts.formerDelivery().isPresent()) {
+            return Optional.of(facts.formerDelivery().get()
+                    + " If you have renamed or moved the pipeline, recover without --watch.");
         }
         return action == Action.RESTART
                 ? Optional.of("the slot is intact, and the task failed for another reason: " + facts.failure())

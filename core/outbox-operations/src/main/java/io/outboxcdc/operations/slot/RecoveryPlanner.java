@@ -22,6 +22,7 @@ import io.outboxcdc.operations.verify.FindingSink;
 import io.outboxcdc.operations.verify.VerifyOptions;
 import io.outboxcdc.operations.verify.VerifyResult;
 import io.outboxcdc.sql.internal.task.ListPosition;
+import io.outboxcdc.sql.internal.task.Receipt;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
@@ -175,9 +176,16 @@ public final class RecoveryPlanner {
         if (!mustReplay && plan.action().replays() && plan.blockers().isEmpty()) {
             plan = plan.withRisks(new RecoveryPreflight(connection, target, found).problems(options), List.of());
         }
-        return plan.action().replays() && plan.blockers().isEmpty()
-                ? planReplay(found, facts, confirmed)
-                : new Planned(found, facts, plan);
+        if (!plan.action().replays() || !plan.blockers().isEmpty()) {
+            return new Planned(found, facts, plan);
+        }
+        return planReplay(found, mustReplay ? facts : facts.withFormerDelivery(formerDelivery(found)), confirmed);
+    }
+
+    private Optional<String> formerDelivery(SlotContext found) throws InterruptedException {
+        Optional<Receipt> receipt =
+                found.server().registration().flatMap(each -> each.row().receipt());
+        return receipt.isPresent() ? FormerDelivery.of(receipt.get(), target) : Optional.empty();
     }
 
     /** Whether the server fails to decode the slot. The test occupies the slot, so it is skipped while a task may be starting. */

@@ -75,6 +75,7 @@ public final class SlotRecovery {
         progress.accept("Resuming connector " + connector.name() + ".");
         connector.client().resume(connector.name());
         database.clearUnattendedStop();
+        plan.omission().ifPresent(warning -> progress.accept("warning: " + warning));
         return result;
     }
 
@@ -93,10 +94,14 @@ public final class SlotRecovery {
             losses.add("rows whose records Kafka may have removed are skipped");
         }
         Loss loss = losses.isEmpty() ? Loss.NONE : new Loss(0, Optional.empty(), String.join("; ", losses));
-        return plan.lists() ? list(planned, loss) : reinsert(planned, loss);
+        // Read it before the replay's own WAL can pass the offset.
+        OffsetHistory history = OffsetHistory.read(planner.target());
+        history.lost()
+                .ifPresent(wal -> progress.accept(wal.finding(connector.name()).toString()));
+        return plan.lists() ? list(planned, loss, history) : reinsert(planned, loss, history);
     }
 
-    private SlotReplay.Result list(RecoveryPlanner.Planned planned, Loss loss)
+    private SlotReplay.Result list(RecoveryPlanner.Planned planned, Loss loss, OffsetHistory history)
             throws SQLException, InterruptedException {
         String publication = planned.context().publication().orElseThrow();
         SlotListing listing = new SlotListing(
@@ -117,15 +122,13 @@ public final class SlotRecovery {
             throw SlotChange.incomplete(slot, e, () -> Optional.of(connector.read()));
         }
         String step = "Replacing the connector's offsets. The list has " + Words.count(start.events(), "event") + ".";
-        Map<String, Object> offset = OffsetHistory.read(planner.target())
-                .carriedTo(
-                        created.offsetAt(start),
-                        planner.target().scope().tables().pipeline(),
-                        planned.plan());
+        Map<String, Object> offset = history.carriedTo(
+                created.offsetAt(start), planner.target().scope().tables().pipeline(), planned.plan());
         if (start.isFinished()) {
             // Without a registration, only the offset records that all earlier rows are accounted for.
             boolean registers = !database.registry().outboxes().isEmpty();
-            changeOffsets(planned, step, registers ? this::deleteOffsets : () -> connector.replaceOffsets(offset));
+            changeOffsets(
+                    planned, step, registers ? () -> deleteOffsets(history) : () -> connector.replaceOffsets(offset));
             database.register(publication);
         } else {
             changeOffsets(planned, step, () -> connector.replaceOffsets(offset));
@@ -134,7 +137,7 @@ public final class SlotRecovery {
         return new SlotReplay.Result(start.events(), listing.duplicates(), Optional.of(created.start()));
     }
 
-    private SlotReplay.Result reinsert(RecoveryPlanner.Planned planned, Loss loss)
+    private SlotReplay.Result reinsert(RecoveryPlanner.Planned planned, Loss loss, OffsetHistory history)
             throws SQLException, InterruptedException {
         String publication = planned.context().publication().orElseThrow();
         if (planned.plan().action() == Action.RECREATE) {
@@ -159,13 +162,19 @@ public final class SlotRecovery {
                 .missing(planned.plan().options().start())
                 .countDeleted();
         progress.accept(result.summary());
-        changeOffsets(planned, "Deleting the connector's offsets.", this::deleteOffsets);
+        changeOffsets(planned, "Deleting the connector's offsets.", () -> deleteOffsets(history));
         database.register(publication);
         return result;
     }
 
-    private void deleteOffsets() {
-        connector.client().deleteOffsets(connector.name());
+    /** Keeps the report of a restore, in an offset without a position. Debezium's class could not read that. */
+    private void deleteOffsets(OffsetHistory history) {
+        Map<String, Object> labels = history.divergenceLabels();
+        if (labels.isEmpty() || !connector.pipeline().usesOutboxConnector()) {
+            connector.client().deleteOffsets(connector.name());
+        } else {
+            connector.replaceOffsets(labels);
+        }
     }
 
     private void changeOffsets(RecoveryPlanner.Planned planned, String step, Runnable change)

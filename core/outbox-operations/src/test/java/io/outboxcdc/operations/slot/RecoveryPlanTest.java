@@ -89,6 +89,19 @@ class RecoveryPlanTest {
         assertThat(RecoveryPlan.of(facts, options(false, false)).refusals()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, , 0", "true, , 1", "true, REPLAY, 1"})
+    void onlyAnOperatorRecoversASlotThatWasDeliveredElsewhere(
+            boolean unattended, RecoveryOptions.@Nullable Removed choice, int refusals) {
+        RecoveryOptions options =
+                new RecoveryOptions(Optional.empty(), false, Optional.ofNullable(choice), PAUSE, unattended, false);
+
+        assertThat(RecoveryPlan.of(LOST.withFormerDelivery(Optional.of("production")), options)
+                        .refusals())
+                .hasSize(refusals)
+                .allMatch(refusal -> refusal.contains("production"));
+    }
+
     /** The slot was registered at 100, and the WAL of server 7 ends at 900. */
     @ParameterizedTest
     @CsvSource(textBlock = """
