@@ -50,7 +50,7 @@ public final class RecoveryService implements AutoCloseable {
         for (String name : pipeline.map(this::connectors).orElse(List.of())) {
             try {
                 RecoveryTarget target = targets.apply(pipeline.orElseThrow(), name);
-                presence.announce(target.address(), target.slot());
+                presence.announce(target.address(), name, target.slot());
                 watchers.computeIfAbsent(name, key -> newWatcher.apply(update -> report(name, update)))
                         .check(target);
             } catch (SQLException e) {
@@ -86,6 +86,7 @@ public final class RecoveryService implements AutoCloseable {
     }
 
     private void report(String connector, Update update) {
+        presence.report(connector, update);
         if (!update.equals(reported.put(connector, update))) {
             listener.accept(connector, update);
         }

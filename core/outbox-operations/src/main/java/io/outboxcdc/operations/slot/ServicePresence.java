@@ -1,5 +1,7 @@
 package io.outboxcdc.operations.slot;
 
+import java.util.Map;
+import io.outboxcdc.admin.internal.state.ServiceReport;
 import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
@@ -18,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Shows the monitor that the recovery service is running, by an advisory lock for each slot in an otherwise idle session. Its own
- * thread reconnects, because the next check can be an hour away, or wait for Kafka Connect. Thread-safe.
+ * Shows the monitor that the recovery service is running and what it does, by a lock and a {@link ServiceReport} for each slot in an
+ * otherwise idle session. Its own thread reconnects, because the next check can be an hour away, or wait for Kafka Connect. Thread-safe.
  */
 final class ServicePresence implements AutoCloseable {
 
@@ -27,7 +29,8 @@ final class ServicePresence implements AutoCloseable {
 
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(Daemons.named("recovery-presence"));
-    private final Set<String> slots = ConcurrentHashMap.newKeySet();
+    private final Map<String, String> slotsByConnector = new ConcurrentHashMap<>();
+    private final Map<String, ServiceReport> reports = new ConcurrentHashMap<>();
     private final AtomicBoolean started = new AtomicBoolean();
 
     // Only the thread uses these two.
@@ -35,11 +38,22 @@ final class ServicePresence implements AutoCloseable {
     private @Nullable Connection session;
 
     /** All slots of one service are in the same database. */
-    void announce(DatabaseAddress address, String slot) {
-        slots.add(slot);
+    void announce(DatabaseAddress address, String connector, String slot) {
+        slotsByConnector.put(connector, slot);
+        reports.putIfAbsent(slot, ServiceReport.WATCHING);
         if (!started.getAndSet(true)) {
             var unused = thread.scheduleWithFixedDelay(() -> renew(address), 0, 5, TimeUnit.SECONDS);
         }
+    }
+
+    /** An update about no known connector, such as that Connect is unavailable, concerns every slot. */
+    void report(String connector, SlotWatcher.Update update) {
+        ServiceReport report = switch (update.state()) {
+            case RECOVERING -> new ServiceReport(ServiceReport.Activity.RECOVERING, "");
+            case WAITING, RETRYING -> new ServiceReport(ServiceReport.Activity.WAITING, update.message());
+            case STREAMING, RECOVERED, INCOMPLETE -> ServiceReport.WATCHING;
+        };
+        reports.replaceAll((slot, earlier) -> slot.equals(slotsByConnector.getOrDefault(connector, slot)) ? report : earlier);
     }
 
     @Override
@@ -57,11 +71,12 @@ final class ServicePresence implements AutoCloseable {
                 disconnect();
                 return;
             }
-            for (String slot : slots) {
+            for (String slot : reports.keySet()) {
                 if (locked.add(slot)) {
                     AdvisoryLock.recoveryService(slot).share(open);
                 }
             }
+            ServiceReport.publish(open, reports);
         } catch (SQLException | RuntimeException e) {
             // The service's checks report an unreachable database.
             disconnect();

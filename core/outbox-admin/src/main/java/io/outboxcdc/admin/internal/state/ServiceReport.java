@@ -45,7 +45,7 @@ public record ServiceReport(Activity activity, String reason) {
                         .replaceAll("[^ -~]", " "))
                 .map(line -> line.length() < width ? line : line.substring(0, Math.max(2, width - 5)) + " ...")
                 .collect(Collectors.joining("\n"));
-        Sql.isTrue(session, "SELECT true\n" + comments);
+        Sql.texts(session, "SELECT true\n" + comments);
     }
 
     /** Empty if no service watches the slot. */
