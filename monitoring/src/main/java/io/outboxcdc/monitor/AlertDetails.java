@@ -1,11 +1,12 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.MaintenanceCounts;
 import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
+import io.outboxcdc.health.internal.sample.SlotStatus;
 import io.outboxcdc.health.internal.state.Remedy;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.monitor.alert.AlertEngine;
@@ -23,67 +24,56 @@ import java.util.stream.Stream;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.LOCATION;
 
 /**
- * Writes an alert's detail: the finding and the remedy or, once it is resolved, the current state. Secrets from the
- * configuration are removed.
+ * Diagnoses an alert or, once it is resolved, describes the current state.
+ *
+ * @param secrets from the configuration; they are removed
+ * @param writerAge a transaction that has been open for this long is reported as a cause
+ * @param servers each database's address
+ * @param brokers each cluster's bootstrap servers
  */
-final class AlertDetails {
+record AlertDetails(Set<String> secrets, Duration writerAge, Map<String, String> servers, Map<String, String> brokers) {
 
     /** Matches positions, numbers and generated ids, which vary between samples while the cause stays the same. */
     private static final String VARYING = "[0-9A-F]+/[0-9A-F]+|[0-9A-Fa-f-]*[0-9][0-9A-Fa-f-]*";
 
-    private final Set<String> secrets;
-    private final Duration writerAge;
-    private final Map<String, String> servers;
-    private final Map<String, String> brokers;
-
-    /**
-     * A transaction that has been open for at least {@code writerAge} is reported as a cause. {@code servers} has each database's
-     * address, and {@code brokers} each cluster's bootstrap servers.
-     */
-    AlertDetails(Set<String> secrets, Duration writerAge, Map<String, String> servers, Map<String, String> brokers) {
-        this.servers = servers;
-        this.brokers = brokers;
-        this.secrets = secrets;
-        this.writerAge = writerAge;
-    }
-
-    AlertEngine.Details of(
-            HealthSample healthSample, List<Measurement> measurements, Map<String, MaintenanceCounts> upkeep) {
-        SlotDetails slots = new SlotDetails(healthSample, measurements);
-        DatabaseDetails databases = new DatabaseDetails(healthSample, upkeep, writerAge);
-        ClusterDetails clusters = new ClusterDetails(healthSample);
+    AlertEngine.Details of(HealthSample sample, List<Measurement> measurements, Map<String, MaintenanceCounts> upkeep) {
+        SlotDetails slots = new SlotDetails(sample, measurements);
+        DatabaseDetails databases = new DatabaseDetails(sample, upkeep, writerAge);
         return new AlertEngine.Details() {
             @Override
             public Diagnosis of(AlertRule rule, Map<String, String> labels, boolean over) {
-                Diagnosis found = labels.containsKey("slot")
-                        ? slots.of(rule, labels, over)
-                        : labels.containsKey("database")
-                                ? databases.of(rule, labels, over)
-                                : clusters.of(rule, labels, over);
-                return found.with(LOCATION, over ? Optional.empty() : location(rule, labels, healthSample))
-                        .namingEvents(quotesEvent(rule, labels, healthSample))
+                Diagnosis found = cluster(sample, labels)
+                        .map(cluster -> cluster.of(rule, over))
+                        .orElseGet(() -> labels.containsKey("slot")
+                                ? slots.of(rule, labels, over)
+                                : databases.of(rule, labels, over));
+                Stream<String> failures = Stream.concat(
+                        slots(sample, labels)
+                                .flatMap(slot -> slot.observation().failure().stream())
+                                .map(TaskFailure::cause),
+                        cluster(sample, labels).flatMap(ClusterDetails::failure).stream());
+                return found.with(LOCATION, over ? Optional.empty() : location(rule, labels, sample))
+                        .namingEvents(failures.anyMatch(EventIdFilter::namesEvent))
                         .map(AlertDetails.this::withoutSecrets);
             }
 
             @Override
             public String reason(AlertRule rule, Map<String, String> labels) {
-                String reason = labels.containsKey("slot") ? slots.reason(rule, labels) : clusters.reason(labels);
-                return withoutSecrets(reason).replaceAll(VARYING, "");
+                Optional<String> reason =
+                        cluster(sample, labels).flatMap(ClusterDetails::failure).or(() -> slots.reason(rule, labels));
+                return withoutSecrets(reason.orElse("")).replaceAll(VARYING, "");
             }
         };
     }
 
-    /** Whether the alert can quote a task's failure that names an event. */
-    private static boolean quotesEvent(AlertRule rule, Map<String, String> labels, HealthSample healthSample) {
-        Stream<ConnectorFacts> ofSlots = healthSample.slots().stream()
-                .filter(slot -> labels.containsKey("slot") || rule.isAboutServerWal())
-                .filter(slot -> SlotDependencies.isAbout(labels, slot.expected()))
-                .flatMap(slot -> slot.observation().connectorFacts().stream());
-        Optional<ConnectorFacts> named = ClusterDetails.connector(healthSample, labels);
-        return Stream.concat(ofSlots, named.stream())
-                .flatMap(EventIdFilter::failuresNamingEvents)
-                .findAny()
-                .isPresent();
+    private static Optional<ClusterDetails> cluster(HealthSample sample, Map<String, String> labels) {
+        return sample.cluster(labels.get("cluster"))
+                .map(cluster -> new ClusterDetails(
+                        cluster, labels, slots(sample, labels).findFirst()));
+    }
+
+    private static Stream<SlotStatus> slots(HealthSample sample, Map<String, String> labels) {
+        return sample.slots().stream().filter(slot -> SlotDependencies.isAbout(labels, slot.expected()));
     }
 
     /** Names the server and the slot's database, since the label {@code database} is only a name in the configuration. */

@@ -22,11 +22,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.stream.Collectors;
 
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.BACKGROUND;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.CAUSE;
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.ERROR;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FORECAST;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.STEP;
@@ -35,6 +35,9 @@ import static io.outboxcdc.monitor.alert.Diagnosis.Kind.STEP;
 record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts> upkeep, Duration writerAge) {
 
     private static final int HOLDERS = 3;
+    private static final String ADD_SPACE = "Add space to the WAL disk now.";
+    private static final String OR_LIMIT =
+            " If you cannot, set the WAL limit from the alert's details on the monitor's page, which can cost the slot.";
 
     Diagnosis of(AlertRule rule, Map<String, String> labels, boolean over) {
         return healthSample
@@ -65,14 +68,12 @@ record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts>
                 server.flatMap(ServerFacts::relay).map(DatabaseDetails::relay).orElse(Diagnosis.NONE);
             case UPKEEP_FAILING ->
                 Diagnosis.of(STEP, "Fix the reported cause; the monitor retries by itself.")
-                        .with(
-                                ERROR,
-                                Optional.ofNullable(upkeep.get(database.name()))
-                                        .flatMap(MaintenanceCounts::failure)
-                                        .map(why -> Words.sentence("The last maintenance run failed: " + why)));
+                        .quoting(Optional.ofNullable(upkeep.get(database.name()))
+                                .flatMap(MaintenanceCounts::failure)
+                                .map("The last maintenance run failed: "::concat));
             case INBOX_PARKED ->
                 Diagnosis.of(FINDING, "Later messages with the same keys are blocked.")
-                        .with(STEP, "Run outboxctl inbox list.");
+                        .step("Run outboxctl inbox list.");
             case PREFLIGHT ->
                 Diagnosis.NONE
                         .with(FINDING, database.preflight().stream().findFirst())
@@ -84,10 +85,7 @@ record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts>
     private static Diagnosis relay(Reading<RelayFacts> relay) {
         return relay.value()
                 .map(facts -> Diagnosis.of(FINDING, facts.describe()).with(STEP, facts.next()))
-                .orElse(Diagnosis.of(
-                        ERROR,
-                        Words.sentence(
-                                "The backlog cannot be read: " + relay.reason().orElse(""))));
+                .orElse(Diagnosis.NONE.quoting(relay.reason().map("The backlog cannot be read: "::concat)));
     }
 
     static Optional<String> full(DatabaseStatus database) {
@@ -97,20 +95,14 @@ record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts>
     }
 
     private Diagnosis wal(AlertRule rule, DatabaseStatus database, ServerFacts facts) {
-        Optional<String> limit =
-                EscalationPolicy.limitAdvice(facts, database.diskFullSeconds().orElse(Double.POSITIVE_INFINITY));
-        Diagnosis found = Diagnosis.of(FINDING, rule == AlertRule.DISK_NEARLY_FULL ? room(facts) : "")
-                .with(FORECAST, full(database));
-        if (rule == AlertRule.DISK_NEARLY_FULL
-                || (rule == AlertRule.DISK_FULL_IN_MINUTES
-                        && EscalationPolicy.isImminent(database.diskFullSeconds()))) {
-            found = found.with(
-                    STEP,
-                    "Add space to the WAL disk now."
-                            + (limit.isPresent()
-                                    ? " If you cannot, set the WAL limit from the alert's details on the monitor's page, which can cost the slot."
-                                    : ""));
-        }
+        OptionalDouble secondsLeft = database.diskFullSeconds();
+        Optional<String> limit = EscalationPolicy.limitAdvice(facts, secondsLeft.orElse(Double.POSITIVE_INFINITY));
+        boolean nearlyFull = rule == AlertRule.DISK_NEARLY_FULL;
+        boolean urgent =
+                nearlyFull || (rule == AlertRule.DISK_FULL_IN_MINUTES && EscalationPolicy.isImminent(secondsLeft));
+        Diagnosis found = Diagnosis.of(FINDING, nearlyFull ? room(facts) : "")
+                .with(FORECAST, full(database))
+                .step(urgent ? ADD_SPACE + (limit.isPresent() ? OR_LIMIT : "") : "");
         List<Holder> among =
                 Fault.of(rule) == Fault.OTHER_HOLDER ? healthSample.otherHolders(database) : facts.holders();
         // A much smaller holder is not the cause, and naming it would cast doubt on a healthy slot.
@@ -119,34 +111,27 @@ record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts>
                         || database.retention(holder).isCostly())
                 .limit(HOLDERS)
                 .toList();
-        List<WalHolder> holders = WalHolder.of(largest, facts, writerAge);
-        for (WalHolder holder : holders) {
+        for (WalHolder holder : WalHolder.of(largest, facts, writerAge)) {
+            Optional<String> owner = holder.slot().flatMap(slot -> AlertDetails.databaseOf(facts, slot));
             String held = "WAL is held by " + holder.who()
-                    + holder.slot()
-                            .flatMap(slot -> AlertDetails.databaseOf(facts, slot))
-                            .map(" of database "::concat)
-                            .orElse("")
-                    + ".";
+                    + owner.map(" of database "::concat).orElse("") + ".";
             // A monitored slot has a known cause, and a more specific remedy.
             Optional<SlotStatus> watched = holder.slot().flatMap(name -> healthSample.slot(database.name(), name));
             Diagnosis steps = watched.map(SlotDetails::steps).orElse(Diagnosis.NONE.with(holder.remedy()));
-            String why = watched.flatMap(slot -> Causes.of(slot).first(CAUSE))
-                    .map(" "::concat)
-                    .orElse("");
-            found = found.and(
-                            holder.equals(holders.get(0))
-                                    ? steps.with(CAUSE, beforeHolder(rule) + held + why)
-                                    : Diagnosis.of(STEP, held + "\n" + steps.text()))
-                    .with(
-                            BACKGROUND,
-                            watched.map(slot -> "Slot " + slot.expected().slot() + " is "
-                                    + slot.finding().describe()));
+            Optional<String> why = watched.flatMap(slot -> Causes.of(slot).first(CAUSE));
+            String harm = rule.isForecast() ? "The WAL disk is filling up. " : rule.summary() + ". ";
+            found = found.first(CAUSE).isPresent()
+                    ? found.step(held + "\n" + steps.text())
+                    : found.with(CAUSE, harm + why.orElse(held))
+                            .with(FINDING, why.map(any -> held))
+                            .and(steps);
+            found = found.with(BACKGROUND, watched.map(DatabaseDetails::state));
         }
         return found.with(STEP, limit);
     }
 
-    private static String beforeHolder(AlertRule rule) {
-        return rule.isForecast() ? "The WAL disk is filling up, because " : rule.summary() + ". ";
+    private static String state(SlotStatus slot) {
+        return "Slot " + slot.expected().slot() + " is " + slot.finding().describe();
     }
 
     private static String room(ServerFacts facts) {

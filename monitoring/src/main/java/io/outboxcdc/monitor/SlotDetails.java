@@ -3,8 +3,6 @@ package io.outboxcdc.monitor;
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.state.AuditFacts;
-import io.outboxcdc.admin.internal.state.ConnectorFacts;
-import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.ServiceReport;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.alert.AlertRule;
@@ -43,6 +41,8 @@ import static io.outboxcdc.monitor.alert.Diagnosis.Kind.STEP;
 /** Diagnoses the alerts of a slot and its outbox: the rule's own finding and step, then those of the slot's state. */
 record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
 
+    private static final String LIST_LETTERS = "Run outboxctl deadletters list, which shows the reasons.";
+
     Diagnosis of(AlertRule rule, Map<String, String> labels, boolean over) {
         return new VacuumDetails(healthSample)
                 .of(rule, labels, over)
@@ -53,13 +53,12 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
     }
 
     /** Why the slot is in the state that the rule is about, or why it is not being recovered. */
-    String reason(AlertRule rule, Map<String, String> labels) {
-        if (Fault.of(rule) == Fault.SLOT_LOSS) {
-            return slot(labels).flatMap(SlotDetails::whyServiceWaits).orElse("");
-        }
-        return rule.metrics().contains(Metric.STATE)
-                ? slot(labels).map(slot -> slot.finding().reason()).orElse("")
-                : "";
+    Optional<String> reason(AlertRule rule, Map<String, String> labels) {
+        return Fault.of(rule) == Fault.SLOT_LOSS
+                ? slot(labels).flatMap(SlotDetails::whyServiceWaits)
+                : slot(labels)
+                        .filter(any -> rule.metrics().contains(Metric.STATE))
+                        .map(slot -> slot.finding().reason());
     }
 
     private Optional<SlotStatus> slot(Map<String, String> labels) {
@@ -72,12 +71,8 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
                 ? "Events may be missing unless they were replayed. " + DebeziumServerAdvice.RECOVER
                 : "Events may be missing, including some from before this alert. Run outboxctl verify without --since"
                         + " and replay the lost events. Add --at-least-once if events were already replayed.";
-        Fault fault = Fault.of(rule);
-        return Diagnosis.of(
-                        FINDING,
-                        slot.expected().servesOutbox() && fault.losesEvents() && fault != Fault.MISSING_EVENTS
-                                ? missed
-                                : "")
+        boolean lost = Fault.of(rule).losesEvents() && Fault.of(rule) != Fault.MISSING_EVENTS;
+        return Diagnosis.of(FINDING, lost && slot.expected().servesOutbox() ? missed : "")
                 .with(FINDING, "Now: " + slot.finding().describe())
                 .with(FINDING, held(slot))
                 .with(FINDING, slot.nextLimit().map(Forecast.Event::describe))
@@ -86,8 +81,7 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
 
     private Diagnosis found(AlertRule rule, SlotStatus slot) {
         Diagnosis own = own(rule, slot).with(FORECAST, slot.nextLimit().map(Forecast.Event::describe));
-        String state = slot.finding().describe();
-        Diagnosis withState = own.with(FINDING, state).with(BACKGROUND, held(slot));
+        Diagnosis withState = own.with(FINDING, slot.finding().describe());
         return switch (Fault.of(rule)) {
             // The advice for any other state, such as to start the connector, could make the loss permanent.
             case SLOT_LOSS, OFFSET_AHEAD -> skipsEvents(slot) ? explained(slot).and(own) : withState;
@@ -97,9 +91,7 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
             default ->
                 slot.finding().state() == SlotState.OK
                         ? own
-                        : own.with(BACKGROUND, state)
-                                .with(BACKGROUND, held(slot))
-                                .with(slot.finding().remedy());
+                        : own.with(BACKGROUND, slot.finding().describe()).and(steps(slot));
         };
     }
 
@@ -107,9 +99,8 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
     static Diagnosis explained(SlotStatus slot) {
         Diagnosis cause = Causes.of(slot);
         // The state's text would quote the error again.
-        return cause.with(
-                        FINDING,
-                        cause.first(ERROR).isPresent() ? "" : slot.finding().describe())
+        String state = cause.first(ERROR).isPresent() ? "" : slot.finding().describe();
+        return cause.with(FINDING, state)
                 .with(BACKGROUND, held(slot))
                 .with(STEP, slot.timeAdvice())
                 .and(steps(slot));
@@ -119,17 +110,13 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
     static Diagnosis steps(SlotStatus slot) {
         Observation sample = slot.observation();
         // If the slot, a pause or Kafka comes first, a restart would fail, lose events, or be refused.
-        Optional<TaskFailure> failure = sample.connectorFacts()
-                .flatMap(ConnectorFacts::firstFailure)
-                .filter(any -> !skipsEvents(slot) && !sample.reported().isHalted() && !sample.isKafkaDown());
-        return Diagnosis.NONE
-                .with(STEP, failure.map(SlotDetails::remedy))
-                .with(
-                        STEP,
-                        whyServiceWaits(slot)
-                                .filter(why -> skipsEvents(slot) && !EventIdFilter.namesEvent(why))
-                                .map(why -> "Act on what the recovery service reports, because it is waiting: \"" + why
-                                        + "\""))
+        boolean mayRestart = !skipsEvents(slot) && !sample.reported().isHalted() && !sample.isKafkaDown();
+        return whyServiceWaits(slot)
+                .filter(why -> skipsEvents(slot) && !EventIdFilter.namesEvent(why))
+                .map(why -> "Act on what the recovery service reports, because it is waiting: \"" + why + "\"")
+                .or(() -> sample.failure().filter(any -> mayRestart).map(SlotDetails::remedy))
+                .map(Diagnosis.NONE::step)
+                .orElse(Diagnosis.NONE)
                 .with(slot.finding().remedy())
                 .map(CommandHints.of(slot.expected())::complete);
     }
@@ -139,128 +126,112 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
     }
 
     private static String remedy(TaskFailure failure) {
+        String restart = failure.retriable()
+                ? "Run outboxctl restart, unless the task has been restarted by then."
+                : "Fix the task's error, then run outboxctl restart.";
         return failure.fix()
                 .filter(any -> !failure.retriable() || failure.isAccessDenied())
-                .orElse(
-                        failure.retriable()
-                                ? "Run outboxctl restart, unless the task has been restarted by then."
-                                : "Fix the task's error, then run outboxctl restart.");
+                .orElse(restart);
     }
 
-    static boolean skipsEvents(SlotStatus slot) {
+    private static boolean skipsEvents(SlotStatus slot) {
         return slot.finding().state().impact() == SlotState.Impact.SKIPS_EVENTS;
     }
 
     /** Empty if the state already says how much WAL the slot retains. */
     private static String held(SlotStatus slot) {
         Retention retention = slot.observation().retention();
-        SlotState state = slot.finding().state();
-        if (state == SlotState.MISSING
-                || state == SlotState.RETAINING_WAL
-                || (state == SlotState.OK && retention.isOverdue())) {
-            return "";
-        }
-        return "It holds "
-                + (retention.isOverdue()
-                        ? retention.describe()
-                        : Words.bytes(slot.measures().retainedBytes()) + " of WAL")
-                + ".";
+        String amount = retention.isOverdue()
+                ? retention.describe()
+                : Words.bytes(slot.measures().retainedBytes()) + " of WAL";
+        return switch (slot.finding().state()) {
+            case MISSING, RETAINING_WAL -> "";
+            case OK -> retention.isOverdue() ? "" : "It holds " + amount + ".";
+            default -> "It holds " + amount + ".";
+        };
     }
 
     /** What the slot's state does not cover. */
     private Diagnosis own(AlertRule rule, SlotStatus slot) {
-        ExpectedSlot expected = slot.expected();
-        double value = Measurement.ofSlot(
-                        measurements, rule.metrics().iterator().next(), expected)
-                .orElse(0.0);
-        long count = Math.round(value);
-        boolean standalone = slot.observation().usesDebeziumServer();
-        Optional<ServerFacts> server = healthSample.lastKnown(expected);
+        Optional<ServerFacts> server = healthSample.lastKnown(slot.expected());
         AuditFacts audit =
-                server.map(facts -> facts.audits().get(expected.slot())).orElse(AuditFacts.notAudited(""));
+                server.map(facts -> facts.audits().get(slot.expected().slot())).orElse(AuditFacts.notAudited(""));
         return switch (rule) {
-            case DEAD_LETTERS, DEAD_LETTERS_MANY ->
-                advise(
-                        Words.count(count, "row") + " in the last ten minutes"
-                                + (slot.finding().state().flows() ? "; other rows flow." : "."),
-                        "outboxctl deadletters list shows the reasons.");
-            case DEAD_LETTERS_UNRESOLVED ->
-                advise(
-                        Words.count(count, "letter") + " to redrive or discard.",
-                        standalone ? DebeziumServerAdvice.REDRIVE : "Run outboxctl deadletters list.");
-            case AGGREGATES_HELD ->
-                advise(Words.count(count, "held aggregate") + ".", "Run outboxctl deadletters list.");
-            case RECOVERY_SERVICE_GONE ->
-                advise(
-                        "A lost slot would not be recovered.",
-                        "Start outboxctl slot recover --watch again, or read its log.");
-            case HEARTBEAT_OLD, HEARTBEAT_DEAD ->
-                advise("The next heartbeat is " + Words.duration(value) + " late.", "");
-            case LAG_HIGH, LAG_VERY_HIGH -> advise("The lag is " + Words.duration(value) + ".", "");
-            case SPILL_STORM ->
-                advise(
-                        Words.bytes(count) + " in the last ten minutes, for large transactions.",
-                        "Raise logical_decoding_work_mem, or use smaller transactions.");
-            case SLOT_LOST_SOON, SLOT_LOST_IN_HOURS ->
-                slot.finding().state() == SlotState.OK && !slot.observation().isSlotActive()
-                        ? advise(slot.finding().describe(), "Run its client now, or raise max_slot_wal_keep_size.")
-                        : Diagnosis.NONE;
-            case OFFSET_AHEAD ->
-                Diagnosis.NONE.with(
-                        FINDING,
-                        slot.observation()
-                                .mismatch()
-                                .skipped()
-                                .filter(any -> slot.finding().state() != SlotState.OFFSET_AHEAD)
-                                .map(Skipped::describe));
-            case PUBLICATION_BROKEN ->
-                Diagnosis.of(
-                        STEP,
-                        "Unless you intend this, stop the connector, so that new events do not overtake the skipped ones.");
-            case EVENTS_OWED ->
-                advise(
-                        "The slot may have skipped events, and retention is suspended.",
-                        standalone
-                                ? DebeziumServerAdvice.RECOVER
-                                : RecoveryAdvice.or(
-                                        "Run outboxctl slot recover " + expected.slot()
-                                                + ", which replays those that Kafka lacks.",
-                                        slot.observation()));
             case EVENTS_MISSING ->
-                advise(
-                                "Kafka lacks " + audit.missing().counted("event") + ".",
-                                AuditStage.loss(audit, expected).fix())
-                        .with(EVENT_IDS, ids(audit.missing()));
-            case EVENTS_DUPLICATED ->
-                advise(audit.duplicated().counted("duplicated event") + " in the last hour.", "Run outboxctl doctor.")
-                        .with(EVENT_IDS, ids(audit.duplicated()));
+                events(
+                        "event",
+                        audit.missing(),
+                        AuditStage.loss(audit, slot.expected()).fix());
+            case EVENTS_DUPLICATED -> events("duplicated event", audit.duplicated(), "Run outboxctl doctor.");
             case AUDIT_STALLED ->
-                advise("Retention keeps unaudited rows.", "Fix the reported cause; the monitor retries by itself.")
-                        .with(FINDING, audit.obstacle().isEmpty() ? "" : "Cause: " + audit.obstacle() + ".");
-            case PARTITIONS_SHORT, PARTITIONS_END_SOON ->
-                Diagnosis.of(STEP, "Run outboxctl maintain" + CommandHints.option("--table", expected.table()) + ".")
-                        .with(FINDING, slot.observation().outbox().map(SlotDetails::partitions));
-            case FAILOVER_NOT_READY ->
-                Diagnosis.of(STEP, Diagnosis.FOLLOW_RUNBOOK)
-                        .with(
-                                FINDING,
-                                server.map(facts ->
-                                        String.join(
-                                                        "; ",
-                                                        Failover.problems(
-                                                                expected,
-                                                                slot.measures().facts(),
-                                                                facts)) + "."));
-            default -> Diagnosis.NONE;
+                Diagnosis.of(FINDING, "Retention keeps unaudited rows.")
+                        .quoting(Optional.of(audit.obstacle()).filter(cause -> !cause.isEmpty()))
+                        .step("Fix the reported cause; the monitor retries by itself.");
+            default -> Diagnosis.of(FINDING, finding(rule, slot)).step(step(rule, slot));
         };
     }
 
-    private static Diagnosis advise(String finding, String step) {
-        return Diagnosis.of(FINDING, finding).with(STEP, step);
+    private static Diagnosis events(String noun, AuditFacts.Events events, String step) {
+        String ids = Remedy.inline(String.join(", ", events.ids())).replaceAll("\\p{Cf}", "?");
+        return Diagnosis.of(FINDING, "This concerns " + events.counted(noun) + ".")
+                .with(EVENT_IDS, "Event ids: " + ids + ".")
+                .step(step);
     }
 
-    private static String ids(AuditFacts.Events events) {
-        return "Event ids: " + Remedy.inline(String.join(", ", events.ids())).replaceAll("\\p{Cf}", "?") + ".";
+    private String finding(AlertRule rule, SlotStatus slot) {
+        Observation sample = slot.observation();
+        Metric metric = rule.metrics().iterator().next();
+        double figure = Measurement.ofSlot(measurements, metric, slot.expected()).orElse(0.0);
+        long value = Math.round(figure);
+        String others = slot.finding().state().flows() ? "; other rows flow." : ".";
+        return switch (rule) {
+            case DEAD_LETTERS, DEAD_LETTERS_MANY -> Words.count(value, "row") + " in the last ten minutes" + others;
+            case DEAD_LETTERS_UNRESOLVED -> Words.count(value, "letter") + " to redrive or discard.";
+            case AGGREGATES_HELD -> Words.count(value, "held aggregate") + ".";
+            case RECOVERY_SERVICE_GONE -> "A lost slot would not be recovered.";
+            case HEARTBEAT_OLD, HEARTBEAT_DEAD -> "The next heartbeat is " + Words.duration(figure) + " late.";
+            case LAG_HIGH, LAG_VERY_HIGH -> "The lag is " + Words.duration(figure) + ".";
+            case SPILL_STORM -> Words.bytes(value) + " in the last ten minutes, for large transactions.";
+            case EVENTS_OWED -> "The slot may have skipped events, and retention is suspended.";
+            case OFFSET_AHEAD ->
+                slot.finding().state() == SlotState.OFFSET_AHEAD
+                        ? ""
+                        : sample.mismatch().skipped().map(Skipped::describe).orElse("");
+            case PARTITIONS_SHORT, PARTITIONS_END_SOON ->
+                sample.outbox().map(SlotDetails::partitions).orElse("");
+            case FAILOVER_NOT_READY ->
+                sample.server().value().map(server -> failover(slot, server)).orElse("");
+            default -> "";
+        };
+    }
+
+    private static String step(AlertRule rule, SlotStatus slot) {
+        Observation sample = slot.observation();
+        boolean standalone = sample.usesDebeziumServer();
+        boolean betweenRuns = slot.finding().state() == SlotState.OK && !sample.isSlotActive();
+        String recover =
+                "Run outboxctl slot recover " + slot.expected().slot() + ", which replays those that Kafka lacks.";
+        return switch (rule) {
+            case DEAD_LETTERS, DEAD_LETTERS_MANY, AGGREGATES_HELD -> LIST_LETTERS;
+            case DEAD_LETTERS_UNRESOLVED -> standalone ? DebeziumServerAdvice.REDRIVE : LIST_LETTERS;
+            case RECOVERY_SERVICE_GONE -> "Start outboxctl slot recover --watch again, or read its log.";
+            case SPILL_STORM -> "Raise logical_decoding_work_mem, or use smaller transactions.";
+            case SLOT_LOST_SOON, SLOT_LOST_IN_HOURS ->
+                betweenRuns ? "Run its client now, or raise max_slot_wal_keep_size." : "";
+            case PUBLICATION_BROKEN ->
+                "Unless you intend this, stop the connector, so that new events do not overtake the skipped ones.";
+            case EVENTS_OWED -> standalone ? DebeziumServerAdvice.RECOVER : RecoveryAdvice.or(recover, sample);
+            case PARTITIONS_SHORT, PARTITIONS_END_SOON ->
+                "Run outboxctl maintain"
+                        + CommandHints.option("--table", slot.expected().table()) + ".";
+            case FAILOVER_NOT_READY -> Diagnosis.FOLLOW_RUNBOOK;
+            default -> "";
+        };
+    }
+
+    private static String failover(SlotStatus slot, ServerFacts server) {
+        return String.join(
+                        "; ", Failover.problems(slot.expected(), slot.measures().facts(), server)) + ".";
     }
 
     private static String partitions(OutboxFacts outbox) {

@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.health.internal.state.SampleBuilder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.admin.internal.harm.SlotHarms;
@@ -10,14 +11,12 @@ import io.outboxcdc.admin.internal.jdbc.StandbyNames;
 import io.outboxcdc.admin.internal.state.HeldCount;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.ServiceReport;
-import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.metric.Metric;
 import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.state.Backlog;
 import io.outboxcdc.health.internal.state.Forecast;
-import io.outboxcdc.health.internal.state.SampleBuilder;
 import io.outboxcdc.health.internal.verdict.HealthReport;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
@@ -36,7 +35,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -96,7 +94,7 @@ class CauseFirstTest {
 
         assertThat(page().at("/alerts/0/name").asText()).isEqualTo("OutboxHeartbeatDead");
         assertThat(firstLine())
-                .containsSubsequence("password", "connector outbox", "Next: ", "database.password")
+                .containsSubsequence("Connector outbox", "password", "Next: ", "database.password")
                 .doesNotContain("heartbeat");
         assertThat(notification().rule()).isEqualTo(AlertRule.TASK_FAILED);
         assertThat(notification().text()).containsOnlyOnce(PASSWORD);
@@ -161,7 +159,7 @@ class CauseFirstTest {
                         new Sender(StandbyNames.CONNECTOR, "outbox", true, "sync", 40),
                         new Sender("db2", "", false, "potential", 0)));
 
-        watch(1, TestSamples.of(healthy(), "harms", new SlotHarms(commits, List.of())));
+        watch(1, TestSamples.of(healthy().harms(new SlotHarms(commits, List.of()))));
 
         assertThat(incidents)
                 .extracting(Incident::latest)
@@ -196,15 +194,12 @@ class CauseFirstTest {
     }
 
     private static HealthSample blockingVacuum(SampleBuilder sample, VacuumHorizon horizon) {
-        return TestSamples.of(sample, "harms", new SlotHarms(SynchronousCommits.NONE, List.of(horizon)));
+        return TestSamples.of(sample.harms(new SlotHarms(SynchronousCommits.NONE, List.of(horizon))));
     }
 
     private static HealthSample lostSlot(Optional<ServiceReport> service) {
-        SampleBuilder lost = healthy().registered(0).inactive().walStatus("lost");
-        Map<String, SlotRegistration> registered =
-                new HashMap<>(lost.build().server().value().orElseThrow().registered());
-        registered.replaceAll((slot, registration) -> registration.with(service));
-        return TestSamples.of(lost, "registered", registered);
+        return TestSamples.of(
+                healthy().registered(0).inactive().walStatus("lost").recoveryService(service));
     }
 
     private void watch(int minutes, HealthSample sample, Measurement... more) {

@@ -67,7 +67,7 @@ class EventIdPrivacyTest {
                         .readTree(get(view(audited(healthy())), "/api/detail", TOKEN, ""))
                         .path("alerts")
                         .toString())
-                .contains("Kafka lacks 3 events", "3 duplicated events", "slot recover")
+                .contains("3 events", "3 duplicated events", "slot recover")
                 .doesNotContain("private");
     }
 
@@ -101,9 +101,7 @@ class EventIdPrivacyTest {
     private static HealthSample audited(SampleBuilder state) {
         AuditFacts.Events events = new AuditFacts.Events(3, List.of("private-1", "x). Run \"private-2", "private-3"));
         return TestSamples.of(
-                state,
-                "audits",
-                Map.of("outbox", new AuditFacts(Optional.empty(), "", events, events, AuditFacts.Unverified.NONE)));
+                state.audit(new AuditFacts(Optional.empty(), "", events, events, AuditFacts.Unverified.NONE)));
     }
 
     private View view(HealthSample sample) {

@@ -55,7 +55,7 @@ class NotificationTextTest {
     void aFailedTaskNamesItsConnectorAndTheFix() {
         for (AlertRule rule : List.of(AlertRule.TASK_FAILED, AlertRule.READER_MISSING)) {
             assertThat(text(rule, healthy().inactive().taskTrace(PASSWORD), Forecast.NONE))
-                    .containsPattern("connector (main/)?outbox")
+                    .containsPattern("Connector outbox")
                     .containsSubsequence(
                             "Next: Correct database.user",
                             "password authentication failed",
@@ -107,7 +107,7 @@ class NotificationTextTest {
         SampleBuilder filling = healthy().inactive().disk(50 * GB, 102 * MB).retained(102 * MB);
 
         assertThat(text(AlertRule.DISK_FULL_IN_MINUTES, filling, diskFullIn(2400)))
-                .containsSubsequence("slot outbox", "40 min", "Next: ", "Get the connector running")
+                .containsSubsequence("WAL disk", "slot outbox", "40 min", "Next: ", "Get the connector running")
                 .doesNotContain("pg_sleep", "ALTER SYSTEM", "too little room");
         assertThat(text(AlertRule.DISK_FULL_IN_MINUTES, filling, diskFullIn(90)))
                 .containsSubsequence("90 s", "Next: Add space");

@@ -2,7 +2,9 @@ package io.outboxcdc.monitor;
 
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.Measurement;
+import io.outboxcdc.health.internal.metric.Metric;
 import io.outboxcdc.health.internal.sample.HealthSample;
+import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
 import io.outboxcdc.monitor.alert.NotificationQueue;
@@ -15,21 +17,25 @@ import org.junit.jupiter.api.Test;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The fixture was written by a monitor of that release, whose connector's password had been rejected. It had warned and paged. */
+/** Each fixture was written by a monitor of that release, during a real incident that it had paged for. */
 class ReleasedStateTest {
 
-    private static final Path FIXTURE = Path.of("src/test/resources/io/outboxcdc/monitor/state-0.8.0.json");
+    private static final Path FIXTURES = Path.of("src/test/resources/io/outboxcdc/monitor");
 
     @Test
-    void anOpenIncidentContinuesWithoutAnotherNotification() {
-        StateFile.State state = new StateFile(FIXTURE).read().orElseThrow();
+    void aRejectedPasswordContinuesWithoutAnotherNotification() {
+        StateFile.State state =
+                new StateFile(FIXTURES.resolve("state-0.8.0.json")).read().orElseThrow();
         StateFile.SavedIncidents saved = state.incidents().orElseThrow();
         Notification page = saved.open().get(0).latest();
         AlertEngine engine = new AlertEngine(new AlertEngine.Settings(Duration.ofMinutes(1), Map.of(), Set.of()));
@@ -56,5 +62,41 @@ class ReleasedStateTest {
         });
         assertThat(saved.receivers())
                 .containsEntry("webhook", new NotificationQueue.Saved<>(Map.of(page.key(), page.reason()), List.of()));
+    }
+
+    /** Two of its warnings have joined since the last notification, and the state's texts are worded differently now. */
+    @Test
+    void aKafkaOutageContinuesWithoutAnotherNotificationOfTheIncidentOrOfAnAlert() {
+        StateFile.State state =
+                new StateFile(FIXTURES.resolve("state-0.9.0.json")).read().orElseThrow();
+        List<Incident> incidents = state.incidents().orElseThrow().open();
+        Notification update = incidents.get(0).latest();
+        AlertEngine engine = new AlertEngine(new AlertEngine.Settings(Duration.ofMinutes(1), Map.of(), Set.of()));
+        engine.restore(state.alerts(), Duration.ofMinutes(1));
+        HealthSample sample = TestSamples.of(
+                healthy()
+                        .database("main").inactive().kafkaDown("Kafka does not answer within 2 s: Timeout expired while fetching topic metadata")
+                        .offsetUnreadable(),
+                new Forecast(OptionalDouble.of(1200), OptionalDouble.empty()));
+        List<Measurement> measured = new ArrayList<>(TestSamples.measure(sample));
+        measured.add(new Measurement(Metric.HEARTBEAT_OVERDUE_SECONDS, List.of("main", "outbox"), 90));
+        AlertDetails details = new AlertDetails(Set.of(), Duration.ZERO, Map.of(), Map.of());
+        List<Alert> alerts = List.of();
+
+        // After nine minutes, the two warnings would be overdue.
+        for (int minute = 1; minute <= 8; minute++) {
+            Instant now = state.written().orElseThrow().plusSeconds(60L * minute);
+            alerts = engine.evaluate(now, measured, details.of(sample, measured, Map.of()));
+            incidents = Incidents.after(incidents, alerts, SlotDependencies.of(sample), now);
+        }
+
+        assertThat(update.sequence()).isEqualTo(2);
+        assertThat(incidents).singleElement().extracting(Incident::latest).isEqualTo(update);
+        assertThat(alerts).hasSize(5).noneMatch(Alert::clearing);
+        assertThat(state.receivers())
+                .containsEntry(
+                        "log",
+                        new NotificationQueue.Saved<>(
+                                alerts.stream().collect(Collectors.toMap(Alert::key, Alert::reason)), List.of()));
     }
 }

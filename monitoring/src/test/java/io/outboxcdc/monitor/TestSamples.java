@@ -13,19 +13,16 @@ import io.outboxcdc.health.internal.sample.SlotStatus.Measures;
 import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.SampleBuilder;
-import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.StateDecision;
 import io.outboxcdc.health.internal.state.Thresholds;
 import io.outboxcdc.health.internal.state.TimeLag;
 
-import java.lang.reflect.RecordComponent;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 
-/** Builds the sample of database "shop" and cluster "main" around one slot. */
+/** Builds the sample of one database and cluster "main" around one slot. */
 public final class TestSamples {
 
     private TestSamples() {}
@@ -42,33 +39,6 @@ public final class TestSamples {
         return of(builder.build(), forecast, diskFullSeconds);
     }
 
-    /** With a component of the server's facts replaced, such as its {@code audits}. */
-    static HealthSample of(SampleBuilder builder, String component, Object value) {
-        Observation sample = builder.build();
-        ServerFacts server = with(sample.server().value().orElseThrow(), component, value);
-        return of(with(sample, "server", Reading.known(server)), Forecast.NONE, OptionalDouble.empty());
-    }
-
-    @SuppressWarnings("unchecked")
-    private static <T extends Record> T with(T original, String component, Object value) {
-        try {
-            List<Object> values = new ArrayList<>();
-            List<Class<?>> types = new ArrayList<>();
-            for (RecordComponent each : original.getClass().getRecordComponents()) {
-                values.add(
-                        each.getName().equals(component)
-                                ? value
-                                : each.getAccessor().invoke(original));
-                types.add(each.getType());
-            }
-            return (T) original.getClass()
-                    .getConstructor(types.toArray(Class<?>[]::new))
-                    .newInstance(values.toArray());
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
     /** Neither the database nor Connect answers. */
     static HealthSample unreadable() {
         return of(
@@ -83,7 +53,7 @@ public final class TestSamples {
         SlotStatus slot = new SlotStatus(
                 new StateDecision(Thresholds.USUAL).of(observation), observation.now(), observation, measures);
         DatabaseStatus database = new DatabaseStatus(
-                "shop", observation.server(), observation.server().value(), diskFullSeconds, List.of(), Map.of());
+                observation.expected().database(), observation.server(), observation.server().value(), diskFullSeconds, List.of(), Map.of());
         Map<String, ConnectorFacts> connectors = observation
                 .connectorFacts()
                 .map(facts -> Map.of("outbox", facts))

@@ -47,7 +47,10 @@ public record Alert(
 
     /** The most urgent fact, without a full stop. */
     public String headline() {
-        return ownForecast().map(text -> text.substring(0, text.length() - 1)).orElse(rule.summary());
+        return detail.first(FORECAST)
+                .filter(any -> rule.isForecast())
+                .map(text -> text.substring(0, text.length() - 1))
+                .orElse(rule.summary());
     }
 
     /** What broke, in a full sentence. */
@@ -58,11 +61,6 @@ public record Alert(
     /** The rule whose runbook section covers the cause. */
     public AlertRule runbook() {
         return detail.runbook().orElse(rule);
-    }
-
-    /** The forecast, if it says more exactly what the rule's summary says. */
-    private Optional<String> ownForecast() {
-        return detail.first(FORECAST).filter(any -> rule.isForecast() && resolved.isEmpty() && !clearing());
     }
 
     /** Whether its condition has ended, and it only waits to resolve. */
@@ -109,9 +107,7 @@ public record Alert(
 
     /** The cause or else the summary, then the other parts. */
     public String describe() {
-        return ownForecast().or(() -> detail.first(CAUSE)).isPresent()
-                ? text()
-                : Remedy.paragraphs(rule.summary() + ".\n" + text());
+        return detail.first(CAUSE).isPresent() ? text() : Remedy.paragraphs(rule.summary() + ".\n" + text());
     }
 
     /** All parts, after the time at which it resolved if it has. */

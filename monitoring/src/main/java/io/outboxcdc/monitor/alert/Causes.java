@@ -1,15 +1,12 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.admin.internal.state.ConnectorFacts;
-import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.sample.SlotStatus;
 import io.outboxcdc.health.internal.state.Observation;
-import io.outboxcdc.health.internal.state.Remedy;
 
 import java.util.Optional;
 
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.ERROR;
 /** Names what broke. Every alert that follows from one cause gets the same sentence, error and runbook section. */
 public final class Causes {
 
@@ -46,32 +43,25 @@ public final class Causes {
                         client + " is connected to " + slot + ", but does not respond.");
             case STALLED_DOWNSTREAM ->
                 stopped(sample, client, AlertRule.STALLED_DOWNSTREAM, client + " has stalled on " + slot + ".");
-            case BACKPRESSURE, CATCHING_UP, RETAINING_WAL, OK -> Diagnosis.NONE;
+            // A slot can flow for a moment after its task has failed.
+            case BACKPRESSURE, CATCHING_UP, RETAINING_WAL, OK ->
+                sample.failure().isEmpty() ? Diagnosis.NONE : stopped(sample, client, AlertRule.TASK_FAILED, "");
         };
     }
 
     public static Diagnosis database(Optional<String> error) {
-        return quoting(AlertRule.DATABASE_UNREADABLE, "The monitor cannot read the database.", error);
+        return Diagnosis.cause(AlertRule.DATABASE_UNREADABLE, "The monitor cannot read the database.")
+                .quoting(error);
     }
 
     public static Diagnosis kafka(Optional<String> error) {
-        return quoting(AlertRule.KAFKA_UNREADABLE, "Kafka is unreachable.", error);
+        return Diagnosis.cause(AlertRule.KAFKA_UNREADABLE, "Kafka is unreachable.")
+                .quoting(error);
     }
 
     public static Diagnosis connect(Optional<String> error) {
-        return quoting(AlertRule.CONNECT_UNREADABLE, "The monitor cannot read Kafka Connect.", error);
-    }
-
-    /** Empty unless Connect reports a failure. */
-    public static Optional<Diagnosis> task(ConnectorFacts connector) {
-        return connector.firstFailure().map(failure -> {
-            String sentence = failure.cause().contains("password authentication failed")
-                    ? "PostgreSQL rejects the password of connector %s."
-                    : failure.isAccessDenied()
-                            ? "Connector %s is denied access."
-                            : "The task of connector %s has failed.";
-            return quoting(AlertRule.TASK_FAILED, sentence.formatted(connector.name()), Optional.of(failure.cause()));
-        });
+        return Diagnosis.cause(AlertRule.CONNECT_UNREADABLE, "The monitor cannot read Kafka Connect.")
+                .quoting(error);
     }
 
     /** In the order in which the causes must be removed. */
@@ -89,15 +79,17 @@ public final class Causes {
         if (sample.connectFailure().isPresent() && !sample.isSlotActive()) {
             return connect(sample.connectFailure());
         }
-        return sample.connectorFacts().flatMap(Causes::task).orElse(Diagnosis.cause(rule, unexplained));
+        return sample.failure().map(failure -> failed(client, failure)).orElse(Diagnosis.cause(rule, unexplained));
+    }
+
+    private static Diagnosis failed(String client, TaskFailure failure) {
+        String what = failure.cause().contains("password authentication failed")
+                ? " cannot log in, because PostgreSQL rejects its password."
+                : failure.isAccessDenied() ? " is denied access." : " has a failed task.";
+        return Diagnosis.cause(AlertRule.TASK_FAILED, client + what).quoting(Optional.of(failure.cause()));
     }
 
     private static Diagnosis summary(AlertRule rule) {
         return Diagnosis.cause(rule, rule.summary() + ".");
-    }
-
-    private static Diagnosis quoting(AlertRule rule, String sentence, Optional<String> error) {
-        return Diagnosis.cause(rule, sentence)
-                .with(ERROR, error.map(Words::sentence).map(Remedy::inline));
     }
 }

@@ -2,6 +2,7 @@ package io.outboxcdc.monitor.alert;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.state.Remedy;
 
@@ -73,7 +74,15 @@ public record Diagnosis(List<Part> parts, Optional<AlertRule> runbook, boolean m
     }
 
     public Diagnosis with(Remedy remedy) {
-        return with(Kind.STEP, remedy.step()).with(Kind.STEP, remedy.further());
+        return step(remedy.step()).step(remedy.further());
+    }
+
+    public Diagnosis step(String text) {
+        return with(Kind.STEP, text);
+    }
+
+    public Diagnosis quoting(Optional<String> error) {
+        return with(Kind.ERROR, error.map(Words::sentence).map(Remedy::inline));
     }
 
     /** Adds the other's parts after those of the same kind, unless they are empty or already there. */

@@ -33,7 +33,10 @@ public final class EventIdFilter {
     EventIdFilter(HealthSample healthSample) {
         healthSample.clusters().stream()
                 .flatMap(cluster -> cluster.lastKnown().values().stream())
-                .flatMap(EventIdFilter::failuresNamingEvents)
+                .flatMap(connector -> connector.tasks().stream())
+                .flatMap(task -> task.failure().stream())
+                .map(TaskFailure::cause)
+                .filter(EventIdFilter::namesEvent)
                 .forEach(failure -> replacements.put(
                         failure,
                         TaskCode.of(failure).map(code -> code + ": ").orElse("") + "the details need the token"));
@@ -43,13 +46,6 @@ public final class EventIdFilter {
                 .flatMap(audit -> Stream.of(audit.missing(), audit.duplicated()))
                 .filter(events -> !events.ids().isEmpty())
                 .forEach(events -> replacements.put(events.listed(), ""));
-    }
-
-    public static Stream<String> failuresNamingEvents(ConnectorFacts connector) {
-        return connector.tasks().stream()
-                .flatMap(task -> task.failure().stream())
-                .map(TaskFailure::cause)
-                .filter(EventIdFilter::namesEvent);
     }
 
     /** Whether another program's message may have an event's id. */

@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.alert;
 
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.CAUSE;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import org.junit.jupiter.api.Test;
 
@@ -44,15 +45,15 @@ class AlertTest {
     }
 
     @Test
-    void aForecastLeadsAndEachStatementKeepsItsLine() {
+    void theCauseAndTheForecastLeadAndEachStatementKeepsItsLine() {
         Diagnosis detail = Diagnosis.of(STEP, "Run:\nCHECKPOINT;")
                 .with(STEP, "Or:\nSELECT 1;\nCHECKPOINT;")
-                .with(FORECAST, "The disk is full in 3 min.");
+                .with(FORECAST, "The disk is full in 3 min.").with(CAUSE, "A slot is stuck.");
         Alert alert = Alert.withoutRepeats(List.of(alert(AlertRule.DISK_FULL_IN_HOURS, "crm", detail)))
                 .get(0);
 
         assertThat(alert.line())
-                .endsWith("{slot=crm}: The disk is full in 3 min. Run:\nCHECKPOINT;\nOr:\nSELECT 1;\nCHECKPOINT;");
+                .endsWith("{slot=crm}: A slot is stuck. The disk is full in 3 min. Run:\nCHECKPOINT;\nOr:\nSELECT 1;\nCHECKPOINT;");
     }
 
     private static Alert alert(AlertRule rule, String slot, Diagnosis detail) {

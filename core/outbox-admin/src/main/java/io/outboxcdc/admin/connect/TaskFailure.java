@@ -54,7 +54,7 @@ public record TaskFailure(String cause, boolean retriable) {
                     "Let the connector's role log in: check its LOGIN attribute and pg_hba.conf."),
             Map.entry(
                     "password authentication failed|role .* (does not exist|is not)",
-                    "Correct database.user and database.password, or the role: sql/10_roles.sql."),
+                    "Correct database.user and database.password in the connector's configuration, or correct the role (sql/10_roles.sql)."),
             Map.entry(
                     "(?i)publication .*(does not exist|disabled)",
                     "Apply sql/30_publication.sql, or correct publication.name."),

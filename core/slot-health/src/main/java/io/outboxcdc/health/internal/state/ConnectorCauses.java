@@ -76,7 +76,7 @@ final class ConnectorCauses {
     static String howToStart(Observation sample) {
         String start = "Get the connector running; until then the server keeps all WAL for it.";
         if (sample.reported().isHalted()) {
-            return start + " Find out why it was stopped or paused, then run outboxctl resume.";
+            return "Get the connector running: find out why it was stopped or paused, then run outboxctl resume.";
         }
         if (sample.pointsToKafka()) {
             return "Check the Kafka brokers first, then get the connector running; until then the server keeps all WAL for it.";

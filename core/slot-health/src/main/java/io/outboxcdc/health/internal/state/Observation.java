@@ -4,6 +4,7 @@ import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.connect.ReportedState;
 import io.outboxcdc.admin.internal.connect.RunState;
 import io.outboxcdc.admin.internal.state.Cadence;
@@ -124,6 +125,10 @@ public record Observation(
     /** What Connect reports; {@link ReportedState#ABSENT} if the connector was not read. */
     public ReportedState reported() {
         return connectorFacts().map(ConnectorFacts::reported).orElse(ReportedState.ABSENT);
+    }
+
+    public Optional<TaskFailure> failure() {
+        return connectorFacts().flatMap(ConnectorFacts::firstFailure);
     }
 
     public boolean isConnectorStopped() {

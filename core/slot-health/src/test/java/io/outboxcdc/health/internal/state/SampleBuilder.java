@@ -6,6 +6,7 @@ import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.catalog.ServerSettings;
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.harm.SlotHarms;
+import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.Cadence;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
@@ -13,6 +14,7 @@ import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.RecoveryProgress;
+import io.outboxcdc.admin.internal.state.ServiceReport;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.WorkerSettings;
@@ -93,6 +95,9 @@ public final class SampleBuilder {
     private Optional<String> connectDown = Optional.empty();
     private Map<String, String> config = Map.of("heartbeat.action.query", "SELECT 1", "heartbeat.interval.ms", "1000");
     private OptionalLong offsetAgainstHead = OptionalLong.of(0);
+    private SlotHarms harms = SlotHarms.NONE;
+    private ExpectedSlot expected = EXPECTED;
+    private Map<String, AuditFacts> audits = Map.of();
     private Optional<SlotRegistration> registered = Optional.empty();
     private Optional<Reading<KafkaFacts>> kafka = Optional.empty();
     private Optional<String> serverChange = Optional.empty();
@@ -349,7 +354,11 @@ public final class SampleBuilder {
 
     /** Kafka does not answer the monitor. */
     public SampleBuilder kafkaDown() {
-        kafka = Optional.of(Reading.unknown("Kafka does not answer: no answer"));
+        return kafkaDown("Kafka does not answer: no answer");
+    }
+
+    public SampleBuilder kafkaDown(String error) {
+        kafka = Optional.of(Reading.unknown(error));
         return this;
     }
 
@@ -453,6 +462,27 @@ public final class SampleBuilder {
         registered = registered.map(known -> new SlotRegistration(
                 new SlotRow("outbox", known.position().position(), known.at(), true, 0, false, Optional.empty()),
                 false));
+        return this;
+    }
+
+    /** The database's label in the monitor's configuration. */
+    public SampleBuilder database(String label) {
+        expected = new ExpectedSlot(label, "outbox", "outbox", "public.outbox", EXPECTED.connector(), false, Optional.empty(), Set.of());
+        return this;
+    }
+
+    public SampleBuilder harms(SlotHarms found) {
+        harms = found;
+        return this;
+    }
+
+    public SampleBuilder audit(AuditFacts facts) {
+        audits = Map.of("outbox", facts);
+        return this;
+    }
+
+    public SampleBuilder recoveryService(Optional<ServiceReport> report) {
+        registered = registered.map(known -> known.with(report));
         return this;
     }
 
@@ -635,9 +665,9 @@ public final class SampleBuilder {
                 Map.of("outbox", publicationFacts()),
                 outboxes,
                 registered.map(registration -> Map.of("outbox", registration)).orElse(Map.of()),
-                Map.of(),
-                Optional.empty(),
-                SlotHarms.NONE);
+audits,
+Optional.empty(),
+harms);
     }
 
     private List<Holder> holders() {
@@ -722,7 +752,7 @@ public final class SampleBuilder {
     private Observation observation(Reading<ServerFacts> server, SlotMemory memory) {
         return new Observation(
                 NOW,
-                EXPECTED,
+                expected,
                 server,
                 Optional.of(connectorReading()),
                 headUnreadable ? Optional.empty() : Optional.of(new Lsn(head)),
