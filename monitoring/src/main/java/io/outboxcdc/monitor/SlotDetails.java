@@ -181,7 +181,8 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
     private String finding(AlertRule rule, SlotStatus slot) {
         Observation sample = slot.observation();
         Metric metric = rule.metrics().iterator().next();
-        double figure = Measurement.ofSlot(measurements, metric, slot.expected()).orElse(0.0);
+        double figure =
+                Measurement.ofSlot(measurements, metric, slot.expected()).orElse(0.0);
         long value = Math.round(figure);
         String others = slot.finding().state().flows() ? "; other rows flow." : ".";
         return switch (rule) {

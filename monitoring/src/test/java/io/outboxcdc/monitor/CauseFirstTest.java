@@ -1,6 +1,5 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.health.internal.state.SampleBuilder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.admin.internal.harm.SlotHarms;
@@ -17,6 +16,7 @@ import io.outboxcdc.health.internal.metric.Metric;
 import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.state.Backlog;
 import io.outboxcdc.health.internal.state.Forecast;
+import io.outboxcdc.health.internal.state.SampleBuilder;
 import io.outboxcdc.health.internal.verdict.HealthReport;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;

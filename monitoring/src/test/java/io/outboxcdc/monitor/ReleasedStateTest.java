@@ -75,7 +75,9 @@ class ReleasedStateTest {
         engine.restore(state.alerts(), Duration.ofMinutes(1));
         HealthSample sample = TestSamples.of(
                 healthy()
-                        .database("main").inactive().kafkaDown("Kafka does not answer within 2 s: Timeout expired while fetching topic metadata")
+                        .database("main")
+                        .inactive()
+                        .kafkaDown("Kafka does not answer within 2 s: Timeout expired while fetching topic metadata")
                         .offsetUnreadable(),
                 new Forecast(OptionalDouble.of(1200), OptionalDouble.empty()));
         List<Measurement> measured = new ArrayList<>(TestSamples.measure(sample));

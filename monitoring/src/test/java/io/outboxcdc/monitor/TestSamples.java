@@ -53,7 +53,12 @@ public final class TestSamples {
         SlotStatus slot = new SlotStatus(
                 new StateDecision(Thresholds.USUAL).of(observation), observation.now(), observation, measures);
         DatabaseStatus database = new DatabaseStatus(
-                observation.expected().database(), observation.server(), observation.server().value(), diskFullSeconds, List.of(), Map.of());
+                observation.expected().database(),
+                observation.server(),
+                observation.server().value(),
+                diskFullSeconds,
+                List.of(),
+                Map.of());
         Map<String, ConnectorFacts> connectors = observation
                 .connectorFacts()
                 .map(facts -> Map.of("outbox", facts))

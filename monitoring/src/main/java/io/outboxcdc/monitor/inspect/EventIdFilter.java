@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.outboxcdc.admin.connect.TaskFailure;
-import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.service.Answer;
 import io.outboxcdc.sql.internal.task.TaskCode;

@@ -1,6 +1,5 @@
 package io.outboxcdc.monitor.alert;
 
-import static io.outboxcdc.monitor.alert.Diagnosis.Kind.CAUSE;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import org.junit.jupiter.api.Test;
 
@@ -10,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.BACKGROUND;
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.CAUSE;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FORECAST;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.STEP;
@@ -48,12 +48,14 @@ class AlertTest {
     void theCauseAndTheForecastLeadAndEachStatementKeepsItsLine() {
         Diagnosis detail = Diagnosis.of(STEP, "Run:\nCHECKPOINT;")
                 .with(STEP, "Or:\nSELECT 1;\nCHECKPOINT;")
-                .with(FORECAST, "The disk is full in 3 min.").with(CAUSE, "A slot is stuck.");
+                .with(FORECAST, "The disk is full in 3 min.")
+                .with(CAUSE, "A slot is stuck.");
         Alert alert = Alert.withoutRepeats(List.of(alert(AlertRule.DISK_FULL_IN_HOURS, "crm", detail)))
                 .get(0);
 
         assertThat(alert.line())
-                .endsWith("{slot=crm}: A slot is stuck. The disk is full in 3 min. Run:\nCHECKPOINT;\nOr:\nSELECT 1;\nCHECKPOINT;");
+                .endsWith(
+                        "{slot=crm}: A slot is stuck. The disk is full in 3 min. Run:\nCHECKPOINT;\nOr:\nSELECT 1;\nCHECKPOINT;");
     }
 
     private static Alert alert(AlertRule rule, String slot, Diagnosis detail) {

@@ -1,10 +1,9 @@
 package io.outboxcdc.operations.slot;
 
-import java.util.Map;
-import io.outboxcdc.admin.internal.state.ServiceReport;
 import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.state.ServiceReport;
 import io.outboxcdc.service.Daemons;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +11,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -53,7 +53,8 @@ final class ServicePresence implements AutoCloseable {
             case WAITING, RETRYING -> new ServiceReport(ServiceReport.Activity.WAITING, update.message());
             case STREAMING, RECOVERED, INCOMPLETE -> ServiceReport.WATCHING;
         };
-        reports.replaceAll((slot, earlier) -> slot.equals(slotsByConnector.getOrDefault(connector, slot)) ? report : earlier);
+        reports.replaceAll(
+                (slot, earlier) -> slot.equals(slotsByConnector.getOrDefault(connector, slot)) ? report : earlier);
     }
 
     @Override

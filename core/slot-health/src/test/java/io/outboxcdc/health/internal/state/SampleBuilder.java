@@ -467,7 +467,8 @@ public final class SampleBuilder {
 
     /** The database's label in the monitor's configuration. */
     public SampleBuilder database(String label) {
-        expected = new ExpectedSlot(label, "outbox", "outbox", "public.outbox", EXPECTED.connector(), false, Optional.empty(), Set.of());
+        expected = new ExpectedSlot(
+                label, "outbox", "outbox", "public.outbox", EXPECTED.connector(), false, Optional.empty(), Set.of());
         return this;
     }
 
@@ -665,9 +666,9 @@ public final class SampleBuilder {
                 Map.of("outbox", publicationFacts()),
                 outboxes,
                 registered.map(registration -> Map.of("outbox", registration)).orElse(Map.of()),
-audits,
-Optional.empty(),
-harms);
+                audits,
+                Optional.empty(),
+                harms);
     }
 
     private List<Holder> holders() {
