@@ -38,7 +38,7 @@ class SynchronousConnectorIT extends OnSharedPipeline {
                 .toString();
         try {
             set("*");
-            assertThat(run("deploy", file).expect(3).text()).contains("[" + SETTING + "]");
+            assertThat(run("deploy", file).expect(1).text()).contains("[" + SETTING + "]");
             assertThat(outbox.slotIsRead("orders")).isFalse();
 
             set("");
