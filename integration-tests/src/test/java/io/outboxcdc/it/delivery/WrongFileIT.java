@@ -184,9 +184,11 @@ class WrongFileIT extends OperatedPipeline {
     private TaskFailure awaitFailure() {
         return await().atMost(SOON)
                 .until(
-                        () -> connect().status(name).map(ConnectorStatus::tasks).stream()
-                                .flatMap(tasks -> tasks.stream())
-                                .flatMap(task -> TaskFailure.of(task.trace()).stream())
+                        () -> connect().status(name).stream()
+                                .flatMap(status -> Stream.concat(
+                                        Stream.of(status.trace()),
+                                        status.tasks().stream().map(ConnectorStatus.Task::trace)))
+                                .flatMap(trace -> TaskFailure.of(trace).stream())
                                 .findFirst(),
                         Optional::isPresent)
                 .orElseThrow();
