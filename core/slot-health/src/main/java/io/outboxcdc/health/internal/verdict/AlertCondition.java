@@ -81,6 +81,14 @@ public record AlertCondition(String name, Health health, String summary, Map<Str
         return found;
     }
 
+    /** Whether this is a fault of the database's server: of its WAL or its commits. */
+    boolean harmsServerOf(String database) {
+        return database.equals(labels.get("database"))
+                && Stream.of(AlertRule.values())
+                        .filter(rule -> rule.isAboutServerWal() || rule == AlertRule.COMMITS_DELAYED)
+                        .anyMatch(rule -> rule.alertName().equals(name));
+    }
+
     private static boolean applies(AlertRule rule, Map<String, String> labels, HealthSample healthSample) {
         Stream<Observation> samples =
                 healthSample.slotsOf(labels.get("database")).stream().map(SlotStatus::observation);

@@ -3,6 +3,7 @@ package io.outboxcdc.health.internal.verdict;
 import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.GroupLag;
+import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.SlotStatus;
 import io.outboxcdc.health.internal.state.Backlog;
@@ -31,8 +32,10 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
         Map<String, List<Stage>> pipelines = new LinkedHashMap<>();
         for (SlotStatus slot : healthSample.slots()) {
             String key = slot.expected().key();
+            Stage database =
+                    database(slot.expected().database(), slot.observation().server(), alerts);
             if (!slot.expected().servesOutbox()) {
-                pipelines.put(key, source(slot));
+                pipelines.put(key, source(database, slot));
                 continue;
             }
             Backlog backlog = Objects.requireNonNull(backlogs.get(key));
@@ -41,7 +44,7 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
                     .flatMap(connector -> healthSample.cluster(connector.cluster()))
                     .map(HealthSample.ClusterStatus::lags)
                     .orElse(List.of());
-            List<Stage> stages = new ArrayList<>(source(slot));
+            List<Stage> stages = new ArrayList<>(source(database, slot));
             stages.add(Stage.topics(slot.observation(), backlog.deadLetters()).withHeld(backlog.held()));
             stages.add(Stage.consumers(backlog.parked(), lags));
             stages.add(AuditStage.of(slot.observation()));
@@ -55,7 +58,7 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
                 Backlog backlog = Objects.requireNonNull(backlogs.get(database.name()));
                 Optional<Stage> relay =
                         database.reading().value().flatMap(ServerFacts::relay).map(Stage::relay);
-                List<Stage> stages = new ArrayList<>(List.of(Stage.database(database.reading())));
+                List<Stage> stages = new ArrayList<>(List.of(database(database.name(), database.reading(), alerts)));
                 relay.ifPresent(stage -> stages.add(stage.withHeld(backlog.held())));
                 stages.add(Stage.consumers(backlog.parked(), List.of()));
                 relay.ifPresent(stage -> stages.add(AuditStage.notAudited(AuditFacts.RELAYED)));
@@ -67,7 +70,8 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
 
     /** The health of one shard: of the stages before Kafka. */
     public static Health ofShard(SlotStatus slot) {
-        return Health.worst(source(slot).stream().map(Stage::health));
+        Stage database = Stage.database(slot.observation().server());
+        return Health.worst(source(database, slot).stream().map(Stage::health));
     }
 
     public Health verdict() {
@@ -76,9 +80,18 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
                 alerts.stream().map(AlertCondition::health)));
     }
 
-    private static List<Stage> source(SlotStatus slot) {
+    /** A database that answers is not healthy while its server has a fault. The conditions come worst first. */
+    private static Stage database(String name, Reading<ServerFacts> server, List<AlertCondition> alerts) {
+        Stage read = Stage.database(server);
+        return alerts.stream()
+                .filter(alert -> read.health() == Health.HEALTHY && alert.harmsServerOf(name))
+                .findFirst()
+                .map(alert -> new Stage(read.name(), alert.health(), alert.summary()))
+                .orElse(read);
+    }
+
+    private static List<Stage> source(Stage database, SlotStatus slot) {
         Observation sample = slot.observation();
-        Stage database = Stage.database(sample.server());
         if (!slot.expected().isReadByConnector()) {
             return List.of(database, Stage.slot(slot));
         }

@@ -2,6 +2,7 @@ package io.outboxcdc.health.internal.verdict;
 
 import io.outboxcdc.admin.internal.state.HeldCount;
 import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.KafkaHistory;
 import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.metric.Measurements;
@@ -14,6 +15,8 @@ import io.outboxcdc.health.internal.state.StateDecision;
 import io.outboxcdc.health.internal.state.Thresholds;
 import io.outboxcdc.health.internal.state.TimeLag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +29,9 @@ import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class HealthReportTest {
+
+    private static final Backlog NO_BACKLOG =
+            new Backlog(Optional.empty(), Reading.known(0L), Reading.known(HeldCount.NONE));
 
     @Test
     void alertConditionsCountAtOnceUnlessDisabled() {
@@ -70,6 +76,28 @@ class HealthReportTest {
         assertThat(report.pipelines().toString()).contains("OFFSET_GAP");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "DISK_FULL_IN_MINUTES, shop, FAILING, FAILING",
+        "DISK_FULL_IN_A_DAY, shop, DEGRADED, DEGRADED",
+        "ARCHIVER_FAILING, shop, DEGRADED, DEGRADED",
+        "COMMITS_DELAYED, shop, FAILING, FAILING",
+        "DISK_FULL_IN_MINUTES, stock, FAILING, HEALTHY",
+        "UPKEEP_FAILING, shop, DEGRADED, HEALTHY"
+    })
+    void theDatabaseIsNotHealthyWhileItsServerHasAFault(AlertRule rule, String database, Health effect, Health stage) {
+        HealthSample sample = healthSample(healthy().build());
+        AlertCondition condition =
+                new AlertCondition(rule.alertName(), effect, rule.summary(), Map.of("database", database));
+
+        HealthReport report = HealthReport.of(sample, Map.of("shop/outbox", NO_BACKLOG), List.of(condition));
+
+        assertThat(report.pipelines().values()).singleElement().satisfies(stages -> {
+            assertThat(stages.get(0).health()).isEqualTo(stage);
+            assertThat(stages.get(0).brief().equals(rule.summary())).isEqualTo(stage != Health.HEALTHY);
+        });
+    }
+
     private static SampleBuilder stalled() {
         return healthy().unconfirmed(20 << 20).standstill(Duration.ofHours(1));
     }
@@ -78,8 +106,8 @@ class HealthReportTest {
         return report(builder.build(), disabled);
     }
 
-    static HealthReport report(Observation sample, String... disabled) {
-        HealthSample healthSample = new HealthSample(
+    private static HealthSample healthSample(Observation sample) {
+        return new HealthSample(
                 sample.now(),
                 Duration.ZERO,
                 List.of(new HealthSample.DatabaseStatus(
@@ -95,12 +123,14 @@ class HealthReportTest {
                         sample,
                         SlotStatus.Measures.NONE)),
                 List.of());
+    }
+
+    static HealthReport report(Observation sample, String... disabled) {
+        HealthSample healthSample = healthSample(sample);
         List<Measurement> measured = Measurements.of(healthSample, new Measurements.Extras(new KafkaHistory()));
         return HealthReport.of(
                 healthSample,
-                Map.of(
-                        sample.expected().key(),
-                        new Backlog(Optional.empty(), Reading.known(0L), Reading.known(HeldCount.NONE))),
+                Map.of(sample.expected().key(), NO_BACKLOG),
                 AlertCondition.of(healthSample, measured, Set.of(disabled), (rule, labels) -> true));
     }
 }
