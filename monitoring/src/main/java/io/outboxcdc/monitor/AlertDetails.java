@@ -1,6 +1,7 @@
 package io.outboxcdc.monitor;
 
 import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.metric.MaintenanceCounts;
 import io.outboxcdc.health.internal.metric.Measurement;
@@ -12,6 +13,7 @@ import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.monitor.alert.AlertEngine;
 import io.outboxcdc.monitor.alert.Diagnosis;
 import io.outboxcdc.monitor.inspect.EventIdFilter;
+import io.outboxcdc.monitor.internal.incident.Fault;
 import io.outboxcdc.monitor.internal.incident.SlotDependencies;
 
 import java.time.Duration;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.LOCATION;
 
 /**
@@ -52,7 +55,7 @@ record AlertDetails(Set<String> secrets, Duration writerAge, Map<String, String>
                                 .flatMap(slot -> slot.observation().failure().stream())
                                 .map(TaskFailure::cause),
                         cluster(sample, labels).flatMap(ClusterDetails::failure).stream());
-                return found.with(LOCATION, over ? Optional.empty() : location(rule, labels, sample))
+                return (over ? found : located(found, labels, sample))
                         .namingEvents(failures.anyMatch(EventIdFilter::namesEvent))
                         .map(AlertDetails.this::withoutSecrets);
             }
@@ -76,13 +79,28 @@ record AlertDetails(Set<String> secrets, Duration writerAge, Map<String, String>
         return sample.slots().stream().filter(slot -> SlotDependencies.isAbout(labels, slot.expected()));
     }
 
+    /** An error follows the address of its source, so PostgreSQL's address comes after an error of Kafka or Connect. */
+    private Diagnosis located(Diagnosis found, Map<String, String> labels, HealthSample sample) {
+        Optional<String> server = server(labels, sample);
+        return switch (found.runbook().map(Fault::of).orElse(Fault.DATABASE_OUTAGE)) {
+            case KAFKA_OUTAGE -> found.with(LOCATION, brokers(labels, sample)).with(FINDING, server);
+            case CONNECT_OUTAGE -> found.with(FINDING, server);
+            default -> found.with(LOCATION, server);
+        };
+    }
+
+    private Optional<String> brokers(Map<String, String> labels, HealthSample sample) {
+        return slots(sample, labels)
+                .findFirst()
+                .flatMap(slot -> slot.expected().connector().map(ConnectorRef::cluster))
+                .or(() -> Optional.ofNullable(labels.get("cluster")))
+                .map(brokers::get)
+                .filter(address -> !address.isEmpty())
+                .map(address -> "Brokers " + address + ".");
+    }
+
     /** Names the server and the slot's database, since the label {@code database} is only a name in the configuration. */
-    private Optional<String> location(AlertRule rule, Map<String, String> labels, HealthSample healthSample) {
-        if (rule == AlertRule.KAFKA_UNREADABLE) {
-            return Optional.ofNullable(brokers.get(labels.get("cluster")))
-                    .filter(address -> !address.isEmpty())
-                    .map(address -> "Brokers " + address + ".");
-        }
+    private Optional<String> server(Map<String, String> labels, HealthSample healthSample) {
         String slot = labels.getOrDefault("slot", "");
         String database = healthSample
                 .database(labels.get("database"))

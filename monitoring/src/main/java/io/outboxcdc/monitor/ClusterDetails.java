@@ -26,7 +26,7 @@ record ClusterDetails(ClusterStatus cluster, Map<String, String> labels, Optiona
             case CONNECT_UNREADABLE ->
                 cluster.kafkaFailure().isPresent() && !cluster.connectReadsKafka()
                         ? kafka()
-                        : Causes.connect(cluster.reading().reason()).step("Check the Connect workers.");
+                        : Causes.connect(cluster.reading().reason());
             default -> slot.map(SlotDetails::explained).orElse(Diagnosis.NONE).quoting(failure());
         };
         if (!over) {
@@ -47,9 +47,7 @@ record ClusterDetails(ClusterStatus cluster, Map<String, String> labels, Optiona
         Diagnosis outage = Causes.kafka(cluster.kafkaFailure());
         String ownAccess = "Kafka Connect can reach it, so events can flow. Check connect." + cluster.name()
                 + ".kafka.* in the monitor's configuration, and the network path to the brokers.";
-        return cluster.connectReadsKafka()
-                ? outage.only(ERROR).step(ownAccess)
-                : outage.step("Check the brokers, and restart those that are down.");
+        return cluster.connectReadsKafka() ? outage.only(ERROR).step(ownAccess) : outage;
     }
 
     private String lag() {

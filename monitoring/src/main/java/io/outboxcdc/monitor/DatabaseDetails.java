@@ -56,9 +56,7 @@ record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts>
     private Diagnosis found(AlertRule rule, DatabaseStatus database) {
         Optional<ServerFacts> server = database.lastKnown();
         return switch (rule) {
-            case DATABASE_UNREADABLE ->
-                Causes.database(database.reading().reason())
-                        .with(STEP, "Check that the server is running and accepts the monitor's login.");
+            case DATABASE_UNREADABLE -> Causes.database(database.reading().reason());
             case CHECKPOINT_BLOCKED -> Diagnosis.NONE.with(STEP, server.flatMap(WalCleanup::unblock));
             case COMMITS_DELAYED ->
                 server.flatMap(facts -> facts.harms().commits().delay())

@@ -100,9 +100,10 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
         Diagnosis cause = Causes.of(slot);
         // The state's text would quote the error again.
         String state = cause.first(ERROR).isPresent() ? "" : slot.finding().describe();
-        return cause.with(FINDING, state)
+        return Diagnosis.of(FINDING, state)
                 .with(BACKGROUND, held(slot))
                 .with(STEP, slot.timeAdvice())
+                .and(cause)
                 .and(steps(slot));
     }
 
@@ -114,6 +115,7 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
         return whyServiceWaits(slot)
                 .filter(why -> skipsEvents(slot) && !EventIdFilter.namesEvent(why))
                 .map(why -> "Act on what the recovery service reports, because it is waiting: \"" + why + "\"")
+                .or(() -> Causes.of(slot).first(STEP))
                 .or(() -> sample.failure().filter(any -> mayRestart).map(SlotDetails::remedy))
                 .map(Diagnosis.NONE::step)
                 .orElse(Diagnosis.NONE)

@@ -81,6 +81,35 @@ class CauseFirstTest {
     }
 
     @Test
+    void theEndOfAnOutageLeadsWithTheCauseThatRemains() {
+        watch(1, TestSamples.of(healthy().inactive().kafkaDown().offsetUnreadable()));
+        String outage = notification().incident();
+
+        watch(
+                2,
+                TestSamples.of(
+                        healthy().inactive().taskTrace("org.postgresql.util.PSQLException: FATAL: " + PASSWORD)));
+
+        assertThat(incidents)
+                .filteredOn(incident -> incident.id().equals(outage))
+                .singleElement()
+                .satisfies(incident -> assertThat(incident.latest().message())
+                        .containsSubsequence("RESOLVED", "still stopped", "shop/outbox", "password", "Kafka", "ended")
+                        .doesNotContain("no sign"));
+    }
+
+    @Test
+    void theEndOfAnOutageNamesIt() {
+        watch(1, TestSamples.of(healthy().inactive().kafkaDown().offsetUnreadable()));
+
+        watch(2, TestSamples.of(healthy()));
+
+        assertThat(notification().message())
+                .containsSubsequence("RESOLVED", "Kafka", "ended", "no sign of missing events")
+                .doesNotContain("still");
+    }
+
+    @Test
     void aLateHeartbeatHasTheTitleAndTheRunbookOfAWrongPassword() throws Exception {
         disabled.addAll(Set.of("OutboxReaderMissing", "OutboxSlotInactiveLong"));
 

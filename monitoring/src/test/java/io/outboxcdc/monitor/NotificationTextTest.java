@@ -73,6 +73,33 @@ class NotificationTextTest {
     }
 
     @Test
+    void aSymptomOfAnOutageHasItsStepAndItsAddress() {
+        SampleBuilder withoutKafka = healthy().inactive().kafkaDown().offsetUnreadable();
+
+        assertThat(text(AlertRule.SLOT_LOST_SOON, withoutKafka, slotLostIn(1330)))
+                .containsSubsequence("Next: Check the brokers", "kafka:9092", "Kafka does not answer", "db:5432")
+                .doesNotContain("connector running");
+        assertThat(text(AlertRule.SLOT_INACTIVE, healthy().inactive().connectDown("refused"), Forecast.NONE))
+                .containsSubsequence("Next: Check the Connect workers", "efused", "db:5432");
+        assertThat(text(AlertRule.DISK_FULL_IN_MINUTES, withoutKafka.retained(GB), diskFullIn(2400)))
+                .containsSubsequence("WAL disk", "Kafka", "Next: Check the brokers", "db:5432");
+    }
+
+    @Test
+    void withSecondsLeftAHigherLimitPrecedesTheStepOfAnOutage() {
+        SampleBuilder nearLimit = healthy()
+                .inactive()
+                .kafkaDown()
+                .offsetUnreadable()
+                .slotLimit(100 * MB)
+                .retained(90 * MB)
+                .disk(50 * GB, GB);
+
+        assertThat(text(AlertRule.SLOT_LOST_SOON, nearLimit, slotLostIn(37)))
+                .containsSubsequence("Kafka", "Next: ", "ALTER SYSTEM SET max_slot_wal_keep_size", "db:5432");
+    }
+
+    @Test
     void onlyEventsThatAreRowsOfTheOutboxAreCalledSafeAfterALoss() {
         assertThat(text(AlertRule.SLOT_LOST, healthy().walStatus("lost"), Forecast.NONE))
                 .containsSubsequence(

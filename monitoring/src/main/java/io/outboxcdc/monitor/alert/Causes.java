@@ -7,7 +7,7 @@ import io.outboxcdc.health.internal.state.Observation;
 
 import java.util.Optional;
 
-/** Names what broke. Every alert that follows from one cause gets the same sentence, error and runbook section. */
+/** Names what broke. Every alert that follows from one cause gets the same sentence, error and runbook section. An outage also has its step. */
 public final class Causes {
 
     private Causes() {}
@@ -51,17 +51,20 @@ public final class Causes {
 
     public static Diagnosis database(Optional<String> error) {
         return Diagnosis.cause(AlertRule.DATABASE_UNREADABLE, "The monitor cannot read the database.")
-                .quoting(error);
+                .quoting(error)
+                .step("Check that the server is running and accepts the monitor's login.");
     }
 
     public static Diagnosis kafka(Optional<String> error) {
         return Diagnosis.cause(AlertRule.KAFKA_UNREADABLE, "Kafka is unreachable.")
-                .quoting(error);
+                .quoting(error)
+                .step("Check the brokers, and restart those that are down.");
     }
 
     public static Diagnosis connect(Optional<String> error) {
         return Diagnosis.cause(AlertRule.CONNECT_UNREADABLE, "The monitor cannot read Kafka Connect.")
-                .quoting(error);
+                .quoting(error)
+                .step("Check the Connect workers.");
     }
 
     /** In the order in which the causes must be removed. */

@@ -79,10 +79,10 @@ public record Incident(
                 .toList();
     }
 
-    Incident after(AlertGroup next, PostponedAlerts waiting, IncidentText text, Instant now) {
+    Incident after(AlertGroup next, List<AlertGroup> all, PostponedAlerts waiting, IncidentText text, Instant now) {
         FaultHistory seen = history.after(next, now);
         if (next.affected().isEmpty()) {
-            return resolve(next, text.resolved(Duration.between(latest.since(), now), seen), now);
+            return resolve(next, text.resolved(cause(), Duration.between(latest.since(), now), seen, all), now);
         }
         Optional<AnnouncedLimit> limit = announced.map(told -> told.after(text.secondsLeft(), now));
         News news = new News(this, next, seen.unreported(next), waiting, limit, now);
@@ -102,6 +102,15 @@ public record Incident(
                 leadsWith(lead.alert(), notification),
                 Optional.of(waiting.afterNotification(next)),
                 AnnouncedLimit.of(text.secondsLeft(), now));
+    }
+
+    /** An outage names its incident, even if the last notification was about a stall that outlasted it. */
+    private AlertRule cause() {
+        return leads.stream()
+                .map(Alert::rule)
+                .filter(rule -> Fault.of(rule).isOutage())
+                .findFirst()
+                .orElse(latest.rule());
     }
 
     private static Comparator<AlertRule> urgency() {

@@ -2,6 +2,7 @@ package io.outboxcdc.monitor.internal.incident;
 
 import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.Remedy;
 import io.outboxcdc.monitor.alert.Alert;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Predicate;
@@ -68,19 +68,15 @@ public record IncidentText(AlertGroup group, SlotDependencies dependencies) {
                 lead.detail().only(LOCATION, ERROR, FINDING, EVENT_IDS).text());
     }
 
-    /** How long it lasted, and whether events are missing. */
-    String resolved(Duration lasted, FaultHistory history) {
-        List<String> sentences = new ArrayList<>();
-        String concern = group.concern()
-                .name()
-                .toLowerCase(Locale.ROOT)
-                .replace('_', ' ')
-                .replace("wal", "WAL");
-        sentences.add("The incident (" + concern + ") ended after " + Words.duration(lasted.abs()) + ".");
-        // Its subject may have another incident, and this must not read as the end of that one.
+    /** What ended, and whether events are missing. A fault that remains comes first, because this must not read as its end. */
+    String resolved(AlertRule cause, Duration lasted, FaultHistory history, List<AlertGroup> all) {
         List<Slot> slots = dependencies.dependentsOf(group.subject()).toList();
-        names(slots, slot -> slot.flow() == Flow.STOPPED)
-                .ifPresent(names -> sentences.add("Delivery is still stopped for " + names + "."));
+        Optional<String> stopped = names(slots, slot -> slot.flow() == Flow.STOPPED);
+        List<String> sentences = new ArrayList<>();
+        stopped.ifPresent(names -> sentences.add("Delivery is still stopped for " + names + "."));
+        sentences.addAll(whyStopped(slots, all));
+        sentences.add((stopped.isPresent() ? "Only the" : "The") + " incident \"" + cause.summary() + "\" ended after "
+                + Words.duration(lasted.abs()) + ".");
         if (group.concern() != Fault.Concern.DELIVERY) {
             return String.join(" ", sentences);
         }
@@ -89,13 +85,30 @@ public record IncidentText(AlertGroup group, SlotDependencies dependencies) {
         if (ofSlot && slots.isEmpty()) {
             sentences.add("The slot was dropped, or is not watched.");
         } else if (history.losses().isEmpty()) {
-            sentences.add(
-                    names(slots, slot -> slot.safety() == Safety.MAY_BE_MISSING || slot.safety() == Safety.IN_OUTBOX)
-                            .map(names -> "Events of " + names + " may still be missing.")
-                            .orElse("The monitor saw no sign of missing events."));
+            names(slots, slot -> slot.safety() == Safety.MAY_BE_MISSING || slot.safety() == Safety.IN_OUTBOX)
+                    .map(names -> "Events of " + names + " may still be missing.")
+                    .or(() -> Optional.of("The monitor saw no sign of missing events.")
+                            .filter(any -> stopped.isEmpty()))
+                    .ifPresent(sentences::add);
         }
         history.losses().forEach(scope -> sentences.add(afterLoss(scope)));
         return String.join(" ", sentences);
+    }
+
+    /** The causes that the open incidents of these slots name. */
+    private static List<String> whyStopped(List<Slot> slots, List<AlertGroup> all) {
+        List<Scope> stopped = slots.stream()
+                .filter(slot -> slot.flow() == Flow.STOPPED)
+                .map(Slot::scope)
+                .toList();
+        return all.stream()
+                .filter(other -> other.concern() == Fault.Concern.DELIVERY)
+                .filter(other -> other.affected().stream().anyMatch(stopped::contains))
+                .flatMap(other -> other.active().limit(1))
+                .map(member -> member.alert().cause())
+                .distinct()
+                .limit(DESCRIBED)
+                .toList();
     }
 
     private String afterLoss(Scope scope) {

@@ -34,7 +34,7 @@ public final class Incidents {
         return next.stream()
                 .map(group -> Optional.ofNullable(open.get(group.id()))
                         .orElseGet(() -> Incident.before(group, now))
-                        .after(group, postponed.within(group), new IncidentText(group, dependencies), now))
+                        .after(group, next, postponed.within(group), new IncidentText(group, dependencies), now))
                 .toList();
     }
 
