@@ -42,15 +42,10 @@ record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts>
     Diagnosis of(AlertRule rule, Map<String, String> labels, boolean over) {
         return healthSample
                 .database(labels.get("database"))
-                .map(database -> over ? Diagnosis.of(FINDING, now(rule, database)) : found(rule, database))
+                .map(database -> over
+                        ? Diagnosis.of(FINDING, ResolvedDatabaseDetails.of(rule, database, writerAge))
+                        : found(rule, database))
                 .orElse(Diagnosis.NONE);
-    }
-
-    private String now(AlertRule rule, DatabaseStatus database) {
-        return database.reading()
-                .reason()
-                .map(reason -> Words.sentence("The database is now unreadable: " + reason))
-                .orElseGet(() -> ResolvedDatabaseDetails.of(rule, database, writerAge));
     }
 
     private Diagnosis found(AlertRule rule, DatabaseStatus database) {
@@ -86,12 +81,6 @@ record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts>
                 .orElse(Diagnosis.NONE.quoting(relay.reason().map("The backlog cannot be read: "::concat)));
     }
 
-    static Optional<String> full(DatabaseStatus database) {
-        return database.diskFullSeconds().stream()
-                .mapToObj(seconds -> Forecast.Event.fullDisk(seconds).describe())
-                .findFirst();
-    }
-
     private Diagnosis wal(AlertRule rule, DatabaseStatus database, ServerFacts facts) {
         OptionalDouble secondsLeft = database.diskFullSeconds();
         Optional<String> limit = EscalationPolicy.limitAdvice(facts, secondsLeft.orElse(Double.POSITIVE_INFINITY));
@@ -99,7 +88,7 @@ record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts>
         boolean urgent =
                 nearlyFull || (rule == AlertRule.DISK_FULL_IN_MINUTES && EscalationPolicy.isImminent(secondsLeft));
         Diagnosis found = Diagnosis.of(FINDING, nearlyFull ? room(facts) : "")
-                .with(FORECAST, full(database))
+                .with(FORECAST, database.fullDisk().map(Forecast.Event::describe))
                 .step(urgent ? ADD_SPACE + (limit.isPresent() ? OR_LIMIT : "") : "");
         List<Holder> among =
                 Fault.of(rule) == Fault.OTHER_HOLDER ? healthSample.otherHolders(database) : facts.holders();

@@ -4,7 +4,6 @@ import io.outboxcdc.admin.internal.state.Reading;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
-import io.outboxcdc.health.internal.state.RelayFacts;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.ServerFacts.Wal;
 import io.outboxcdc.health.internal.state.WalHolder;
@@ -19,6 +18,11 @@ final class ResolvedDatabaseDetails {
     private ResolvedDatabaseDetails() {}
 
     static String of(AlertRule rule, DatabaseStatus database, Duration writerAge) {
+        if (database.reading().value().isEmpty()) {
+            return Words.sentence("The database is now unreadable: "
+                    + database.reading().reason().orElse(""));
+        }
+        ServerFacts facts = database.reading().value().get();
         return switch (rule) {
             case DATABASE_UNREADABLE -> "It is reachable again.";
             case UPKEEP_FAILING -> "No maintenance run has failed since.";
@@ -27,21 +31,12 @@ final class ResolvedDatabaseDetails {
             case COMMITS_DELAYED -> "Commits no longer wait for a connector or an absent standby.";
             case PREFLIGHT -> "No findings remain.";
             case RELAY_LATE, RELAY_VERY_LATE ->
-                database.lastKnown()
-                        .flatMap(ServerFacts::relay)
+                facts.relay()
                         .flatMap(Reading::value)
-                        .map(RelayFacts::describe)
-                        .map(found -> "Now: " + found)
+                        .map(relay -> "Now: " + relay.describe())
                         .orElse("");
-            case ARCHIVER_FAILING ->
-                database.lastKnown()
-                        .map(ServerFacts::wal)
-                        .map(ResolvedDatabaseDetails::archiver)
-                        .orElse("");
-            default ->
-                database.lastKnown()
-                        .map(facts -> disk(database, facts, writerAge))
-                        .orElse("");
+            case ARCHIVER_FAILING -> archiver(facts.wal());
+            default -> disk(database, facts, writerAge);
         };
     }
 
@@ -55,7 +50,7 @@ final class ResolvedDatabaseDetails {
         facts.wal()
                 .diskFree()
                 .ifPresent(free -> sentences.add("Now " + Words.bytes(free) + " of the WAL disk are free."));
-        DatabaseDetails.full(database).ifPresent(sentences::add);
+        database.fullDisk().ifPresent(full -> sentences.add(full.describe()));
         sentences.add(WalHolder.of(facts, writerAge).stream()
                 .findFirst()
                 .map(holder -> "Most WAL is held by " + holder.who() + ".")

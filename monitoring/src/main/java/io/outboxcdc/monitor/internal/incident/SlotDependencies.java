@@ -80,11 +80,10 @@ public record SlotDependencies(
                         .map(HealthSample.DatabaseStatus::name)
                         .collect(Collectors.toSet()),
                 healthSample.databases().stream()
-                        .filter(database -> database.diskFullSeconds().isPresent())
+                        .filter(database -> database.fullDisk().isPresent())
                         .collect(Collectors.toMap(
                                 HealthSample.DatabaseStatus::name,
-                                database -> Forecast.Event.fullDisk(
-                                        database.diskFullSeconds().getAsDouble()))));
+                                database -> database.fullDisk().orElseThrow())));
     }
 
     /** Whether an alert with these labels is about the slot, its connector, its database or its cluster. */

@@ -5,6 +5,7 @@ import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.GroupLag;
 import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.KafkaFacts;
 import io.outboxcdc.health.internal.state.Retention;
 import io.outboxcdc.health.internal.state.ServerFacts;
@@ -44,6 +45,10 @@ public record HealthSample(
 
         public Retention retention(Holder holder) {
             return retentions.getOrDefault(holder.key(), Retention.NONE);
+        }
+
+        public Optional<Forecast.Event> fullDisk() {
+            return diskFullSeconds.stream().mapToObj(Forecast.Event::fullDisk).findFirst();
         }
     }
 
