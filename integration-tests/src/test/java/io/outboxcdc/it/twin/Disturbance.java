@@ -160,7 +160,7 @@ enum Disturbance {
                 twins.database.execute("SELECT pg_copy_logical_replication_slot('%s', '%1$s_copy')".formatted(slot));
             }
             twins.reconfigure(name -> Map.of("slot.name", name + "_copy"));
-            twins.awaitDelivery();
+            twins.pipeline.topics.await("stock.event.marker", twins.pipeline.awaitDelivery(), SOON);
             twins.reconfigure(name -> Map.of());
             twins.events.write(100);
             for (String slot : Twins.BOTH) {
