@@ -102,7 +102,7 @@ public record SlotConnector(
                 .toList();
     }
 
-    /** Why the worker forbids a change of the offset from this session, which is on the slot's server. */
+    /** Why the worker forbids a change of the offset from this connection, which is to the slot's server. */
     Optional<String> veto(Connection connection, Demand required) throws SQLException {
         WorkerAnswer answer = WorkerAnswer.ask(client, name, client.config(name).orElseThrow(this::missing));
         return answer.objection(ServerIdentity.read(connection), required);

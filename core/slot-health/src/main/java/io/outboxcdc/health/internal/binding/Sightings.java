@@ -67,7 +67,7 @@ final class Sightings {
         } else if (claim.standing() == Standing.FOREIGN) {
             readHere.remove(claim.name());
         } else if (claim.standing() == Standing.DOUBTFUL && runs) {
-            // After a restore in place, the task also runs until its next attempt, but its offset stands still.
+            // After a restore in place, the task also runs until its next attempt, but its offset does not advance.
             claim.offset()
                     .filter(offset -> offset.isAfter(doubtfulOffsets.computeIfAbsent(claim.name(), any -> offset)))
                     .ifPresent(any -> advancedElsewhere.add(claim.name()));
