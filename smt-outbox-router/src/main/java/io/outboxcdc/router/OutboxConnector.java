@@ -42,9 +42,7 @@ public final class OutboxConnector extends PostgresConnector {
     /** On request, the result also says which server the connector would read. */
     @Override
     public Config validate(Map<String, String> settings) {
-        Config validation = super.validate(settings);
-        IdentityProbe.answer(settings, validation);
-        return validation;
+        return IdentityProbe.answer(settings, super.validate(settings));
     }
 
     /** Debezium validates only its own options. */

@@ -163,6 +163,24 @@ class SharedWorkerIT {
         assertThat(copy.changedConnectors()).isEmpty();
     }
 
+    /** The production files take the address from a config provider, and Connect redacts what a validation says about it. */
+    @Test
+    void aCopyCannotChangeTheOffsetOfAStoppedConnectorWhoseAddressIsASecret() throws Exception {
+        Team original =
+                team("outbox", "original").install().deploy(Map.of("database.hostname", "${env:OUTBOX_DB_HOST}"));
+        original.run("stop --connector outbox").expect(0);
+        Team copy = copyOf(original, "outbox");
+        UUID waiting = original.write();
+
+        assertThat(copy.run("slot recover --yes --connector outbox").expect(1).everything())
+                .contains("worker");
+        copy.run("stop --delete-offset --yes --connector outbox").expect(1);
+
+        assertThat(copy.changedConnectors()).isEmpty();
+        original.run("resume --connector outbox").expect(0);
+        original.assertArrive(List.of(waiting));
+    }
+
     @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
     void recoveringACopyWithoutTheWorkersAnswerCostsItsOriginalNoEvent(boolean ownTable, boolean copyHasMissingEvent)

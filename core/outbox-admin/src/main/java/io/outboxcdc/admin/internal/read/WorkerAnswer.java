@@ -79,23 +79,26 @@ public record WorkerAnswer(
     private static Optional<WorkerAnswer> validate(
             ConnectClient connect, String connector, Map<String, String> settings) {
         try {
-            // Debezium attributes every failure of its login to the host name too.
-            return connect.validate(connector, settings)
-                    .valueStream()
-                    .map(setting -> setting.path("value"))
-                    .filter(value -> value.path("name").asText().equals(ServerIdentity.SETTING))
-                    .findFirst()
-                    .map(host -> new WorkerAnswer(
-                            connector,
-                            first(host.path("recommended_values")).flatMap(ServerIdentity::parse),
-                            first(host.path("errors")),
-                            Optional.empty()));
+            JsonNode validation = connect.validate(connector, settings);
+            Optional<ServerIdentity> server = setting(validation, ServerIdentity.REQUEST)
+                    .flatMap(answer -> first(answer.path("recommended_values")))
+                    .flatMap(ServerIdentity::parse);
+            return setting(validation, ServerIdentity.HOST)
+                    .map(host -> new WorkerAnswer(connector, server, first(host.path("errors")), Optional.empty()));
         } catch (ConnectRestException e) {
             return e.status() == 0
                     ? Optional.of(new WorkerAnswer(
                             connector, Optional.empty(), Optional.empty(), Optional.ofNullable(e.getMessage())))
                     : Optional.empty();
         }
+    }
+
+    private static Optional<JsonNode> setting(JsonNode validation, String name) {
+        return validation
+                .valueStream()
+                .map(setting -> setting.path("value"))
+                .filter(value -> value.path("name").asText().equals(name))
+                .findFirst();
     }
 
     private static Optional<String> first(JsonNode texts) {

@@ -9,13 +9,17 @@ import java.util.Optional;
 
 /**
  * A database of a running server. A copy has its original's system identifier, but not its start time. The connector's validation
- * returns the identity of the server that it logs in to, as the recommended value of {@link #SETTING}.
+ * returns the identity of the server that it logs in to, as the recommended value of {@link #REQUEST}.
  */
 public record ServerIdentity(Instant started, boolean standby, String database) {
-    /** A validation that has this setting asks for the identity. No connector stores it. */
+    /**
+     * A validation that has this setting asks for the identity. No connector stores it. A connector's own setting cannot carry the
+     * answer, because Connect removes the recommended values of those that come from a config provider.
+     */
     public static final String REQUEST = "outbox.identify.server";
 
-    public static final String SETTING = "database.hostname";
+    /** Debezium attributes every failure of its login to this setting. */
+    public static final String HOST = "database.hostname";
 
     private static final String QUERY = "SELECT pg_postmaster_start_time(), pg_is_in_recovery(), current_database()";
 

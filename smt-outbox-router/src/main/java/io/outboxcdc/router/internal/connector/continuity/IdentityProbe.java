@@ -9,6 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -19,19 +20,24 @@ public final class IdentityProbe {
     private IdentityProbe() {}
 
     /** Adds the identity to a validation that asks for it. It never makes a configuration invalid. */
-    public static void answer(Map<String, String> settings, Config validation) {
-        if (settings.containsKey(ServerIdentity.REQUEST)) {
-            validation.configValues().stream()
-                    .filter(value -> value.name().equals(ServerIdentity.SETTING))
-                    .filter(host -> host.errorMessages().isEmpty())
-                    .forEach(host -> identify(Configuration.from(settings), host));
+    public static Config answer(Map<String, String> settings, Config validation) {
+        boolean loggedIn = validation.configValues().stream()
+                .anyMatch(value -> value.name().equals(ServerIdentity.HOST)
+                        && value.errorMessages().isEmpty());
+        if (!settings.containsKey(ServerIdentity.REQUEST) || !loggedIn) {
+            return validation;
         }
+        ConfigValue answer = new ConfigValue(ServerIdentity.REQUEST);
+        identify(Configuration.from(settings), answer);
+        List<ConfigValue> values = new ArrayList<>(validation.configValues());
+        values.add(answer);
+        return new Config(values);
     }
 
-    private static void identify(Configuration config, ConfigValue host) {
+    private static void identify(Configuration config, ConfigValue answer) {
         try (Session session =
                 Session.background(StreamSettings.of(config, new PostgresConnectorConfig(config)), Session.NAME)) {
-            host.recommendedValues(List.of(ServerIdentity.read(session.jdbc()).encode()));
+            answer.recommendedValues(List.of(ServerIdentity.read(session.jdbc()).encode()));
         } catch (SQLException | RuntimeException e) {
             LOG.warn("Cannot identify the server of connector {}: {}", config.getString("name"), e.toString());
         }
