@@ -15,6 +15,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
 /**
  * What an alert says. It stays data until the page, the log or a notification prints the parts that it needs. The state file
  * stores only its text.

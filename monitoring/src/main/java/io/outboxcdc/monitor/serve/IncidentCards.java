@@ -20,6 +20,7 @@ import static io.outboxcdc.monitor.alert.Diagnosis.Kind.ERROR;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.EVENT_IDS;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.LOCATION;
+
 /**
  * The open incidents for the page, the most urgent first, and their alerts, causes first.
  *

@@ -1,6 +1,7 @@
 package io.outboxcdc.health.internal.state;
 
 import io.outboxcdc.admin.internal.state.SlotRegistration;
+
 /** Keeps an operator from starting a recovery that is already under way. */
 public final class RecoveryAdvice {
 
