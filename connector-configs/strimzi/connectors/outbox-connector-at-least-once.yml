@@ -34,7 +34,6 @@ spec:
     event.converting.failure.handling.mode: fail
     heartbeat.interval.ms: 1000
     message.prefix.include.list: (?!)
-    poll.interval.ms: 5
     max.batch.size: 8192
     max.queue.size: 32768
     max.queue.size.in.bytes: 4194304

@@ -34,7 +34,6 @@ spec:
     event.converting.failure.handling.mode: fail
     heartbeat.interval.ms: 1000
     message.prefix.include.list: outbox
-    poll.interval.ms: 5
     max.batch.size: 16384
     max.queue.size: 32768
     max.queue.size.in.bytes: 8388608

@@ -1,6 +1,7 @@
 package io.outboxcdc.router;
 
 import io.debezium.config.Configuration;
+import io.outboxcdc.router.internal.connector.tuning.StreamTuning;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +25,7 @@ final class TaskExtensions {
         // Release 0.2.0 stored this class of its own in task configurations, which outlive an upgrade.
         settings.remove("sourceinfo.struct.maker", "io.outboxcdc.router.internal.tuning.SharedSourceSchema");
         addTimeouts(settings);
+        StreamTuning.addDefaults(settings);
         String drain = settings.remove(SHUTDOWN_DRAIN);
         if (drain != null && !drain.strip().equals("0")) {
             LOG.warn("Ignoring {}, because OutboxConnector confirms only stored offsets to the slot.", SHUTDOWN_DRAIN);

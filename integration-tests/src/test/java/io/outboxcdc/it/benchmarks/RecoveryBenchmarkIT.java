@@ -217,6 +217,7 @@ class RecoveryBenchmarkIT {
                 "route",
                 ConnectorVariant.ROUTER + "route.topic.replacement",
                 "snapshot"));
+        settings.put("poll.interval.ms", "5");
         outbox.execute("GRANT SELECT ON outbox TO outbox_cdc");
         try (SequencedEvents copies = events("snapshot")) {
             time(size, "stock snapshot", () -> {

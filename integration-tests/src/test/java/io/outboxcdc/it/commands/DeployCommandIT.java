@@ -93,12 +93,13 @@ class DeployCommandIT extends OnSharedPipeline {
         assertThat(outbox.slotIsRead("deployed")).isTrue();
         assertThat(deployed("deployed", first)).contains("No change");
 
-        ConnectorVariant second = first.with("poll.interval.ms", "7");
-        assertThat(deployed("deployed", second, "--dry-run")).contains("~ poll.interval.ms=5 -> 7");
+        ConnectorVariant second = first.with("max.batch.size", "7000");
+        assertThat(deployed("deployed", second, "--dry-run")).contains("~ max.batch.size=16384 -> 7000");
         assertThat(deployed("deployed", first))
                 .as("the dry run has changed nothing")
                 .contains("No change");
-        assertThat(deployed("deployed", second)).contains("~ poll.interval.ms=5 -> 7", "Connector deployed delivers");
+        assertThat(deployed("deployed", second))
+                .contains("~ max.batch.size=16384 -> 7000", "Connector deployed delivers");
         connect().delete("deployed");
     }
 

@@ -35,8 +35,9 @@ final class ConnectorConfigs {
 
     /** The shipped settings that make any connector faster. The byte limit of the queue would slow Debezium down. */
     private static final Pattern TUNING = Pattern.compile(
-            "producer.override.*|max.batch.size|max.queue.size|poll.interval.ms|extended.headers.enabled|publication.name");
+            "producer.override.*|max.batch.size|max.queue.size|extended.headers.enabled|publication.name");
 
+    private static final int TUNED_POLL_MILLIS = 5;
     private static final int TUNED_BUFFER_BYTES = 64 << 20;
     private static final int TUNED_MAX_BATCH_BYTES = 256 << 10;
 
@@ -92,6 +93,7 @@ final class ConnectorConfigs {
                 Math.min(TUNED_MAX_BATCH_BYTES, Integer.highestOneBit(TUNED_BUFFER_BYTES / 2 / shape.partitions()));
         return tuned.put("producer.override.buffer.memory", Integer.toString(TUNED_BUFFER_BYTES))
                 .put("producer.override.batch.size", Integer.toString(batchBytes))
+                .put("poll.interval.ms", Integer.toString(TUNED_POLL_MILLIS))
                 .put("key.converter", STRINGS)
                 .put("value.converter", STRINGS)
                 .put("header.converter", STRINGS);

@@ -89,7 +89,10 @@ public enum Scenario {
 
     boolean includes(Publisher publisher) {
         if (publisher == Publisher.OURS_MINIMAL) {
-            return this == DRAIN_240B_X10 || this == AT_LEAST_ONCE_DRAIN || this == AT_LEAST_ONCE_200;
+            return this == DRAIN_240B_X10
+                    || this == LATENCY_200
+                    || this == AT_LEAST_ONCE_DRAIN
+                    || this == AT_LEAST_ONCE_200;
         }
         return switch (this) {
             case DRAIN_240B_X10 -> true;
@@ -110,10 +113,9 @@ public enum Scenario {
         return switch (this) {
             case DRAIN_240B_X10 -> compared || publisher == OURS_HOLD;
             case DRAIN_4KB_X10, DRAIN_300P -> compared || publisher == RELAY;
-            case AT_LEAST_ONCE_200 -> compared || publisher == Publisher.OURS_MINIMAL;
+            case LATENCY_200, AT_LEAST_ONCE_200 -> compared || publisher == Publisher.OURS_MINIMAL;
             case AT_LEAST_ONCE_DRAIN, AT_LEAST_ONCE_2000, CLUSTER_AT_LEAST_ONCE -> compared;
-            case DRAIN_240B_X1, DRAIN_4KB_JSON, LATENCY, LATENCY_2000, LATENCY_200, IDLE_20, CLUSTER_2MS_LATENCY ->
-                compared;
+            case DRAIN_240B_X1, DRAIN_4KB_JSON, LATENCY, LATENCY_2000, IDLE_20, CLUSTER_2MS_LATENCY -> compared;
 
             default -> compared && kind == Kind.DRAIN && !shape.equals(Shape.P3);
         };

@@ -49,6 +49,7 @@ public final class DeliveryGuard {
     private final GuardedProducer producer;
     private final Optional<LossDetector> losses;
     private final ScheduledExecutorService watchdog;
+    private final Optional<PromptFlush> promptFlush;
     private Optional<GuardedChain> chain = Optional.empty();
     private Optional<OutageWait> outageWait = Optional.empty();
 
@@ -80,13 +81,16 @@ public final class DeliveryGuard {
                 ? Optional.of(new LossDetector(new KafkaLogs(admin, settings)))
                 : Optional.empty();
         losses.ifPresent(producer::reportTo);
-        // Without transactions a second thread is needed, because sending collected records can block until the stall
-        // detector intervenes.
-        watchdog = Executors.newScheduledThreadPool(transactional ? 1 : 2, work -> {
+        // Without transactions, sending collected records and flushing need a thread each, because both can block until
+        // the stall detector intervenes.
+        watchdog = Executors.newScheduledThreadPool(transactional ? 1 : 3, work -> {
             Thread thread = new Thread(work, name);
             thread.setDaemon(true);
             return thread;
         });
+        promptFlush = !transactional && PromptFlush.isNeeded(config)
+                ? Optional.of(new PromptFlush(original::flush, watchdog))
+                : Optional.empty();
     }
 
     /**
@@ -145,6 +149,7 @@ public final class DeliveryGuard {
     public void beforePoll() {
         losses.ifPresent(LossDetector::throwIfLost);
         producer.beforePoll();
+        promptFlush.ifPresent(PromptFlush::request);
         chain.ifPresent(GuardedChain::throwIfFailed);
         catalog.refreshAhead();
         if (catalog.wasDenied()) {

@@ -20,27 +20,26 @@ import java.util.concurrent.locks.Lock;
 final class QueuePoller {
 
     /** An idle task notices a stop, a pause or a failed stream after this long. */
-    private static final long MAX_WAIT_NANOS = Duration.ofMillis(250).toNanos();
+    static final Duration MAX_WAIT = Duration.ofMillis(250);
 
     private final ChangeEventQueue<DataChangeEvent> queue;
     private final Lock lock;
     private final Condition hasBatch;
     private final Field batchSize;
     private final int maxBatchSize;
-    private final long pauseNanos;
+    private final BatchPause pause;
     private boolean busy;
     private long polledNanos;
 
-    /** {@code pause} separates batches that are not full. */
-    QueuePoller(ChangeEventQueue<DataChangeEvent> queue, Duration pause) throws ReflectiveOperationException {
+    QueuePoller(ChangeEventQueue<DataChangeEvent> queue, BatchPause pause) throws ReflectiveOperationException {
         this.queue = queue;
+        this.pause = pause;
         lock = (Lock) DebeziumField.QUEUE_LOCK.of(queue);
         hasBatch = (Condition) DebeziumField.QUEUE_HAS_BATCH.of(queue);
         batchSize = DebeziumField.QUEUE_BATCH_SIZE.in(queue.getClass());
         maxBatchSize = batchSize.getInt(queue);
         // Write the field once, to fail at startup if the JVM forbids that.
         PrivateField.write(batchSize, queue, maxBatchSize);
-        pauseNanos = Math.min(pause.toNanos(), MAX_WAIT_NANOS);
     }
 
     List<SourceRecord> poll() throws InterruptedException {
@@ -49,9 +48,9 @@ final class QueuePoller {
         lock.lock();
         try {
             if (busy) {
-                await(maxBatchSize, start + remainingPause(pauseNanos, start - polledNanos));
+                await(maxBatchSize, start + pause.after(start - polledNanos));
             }
-            await(1, start + MAX_WAIT_NANOS);
+            await(1, start + MAX_WAIT.toNanos());
             // Poll even an empty queue, because that throws the stream's error.
             setBatchSize(Math.min(queued(), maxBatchSize));
             events = queue.poll();
@@ -61,14 +60,6 @@ final class QueuePoller {
         busy = !events.isEmpty();
         polledNanos = System.nanoTime();
         return events.stream().map(DataChangeEvent::getRecord).toList();
-    }
-
-    /**
-     * The time spent sending a batch counts toward the pause, but only up to half of it. Kafka delays a transaction that starts
-     * before the previous one is complete.
-     */
-    static long remainingPause(long pauseNanos, long sendingNanos) {
-        return Math.max(pauseNanos / 2, pauseNanos - sendingNanos);
     }
 
     private void await(int records, long deadlineNanos) throws InterruptedException {

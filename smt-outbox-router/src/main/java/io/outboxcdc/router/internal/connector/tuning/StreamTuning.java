@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 
@@ -27,8 +28,14 @@ public final class StreamTuning {
 
     private static final Logger LOG = LoggerFactory.getLogger(StreamTuning.class);
 
-    /** Debezium's default of 500 ms saves Kafka transactions. Without transactions it only delays events. */
-    private static final long AT_LEAST_ONCE_PAUSE_MILLIS = 5;
+    /** Marks settings whose poll interval is not the user's. */
+    private static final String PACED = "internal.outbox.poll.paced";
+
+    /** For Debezium's own polling, which remains where a replacement fails. */
+    private static final String UNTUNED_INTERVAL_MILLIS = "20";
+
+    /** Without transactions a batch is cheap, and waiting for more events only delays them. */
+    private static final Duration AT_LEAST_ONCE_INTERVAL = Duration.ofMillis(3);
 
     /** A poll of Debezium's queue. */
     @FunctionalInterface
@@ -65,11 +72,19 @@ public final class StreamTuning {
         tune("polling", () -> poller = Optional.of(new QueuePoller(queue(), pause(config, atLeastOnce))));
     }
 
-    static Duration pause(Configuration config, boolean atLeastOnce) {
-        return Duration.ofMillis(
-                atLeastOnce && !config.hasKey(CommonConnectorConfig.POLL_INTERVAL_MS.name())
-                        ? AT_LEAST_ONCE_PAUSE_MILLIS
-                        : config.getLong(CommonConnectorConfig.POLL_INTERVAL_MS));
+    static BatchPause pause(Configuration config, boolean atLeastOnce) {
+        if (!config.getBoolean(PACED, false)) {
+            long millis = config.getLong(CommonConnectorConfig.POLL_INTERVAL_MS);
+            return BatchPause.ofInterval(Duration.ofMillis(Math.min(millis, QueuePoller.MAX_WAIT.toMillis())));
+        }
+        return atLeastOnce ? BatchPause.ofInterval(AT_LEAST_ONCE_INTERVAL) : new TransactionPause();
+    }
+
+    /** Completes a task's settings if the user has not chosen an interval. */
+    public static void addDefaults(Map<String, String> settings) {
+        if (settings.putIfAbsent(CommonConnectorConfig.POLL_INTERVAL_MS.name(), UNTUNED_INTERVAL_MILLIS) == null) {
+            settings.put(PACED, "true");
+        }
     }
 
     /** Replaces Debezium's poll, and then returns within half a second. */

@@ -5,8 +5,6 @@ import io.debezium.pipeline.DataChangeEvent;
 import io.debezium.util.LoggingContext;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +28,7 @@ class QueuePollerTest {
 
     @Test
     void batchesKeepTheirOrderAndTheConfiguredSize() throws Exception {
-        QueuePoller poller = new QueuePoller(queue, Duration.ZERO);
+        QueuePoller poller = new QueuePoller(queue, sending -> 0);
         assertThat(poller.poll()).isEmpty();
         for (String topic : List.of("a", "b", "c")) {
             queue.enqueue(new DataChangeEvent(new SourceRecord(Map.of(), Map.of(), topic, null, null)));
@@ -45,12 +43,6 @@ class QueuePollerTest {
         RuntimeException error = new IllegalStateException();
         queue.producerException(error);
 
-        assertThatThrownBy(new QueuePoller(queue, Duration.ZERO)::poll).isSameAs(error);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"0, 10", "3, 7", "5, 5", "400, 5"})
-    void sendingABatchShortensThePauseByAtMostHalf(long sending, long remaining) {
-        assertThat(QueuePoller.remainingPause(10, sending)).isEqualTo(remaining);
+        assertThatThrownBy(new QueuePoller(queue, sending -> 0)::poll).isSameAs(error);
     }
 }

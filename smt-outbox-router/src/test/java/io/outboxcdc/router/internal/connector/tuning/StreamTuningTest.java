@@ -10,6 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,11 +58,30 @@ class StreamTuningTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, '', 5", "true, 500, 500", "false, '', 500", "false, 20, 20"})
-    void onlyTheDefaultPauseOfAtLeastOnceIsShortened(boolean atLeastOnce, String configured, long millis) {
-        Map<String, String> settings = configured.isEmpty() ? Map.of() : Map.of("poll.interval.ms", configured);
+    @CsvSource({"true, 500, 250", "false, 500, 250", "true, 20, 20", "false, 20, 20", "false, 5, 5", "true, '', 3"})
+    void anIntervalOfTheUserIsKept(boolean atLeastOnce, String configured, long millis) {
+        BatchPause pause =
+                pauseOf(configured.isEmpty() ? Map.of() : Map.of("poll.interval.ms", configured), atLeastOnce);
 
-        assertThat(StreamTuning.pause(Configuration.from(settings), atLeastOnce))
-                .hasMillis(millis);
+        assertThat(Duration.ofNanos(pause.after(0))).hasMillis(millis);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 10", "3, 7", "5, 5", "400, 5"})
+    void sendingABatchShortensAnIntervalByAtMostHalf(long sending, long remaining) {
+        assertThat(BatchPause.ofInterval(Duration.ofNanos(10)).after(sending)).isEqualTo(remaining);
+    }
+
+    @Test
+    void withoutAnIntervalTransactionsArePacedByTheirCost() {
+        assertThat(pauseOf(Map.of(), false)).isInstanceOf(TransactionPause.class);
+    }
+
+    private static BatchPause pauseOf(Map<String, String> stored, boolean atLeastOnce) {
+        Map<String, String> settings = new HashMap<>(stored);
+        // A restart can complete the settings again.
+        StreamTuning.addDefaults(settings);
+        StreamTuning.addDefaults(settings);
+        return StreamTuning.pause(Configuration.from(settings), atLeastOnce);
     }
 }
