@@ -9,6 +9,7 @@ import java.security.NoSuchAlgorithmException;
 record AggregateKey(long high, long low) implements Comparable<AggregateKey> {
 
     static final int BYTES = 16;
+    static final AggregateKey UNUSED = new AggregateKey(0, 0);
 
     static AggregateKey of(Aggregate aggregate) {
         byte[] type = aggregate.type().getBytes(StandardCharsets.UTF_8);

@@ -38,9 +38,9 @@ public final class Reconciliation implements AutoCloseable {
     public Reconciliation(Path folder, int eventsInMemory) {
         this.folder = folder;
         this.eventsInMemory = eventsInMemory;
-        rows = new SpillingSort<>(Codecs.COMMITTED, CommittedEvent.ORDER, folder, eventsInMemory);
-        sightings = new SpillingSort<>(Codecs.SIGHTING, Sighting.ORDER, folder, eventsInMemory);
-        replays = new SpillingSort<>(Codecs.SIGHTING, Sighting.ORDER, folder, eventsInMemory);
+        rows = new SpillingSort<>(Codecs.COMMITTED, SortOrder.COMMITTED, folder, eventsInMemory);
+        sightings = new SpillingSort<>(Codecs.SIGHTING, SortOrder.SIGHTING, folder, eventsInMemory);
+        replays = new SpillingSort<>(Codecs.SIGHTING, SortOrder.SIGHTING, folder, eventsInMemory);
     }
 
     /**
@@ -63,7 +63,7 @@ public final class Reconciliation implements AutoCloseable {
             boolean retained,
             @Nullable Sequence sequence,
             int label) {
-        rows.add(new CommittedEvent(id, AggregateKey.of(aggregate), createdAtMicros, retained, sequence, true, label));
+        rows.add(new CommittedEvent(id, keyOf(aggregate, sequence), createdAtMicros, retained, sequence, true, label));
     }
 
     /**
@@ -79,7 +79,7 @@ public final class Reconciliation implements AutoCloseable {
 
     /** Records a row outside the selection with a label. */
     public void neighbour(UUID id, Aggregate aggregate, boolean retained, @Nullable Sequence sequence, int label) {
-        rows.add(new CommittedEvent(id, AggregateKey.of(aggregate), 0, retained, sequence, false, label));
+        rows.add(new CommittedEvent(id, keyOf(aggregate, sequence), 0, retained, sequence, false, label));
     }
 
     /** Records a delivery. Calls can come in any order. */
@@ -104,7 +104,7 @@ public final class Reconciliation implements AutoCloseable {
     /** Like {@link #judge}, for rows with labels. */
     public Tally judgeLabelled(Settlement settlement, RowLabels labels) {
         try (SpillingSort<Arrival> arrivals =
-                new SpillingSort<>(Codecs.ARRIVAL, Arrival.ORDER, folder, eventsInMemory)) {
+                new SpillingSort<>(Codecs.ARRIVAL, SortOrder.ARRIVAL, folder, eventsInMemory)) {
             MergeJoin join = new MergeJoin(rows.sorted(), sightings.sorted(), replays.sorted(), labels);
             DeliveryRules rules = new DeliveryRules(settlement, join::report, arrivals::add);
             join.judge(rules);
@@ -118,6 +118,11 @@ public final class Reconciliation implements AutoCloseable {
         rows.close();
         sightings.close();
         replays.close();
+    }
+
+    /** Only the order check reads the key, whose hash is the most expensive part of a row. */
+    private static AggregateKey keyOf(Aggregate aggregate, @Nullable Sequence sequence) {
+        return sequence == null ? AggregateKey.UNUSED : AggregateKey.of(aggregate);
     }
 
     /** A merge join on the id. */

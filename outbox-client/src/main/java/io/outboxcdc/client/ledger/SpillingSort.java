@@ -3,11 +3,11 @@ package io.outboxcdc.client.ledger;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -35,7 +35,7 @@ final class SpillingSort<T> implements AutoCloseable {
     private record Run(long begin, long end) {}
 
     private final Codec<T> codec;
-    private final Comparator<T> order;
+    private final SortOrder<T> order;
     private final Path folder;
     private final int inMemory;
     private final List<Run> runs = new ArrayList<>();
@@ -47,7 +47,7 @@ final class SpillingSort<T> implements AutoCloseable {
      *
      * @param inMemory the greatest number of items in one run
      */
-    SpillingSort(Codec<T> codec, Comparator<T> order, Path folder, int inMemory) {
+    SpillingSort(Codec<T> codec, SortOrder<T> order, Path folder, int inMemory) {
         this.codec = codec;
         this.order = order;
         this.folder = folder;
@@ -74,12 +74,11 @@ final class SpillingSort<T> implements AutoCloseable {
     /** Returns all items in order. It can be called again once the previous iterator is no longer in use. */
     Iterator<T> sorted() {
         if (runs.isEmpty()) {
-            current.sort(order);
-            return current.iterator();
+            return order.sort(current).iterator();
         }
         spill();
         int buffer = Math.max(MIN_BUFFER_BYTES, Math.min(MAX_BUFFER_BYTES, MERGE_BYTES / runs.size()));
-        PriorityQueue<Cursor> heads = new PriorityQueue<>(runs.size(), (a, b) -> order.compare(a.head, b.head));
+        PriorityQueue<Cursor> heads = new PriorityQueue<>(runs.size());
         runs.forEach(run -> heads.add(new Cursor(run, buffer)));
         return new Merge(heads);
     }
@@ -97,11 +96,10 @@ final class SpillingSort<T> implements AutoCloseable {
         if (current.isEmpty()) {
             return;
         }
-        current.sort(order);
         try {
             long begin = file.size();
-            ByteBuffer buffer = ByteBuffer.allocate(MAX_BUFFER_BYTES / codec.bytes() * codec.bytes());
-            for (T item : current) {
+            ByteBuffer buffer = bufferOf(MAX_BUFFER_BYTES);
+            for (T item : order.sort(current)) {
                 codec.write(item, buffer);
                 if (!buffer.hasRemaining()) {
                     append(buffer);
@@ -113,6 +111,11 @@ final class SpillingSort<T> implements AutoCloseable {
             throw failure(e);
         }
         current = new ArrayList<>();
+    }
+
+    /** A buffer for whole items. Only this process reads the file, so it need not swap their bytes. */
+    private ByteBuffer bufferOf(int maxBytes) {
+        return ByteBuffer.allocate(maxBytes / codec.bytes() * codec.bytes()).order(ByteOrder.nativeOrder());
     }
 
     private void append(ByteBuffer buffer) throws IOException {
@@ -155,18 +158,27 @@ final class SpillingSort<T> implements AutoCloseable {
     }
 
     /** The merge's read position in one run. */
-    private final class Cursor {
+    private final class Cursor implements Comparable<Cursor> {
         private final ByteBuffer buffer;
         private final long end;
         private long next;
         private T head;
+        private long prefix;
 
         Cursor(Run run, int bytes) {
-            buffer = ByteBuffer.allocate(bytes / codec.bytes() * codec.bytes()).limit(0);
+            buffer = bufferOf(bytes).limit(0);
             next = run.begin;
             end = run.end;
             fill();
             head = codec.read(buffer);
+            prefix = order.prefix().applyAsLong(head);
+        }
+
+        @Override
+        public int compareTo(Cursor other) {
+            return prefix != other.prefix
+                    ? Long.compare(prefix, other.prefix)
+                    : order.comparator().compare(head, other.head);
         }
 
         boolean advance() {
@@ -175,6 +187,7 @@ final class SpillingSort<T> implements AutoCloseable {
             }
             fill();
             head = codec.read(buffer);
+            prefix = order.prefix().applyAsLong(head);
             return true;
         }
 

@@ -63,7 +63,7 @@ class SpillingSortTest {
     }
 
     private static SpillingSort<Sighting> sort(Path folder, int inMemory) {
-        return new SpillingSort<>(Codecs.SIGHTING, Sighting.ORDER, folder, inMemory);
+        return new SpillingSort<>(Codecs.SIGHTING, SortOrder.SIGHTING, folder, inMemory);
     }
 
     private static List<Sighting> sightings(int count) {

@@ -41,36 +41,16 @@ public final class ListWriter {
             JOIN pg_type t ON t.oid = atttypid
             GROUP BY relid, registry, id, created, schemaname, tablename""";
 
-    /** A loop sorts the rows once, where ordered aggregates would sort them again for each array. */
+    /** Numbers the rows, and stores them in pages of 10,000. The frame spares the comparison of each row with its predecessor. */
     private static final String APPEND = """
-            DECLARE
-                list constant uuid := %3$s;
-                preceding bigint := %4$s;
-                total constant bigint := %5$s;
-                event record;
-                n int := 0;
-                targets int[];
-                sources oid[];
-                uuids uuid[];
-                ids text[];
-                times timestamptz[];
-            BEGIN
-                FOR event IN SELECT target, from_relid, id, target %7$s AS is_uuid, CASE WHEN target %8$s THEN row_time END AS key_time
-                    FROM %2$s ORDER BY %6$s
-                LOOP
-                    n := n + 1;
-                    targets[n] := event.target;
-                    sources[n] := event.from_relid;
-                    uuids[n] := CASE WHEN event.is_uuid THEN event.id::uuid END;
-                    ids[n] := CASE WHEN NOT event.is_uuid THEN event.id END;
-                    times[n] := event.key_time;
-                    IF n = 10000 OR preceding + n = total THEN
-                        INSERT INTO %1$s VALUES (list, preceding, targets[:n], sources[:n], uuids[:n], ids[:n], times[:n]);
-                        preceding := preceding + n;
-                        n := 0;
-                    END IF;
-                END LOOP;
-            END""";
+            INSERT INTO %1$s
+            SELECT ?::uuid, ? + n / 10000 * 10000, array_agg(target ORDER BY n), array_agg(from_relid ORDER BY n),
+                array_agg(uuid ORDER BY n), array_agg(other_id ORDER BY n), array_agg(key_time ORDER BY n)
+            FROM (SELECT row_number() OVER (ORDER BY %3$s ROWS UNBOUNDED PRECEDING) - 1 AS n, target, from_relid,
+                      CASE WHEN target %4$s THEN id::uuid END AS uuid, CASE WHEN NOT target %4$s THEN id END AS other_id,
+                      CASE WHEN target %5$s THEN row_time END AS key_time
+                  FROM %2$s) AS event
+            GROUP BY n / 10000""";
 
     private static final String REMOVE_LISTED = """
             DELETE FROM %s AS later USING %s AS listed
@@ -116,16 +96,14 @@ public final class ListWriter {
         progress.count("events listed", events, total);
         Sql.execute(
                 connection,
-                "DO "
-                        + Sql.literal(APPEND.formatted(
-                                tables.pages().sql(),
-                                queue.table(),
-                                Sql.literal(id),
-                                events,
-                                total,
-                                RowOrder.ORIGINAL,
-                                Sql.isAnyOf(targetsWithUuids, "int"),
-                                Sql.isAnyOf(targetsWithTimes, "int"))));
+                APPEND.formatted(
+                        tables.pages().sql(),
+                        queue.table(),
+                        RowOrder.ORIGINAL,
+                        Sql.isAnyOf(targetsWithUuids, "int"),
+                        Sql.isAnyOf(targetsWithTimes, "int")),
+                id,
+                events);
         events = total;
     }
 

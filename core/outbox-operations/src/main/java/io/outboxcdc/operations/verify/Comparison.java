@@ -226,7 +226,8 @@ final class Comparison implements AutoCloseable {
             ledger.replayed(new Sighting(ids.key(id.orElse("")), position, false, true));
             return;
         }
-        if (id.isEmpty() || (uuids && EventId.parse(id.get()).isEmpty())) {
+        Optional<UUID> key = uuids ? id.flatMap(EventId::parse) : id.map(ids::key);
+        if (key.isEmpty()) {
             withoutId++;
             if (deadLetter && id.isEmpty()) {
                 // The dead letter of a row whose id is NULL.
@@ -234,7 +235,7 @@ final class Comparison implements AutoCloseable {
             }
             return;
         }
-        Sighting sighting = new Sighting(ids.key(id.get()), position, deadLetter, later);
+        Sighting sighting = new Sighting(key.get(), position, deadLetter, later);
         sink.read(sighting.id(), record.timestamp());
         if (replay > 0) {
             replays++;

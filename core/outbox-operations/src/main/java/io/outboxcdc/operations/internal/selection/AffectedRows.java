@@ -166,10 +166,7 @@ final class AffectedRows {
                 Outcome.DELIVERED,
                 Map.of(Fact.RECORD, "seen.replays >= event.replays", Fact.DEAD_LETTER, "letter_xact = xact"));
         Sql.execute(connection, EXAMINE.formatted(recent, surveyed, delivered));
-        progress.count(
-                "compared rows lack a record; reading their order",
-                Sql.number(connection, "SELECT count(*) FROM examined WHERE absent"),
-                Sql.number(connection, "SELECT count(*) FROM " + RowSurvey.TABLE + " WHERE " + surveyed));
+        progress.say("reading the order of the rows that lack a record");
         select(absent, ABSENT_IDS);
         Sql.execute(connection, FOLLOWING.formatted(absent.table(), recent), timesGiveTheOrder());
         add(ABSENT_IDS + " UNION ALL " + FOLLOWING_IDS);

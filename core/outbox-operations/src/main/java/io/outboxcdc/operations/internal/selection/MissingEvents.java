@@ -1,7 +1,6 @@
 package io.outboxcdc.operations.internal.selection;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.operations.replay.ReplayQueue;
 
 import java.sql.SQLException;
@@ -110,7 +109,7 @@ public final class MissingEvents {
     private Selected reduce(ReplayQueue queue, Map<SkipReason, Long> unqueued) throws SQLException {
         scope.requireOwnRows();
         if (search.isPresent()) {
-            search.get().progress().say("selecting the missing events among " + Words.count(queue.size(), "row"));
+            search.get().progress().say("selecting the missing events");
             search.get().accountForVerified(queue);
         }
         return new QueueReduction(scope, queue, unqueued).run(removed);
