@@ -67,6 +67,8 @@ class BenchPipelineIT {
         }
         assertThat(contenders.remove("broker_cpu_seconds_per_million")).containsAll(all);
         assertThat(contenders.remove("wal_sender_cpu_seconds_per_million")).containsAll(connectors);
+        assertThat(contenders.remove("business_transactions_per_second"))
+                .containsExactlyInAnyOrder("with_event", "without_event");
         assertThat(contenders)
                 .isEqualTo(Map.of(
                         "events_per_second",

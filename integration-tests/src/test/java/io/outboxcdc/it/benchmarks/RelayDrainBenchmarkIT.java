@@ -3,7 +3,6 @@ package io.outboxcdc.it.benchmarks;
 import io.outboxcdc.it.fixture.RefusedEvents;
 import io.outboxcdc.it.fixture.RelayProcess;
 import io.outboxcdc.it.fixture.RelayStack;
-import io.outboxcdc.it.fixture.ReleasedBuild;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.TestStacks;
@@ -25,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Drains {@code -Drelay.events} events of 240 B with this relay and that of 0.8.0 in turn, and then beside {@code -Drelay.refused}
+ * Drains {@code -Drelay.events} events of 240 B alone, and then beside {@code -Drelay.refused}
  * aggregates whose events Kafka has refused. Each drain starts a new relay, and is timed from its first marked batch to its last.
  *
  * <p>It also times how long healthy events wait after {@code -Drelay.backlog} events of as many aggregates, whose topic exists or is
@@ -45,23 +44,18 @@ class RelayDrainBenchmarkIT {
 
     @Test
     void healthyEventsDrainBesideRefusedOnes(@TempDir Path folder) throws Exception {
-        Path release = ReleasedBuild.V0_8_0.home();
-        List<Double> released = new ArrayList<>();
         List<Double> alone = new ArrayList<>();
         List<Double> beside = new ArrayList<>();
         try (RelayStack stack = RelayStack.start(folder)) {
             // Warms up the broker.
-            drain(stack, TestHome.path(), folder);
+            drain(stack, folder);
             for (int round = 0; round < ROUNDS; round++) {
-                released.add(drain(stack, release, folder));
-                alone.add(drain(stack, TestHome.path(), folder));
+                alone.add(drain(stack, folder));
             }
-            report("0.8.0", released, released);
-            report("This relay, relative to 0.8.0", alone, released);
+            report("Alone", alone, alone);
 
             new RefusedEvents(stack, REFUSED).write();
-            try (RelayProcess relay =
-                    start(stack, TestHome.path(), folder, Map.of()).awaitReady()) {
+            try (RelayProcess relay = start(stack, folder, Map.of()).awaitReady()) {
                 long begin = System.nanoTime();
                 relay.awaitMetric("outbox_relay_blocked_aggregates", REFUSED);
                 System.out.printf(
@@ -72,7 +66,7 @@ class RelayDrainBenchmarkIT {
                 relay.stop();
             }
             for (int round = 0; round < ROUNDS; round++) {
-                beside.add(drain(stack, TestHome.path(), folder));
+                beside.add(drain(stack, folder));
             }
             report("Beside refused events, relative to none", beside, alone);
         }
@@ -80,26 +74,22 @@ class RelayDrainBenchmarkIT {
 
     @Test
     void healthyEventsWaitForAMissingTopicOrForADeliveredBacklog(@TempDir Path folder) throws Exception {
-        Path release = ReleasedBuild.V0_9_0.home();
         List<Double> delivered = new ArrayList<>();
         List<Double> missing = new ArrayList<>();
-        List<Double> released = new ArrayList<>();
         try (RelayStack stack = RelayStack.start(folder)) {
             // Warms up the broker, and creates the relay's own topic.
-            drain(stack, TestHome.path(), folder);
+            drain(stack, folder);
             for (int round = 0; round < ROUNDS; round++) {
-                delivered.add(waitAfterBacklog(stack, TestHome.path(), folder, true));
-                missing.add(waitAfterBacklog(stack, TestHome.path(), folder, false));
-                released.add(waitAfterBacklog(stack, release, folder, false));
+                delivered.add(waitAfterBacklog(stack, folder, true));
+                missing.add(waitAfterBacklog(stack, folder, false));
             }
         }
         reportWait("After a backlog that is delivered", delivered, delivered);
         reportWait("After one for a missing topic, relative to that", missing, delivered);
-        reportWait("The same with 0.9.0", released, delivered);
     }
 
     /** Returns the seconds from the relay's launch until it has marked the last healthy event. */
-    private double waitAfterBacklog(RelayStack stack, Path home, Path folder, boolean topicExists) throws Exception {
+    private double waitAfterBacklog(RelayStack stack, Path folder, boolean topicExists) throws Exception {
         String backlog = "backlog" + runs;
         String healthy = "healthy" + runs;
         TestKafka kafka = TestKafka.of(stack.parts());
@@ -115,7 +105,7 @@ class RelayDrainBenchmarkIT {
         String waiting = "SELECT count(*) FROM outbox WHERE published_at IS NULL"
                 + " AND outbox_shard_of(aggregate_id, 4) IN (0, 1, 2, 3) AND seq >= " + first;
         long begin = System.currentTimeMillis();
-        try (RelayProcess relay = start(stack, home, folder, Map.of("topics.create", "false"))) {
+        try (RelayProcess relay = start(stack, folder, Map.of("topics.create", "false"))) {
             await().atMost(LONG.multipliedBy(3))
                     .pollInterval(Duration.ofSeconds(1))
                     .until(() -> stack.number(waiting) == 0);
@@ -131,11 +121,11 @@ class RelayDrainBenchmarkIT {
     }
 
     /** Returns events per second. */
-    private double drain(RelayStack stack, Path home, Path folder) throws Exception {
+    private double drain(RelayStack stack, Path folder) throws Exception {
         String type = "healthy" + runs;
         String rows = "FROM outbox WHERE aggregate_type = '" + type + "'";
         insert(stack, type, EVENTS, 5_000);
-        try (RelayProcess relay = start(stack, home, folder, Map.of())) {
+        try (RelayProcess relay = start(stack, folder, Map.of())) {
             await().atMost(LONG)
                     .pollInterval(Duration.ofSeconds(1))
                     .until(() -> stack.number("SELECT count(*) " + rows + " AND published_at IS NULL") == 0);
@@ -158,10 +148,9 @@ class RelayDrainBenchmarkIT {
                 FROM generate_series(1, %s) AS n""".formatted(type, aggregates, events));
     }
 
-    private RelayProcess start(RelayStack stack, Path home, Path folder, Map<String, String> options)
-            throws IOException {
+    private RelayProcess start(RelayStack stack, Path folder, Map<String, String> options) throws IOException {
         return RelayProcess.start(
-                home,
+                TestHome.path(),
                 folder,
                 "relay" + runs++,
                 TestStacks.jdbcUrl(stack.parts().postgres()),

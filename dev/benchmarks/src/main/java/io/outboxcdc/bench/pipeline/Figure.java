@@ -21,7 +21,8 @@ enum Figure {
     CPU_PERCENT("JVM CPU, % of a core"),
     HEAP_BEFORE_MIB("live heap before, MiB"),
     HEAP_MIB("live heap, MiB"),
-    INSERTS_PER_SECOND("inserts/s");
+    INSERTS_PER_SECOND("inserts/s"),
+    BUSINESS_TRANSACTIONS_PER_SECOND("business transactions/s");
 
     final String title;
 

@@ -126,7 +126,7 @@ public final class PipelineBenchmark {
         boolean warm = false;
         for (Scenario scenario : scenarios) {
             if (scenario == Scenario.WRITER) {
-                compareTables();
+                compareWriters();
             } else if (READING_HEAP.contains(scenario.kind)
                     && ModuleLayer.boot().findModule("jdk.attach").isEmpty()) {
                 progress.accept(scenario + ": skipped, because it needs a JDK");
@@ -205,17 +205,15 @@ public final class PipelineBenchmark {
         }
     }
 
-    private void compareTables() throws SQLException, InterruptedException, ExecutionException {
+    private void compareWriters() throws SQLException, InterruptedException, ExecutionException {
         progress.accept("writer warm-up");
         WriterCost.measure(testbed.database(), 1, threads);
         for (int round = 0; round < plan.roundsOf(Scenario.WRITER, false); round++) {
-            for (Map.Entry<String, Double> table : WriterCost.measure(testbed.database(), plan.shortSeconds(), threads)
+            for (Map.Entry<WriterCost.Work, Double> rate : WriterCost.measure(
+                            testbed.database(), plan.shortSeconds(), threads)
                     .entrySet()) {
-                add(
-                        Scenario.WRITER,
-                        round,
-                        table.getKey(),
-                        new Measurement(Map.of(Figure.INSERTS_PER_SECOND, table.getValue())));
+                WriterCost.Work work = rate.getKey();
+                add(Scenario.WRITER, round, work.label, new Measurement(Map.of(work.figure, rate.getValue())));
             }
         }
     }

@@ -28,7 +28,7 @@ public final class PipelineReport {
     private record Group(Scenario scenario, Figure figure) {
 
         String baseline() {
-            return scenario == Scenario.WRITER ? WriterCost.BARE : Publisher.STOCK_TUNED.toString();
+            return scenario == Scenario.WRITER ? WriterCost.baseline(figure).label : Publisher.STOCK_TUNED.toString();
         }
     }
 
@@ -59,8 +59,8 @@ public final class PipelineReport {
                             .orElse("-"))));
         });
         return text
-                + "Rounds: up to %s, or %s without a target. Ratios compare the first column with %s, or with %s for the writer.%n"
-                        .formatted(plan.rounds(), plan.otherRounds(), Publisher.STOCK_TUNED, WriterCost.BARE);
+                + "Rounds: up to %s, or %s without a target. Ratios compare the first column with %s, or for the writer with the last row.%n"
+                        .formatted(plan.rounds(), plan.otherRounds(), Publisher.STOCK_TUNED);
     }
 
     /** Writes one object, with an entry in {@code results} for each scenario, figure and contender. */

@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.LinkedHashMap;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -15,60 +15,109 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/** Compares single-row inserts into the outbox and into the same columns with only a primary key. */
+/** Measures what an event costs the application that writes it. No connector runs meanwhile. */
 final class WriterCost {
 
-    static final String OUTBOX = "outbox";
-    static final String BARE = "bare_table";
+    /** What each writer repeats. */
+    enum Work {
+        /** One insert, without waiting for the disk, which would hide the cost of the table's constraint. */
+        OUTBOX("outbox", Figure.INSERTS_PER_SECOND),
+        /** The same, into the outbox's columns with only a primary key. */
+        BARE_TABLE("bare_table", Figure.INSERTS_PER_SECOND),
+        /** A durable transaction that inserts an order, updates it, and inserts an event. */
+        WITH_EVENT("with_event", Figure.BUSINESS_TRANSACTIONS_PER_SECOND),
+        WITHOUT_EVENT("without_event", Figure.BUSINESS_TRANSACTIONS_PER_SECOND);
+
+        final String label;
+        final Figure figure;
+
+        Work(String label, Figure figure) {
+            this.label = label;
+            this.figure = figure;
+        }
+    }
 
     private static final int WRITERS = 4;
     private static final int SLICES = 4;
 
-    private WriterCost() {}
+    private final BenchDatabase database;
+    private final List<String> payloads = Orders.ofSize(Scenario.WRITER.payloadBytes);
+    private final AtomicInteger orders = new AtomicInteger();
 
-    /** Measures inserts per second, by table. The tables take turns, so that a change in the machine's speed affects both. */
-    static Map<String, Double> measure(BenchDatabase database, int seconds, ExecutorService threads)
+    private WriterCost(BenchDatabase database) {
+        this.database = database;
+    }
+
+    /** The work that the others with this figure are compared with. */
+    static Work baseline(Figure figure) {
+        return figure == Figure.INSERTS_PER_SECOND ? Work.BARE_TABLE : Work.WITHOUT_EVENT;
+    }
+
+    /** Measures each work's rate for this long. They take turns, so that a change in the machine's speed affects all. */
+    static Map<Work, Double> measure(BenchDatabase database, int seconds, ExecutorService threads)
             throws SQLException, InterruptedException, ExecutionException {
         database.execute(
-                "CREATE TABLE IF NOT EXISTS " + BARE + " (LIKE outbox INCLUDING DEFAULTS, PRIMARY KEY (id))",
-                "TRUNCATE outbox, " + BARE,
+                "CREATE TABLE IF NOT EXISTS bare_table (LIKE outbox INCLUDING DEFAULTS, PRIMARY KEY (id))",
+                "TRUNCATE outbox, bare_table, purchase",
                 "CHECKPOINT");
-        List<String> payloads = Orders.ofSize(Scenario.WRITER.payloadBytes);
-        Duration slice = Duration.ofSeconds(seconds).dividedBy(2L * SLICES);
-        Map<String, Double> rates = new LinkedHashMap<>();
-        for (int i = 0; i < 2 * SLICES; i++) {
-            String table = i % 2 == 0 ? OUTBOX : BARE;
-            CountDownLatch connected = new CountDownLatch(WRITERS);
-            Callable<Double> writer = () -> write(database, table, payloads, slice, connected);
-            for (Future<Double> rate : threads.invokeAll(Collections.nCopies(WRITERS, writer))) {
-                rates.merge(table, rate.get() / SLICES, Double::sum);
+        WriterCost cost = new WriterCost(database);
+        Duration slice = Duration.ofSeconds(seconds).dividedBy(SLICES);
+        Map<Work, Double> rates = new EnumMap<>(Work.class);
+        for (int i = 0; i < SLICES; i++) {
+            for (Work work : Work.values()) {
+                CountDownLatch connected = new CountDownLatch(WRITERS);
+                Callable<Double> writer = () -> cost.repeat(work, slice, connected);
+                for (Future<Double> rate : threads.invokeAll(Collections.nCopies(WRITERS, writer))) {
+                    rates.merge(work, rate.get() / SLICES, Double::sum);
+                }
             }
         }
         return rates;
     }
 
-    private static double write(
-            BenchDatabase database, String table, List<String> payloads, Duration time, CountDownLatch connected)
+    private double repeat(Work work, Duration time, CountDownLatch connected)
             throws SQLException, InterruptedException {
+        boolean business = work.figure == Figure.BUSINESS_TRANSACTIONS_PER_SECOND;
         try (Connection connection = database.address().connect();
                 Statement statement = connection.createStatement();
-                PreparedStatement insert = connection.prepareStatement(BenchDatabase.insertInto(table, 1))) {
-            // Waiting for the disk would hide the difference.
-            statement.execute("SET synchronous_commit = off");
+                PreparedStatement place =
+                        connection.prepareStatement("INSERT INTO purchase VALUES (?, 'new', ?::jsonb)");
+                PreparedStatement pay =
+                        connection.prepareStatement("UPDATE purchase SET status = 'paid' WHERE id = ?");
+                PreparedStatement publish = connection.prepareStatement(
+                        BenchDatabase.insertInto(work == Work.BARE_TABLE ? "bare_table" : "outbox", 1))) {
+            // While the table is nearly empty, the planner would choose a scan for the update and keep that plan.
+            statement.execute("SET enable_seqscan = off; SET synchronous_commit = " + (business ? "on" : "off"));
+            connection.setAutoCommit(!business);
             connected.countDown();
             if (!connected.await(1, TimeUnit.MINUTES)) {
                 throw new SQLException("another writer could not connect");
             }
             long start = System.nanoTime();
-            int rows = 0;
-            for (; System.nanoTime() - start < time.toNanos(); rows++) {
-                insert.setString(1, "order");
-                insert.setString(2, Integer.toString(rows));
-                insert.setString(3, payloads.get(rows % payloads.size()));
-                insert.execute();
+            int done = 0;
+            for (; System.nanoTime() - start < time.toNanos(); done++) {
+                int order = orders.incrementAndGet();
+                String payload = payloads.get(order % payloads.size());
+                if (business) {
+                    place.setInt(1, order);
+                    place.setString(2, payload);
+                    place.execute();
+                    pay.setInt(1, order);
+                    pay.execute();
+                }
+                if (work != Work.WITHOUT_EVENT) {
+                    publish.setString(1, "order");
+                    publish.setString(2, Integer.toString(order));
+                    publish.setString(3, payload);
+                    publish.execute();
+                }
+                if (business) {
+                    connection.commit();
+                }
             }
-            return rows * 1e9 / (System.nanoTime() - start);
+            return done * 1e9 / (System.nanoTime() - start);
         }
     }
 }
