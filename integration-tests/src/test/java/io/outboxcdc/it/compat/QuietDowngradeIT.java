@@ -31,7 +31,6 @@ import static org.awaitility.Awaitility.await;
 class QuietDowngradeIT {
 
     @Test
-    @Tag("ci")
     void goingBackAndForthLosesAndDuplicatesNothing(@TempDir Path plugins) throws Exception {
         goBackAndForth(ReleasedBuild.V0_6_0, RepairPipeline.Layout.SHIPPED, ConnectorVariant.HEARTBEAT_QUERY, plugins);
     }

@@ -66,7 +66,6 @@ class UpgradeUnderLoadIT {
     }
 
     @Test
-    @Tag("ci")
     void holdsCheckpointsAndFindingsSurviveTogether() throws Exception {
         assertAuditedPipelineSurvives(ReleasedBuild.V0_9_0);
     }

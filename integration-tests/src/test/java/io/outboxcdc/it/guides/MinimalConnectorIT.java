@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Deploys the README's connector through Connect's REST API, on a worker that has only the settings without a usable default. */
-@Tag("ci")
+@Tag("full")
 class MinimalConnectorIT {
 
     private static final String REQUIRED =

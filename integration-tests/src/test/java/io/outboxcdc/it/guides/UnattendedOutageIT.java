@@ -26,7 +26,7 @@ import static org.awaitility.Awaitility.await;
  * The README's connector on a default worker, and a busy PostgreSQL with a WAL limit but without commit timestamps or the audit. Kafka has
  * expired the older records, and then is down until the slot is lost.
  */
-@Tag("ci")
+@Tag("full")
 class UnattendedOutageIT {
 
     private static final String NAME = "outbox";

@@ -19,13 +19,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** A recovery reports the missing rows that were deleted where the connector's task cannot count them. */
-@Tag("ci")
+@Tag("full")
 class DeletedRowsIT extends OperatedPipeline {
     private static final Map<String, String> ROWS_KEPT = Map.of("recovery.rows.kept", "true");
     private static final String CLEANUP =
             "DELETE FROM outbox WHERE id IN (SELECT id FROM outbox ORDER BY seq DESC LIMIT 100)";
 
     @Test
+    @Tag("ci")
     void fromAListThatIsReplaced() throws Exception {
         try (Outage outage = new Outage(pipeline.stack(), "replaced", Layout.OWN_TABLE, ROWS_KEPT)) {
             outage.recoverUpToGate();
@@ -40,6 +41,7 @@ class DeletedRowsIT extends OperatedPipeline {
     }
 
     @Test
+    @Tag("ci")
     void betweenThePlanAndAReinsertion() throws Exception {
         try (Outage outage = new Outage(pipeline.stack(), "reinserted", Layout.OWN_TABLE, ROWS_KEPT);
                 Connection open = outage.pipeline.address.connect()) {

@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Steps 5 to 7 of docs/how-to/scale-out.md leave the new connectors alone, between any two numbers of shards. */
-@Tag("ci")
+@Tag("full")
 class FormerConnectorsIT extends OperatedPipeline {
     @Test
     void fromOneToTwoToFourAndBack(@TempDir Path folder) throws Exception {
