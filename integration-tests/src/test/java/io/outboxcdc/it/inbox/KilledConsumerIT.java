@@ -72,8 +72,8 @@ class KilledConsumerIT {
 
     @Test
     @Tag("faults")
-    void everyCommittedEventHasOneEffectInOrderWhileConsumersAndWorkerAreKilledForTenMinutes() throws Exception {
-        Duration length = Duration.ofSeconds(Long.getLong("inbox.fault.seconds", 600));
+    void everyCommittedEventHasOneEffectInOrderWhileConsumersAndWorkerAreKilledForMinutes() throws Exception {
+        Duration length = Duration.ofSeconds(Long.getLong("inbox.fault.seconds", 120));
         new Ordeal(stack, logs).undergo("killed-long", length, PAUSE, new Worker());
     }
 

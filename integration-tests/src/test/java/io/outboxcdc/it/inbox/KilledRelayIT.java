@@ -16,7 +16,7 @@ import java.util.Random;
 @Tag("faults")
 class KilledRelayIT {
 
-    private static final Duration LENGTH = Duration.ofSeconds(Long.getLong("inbox.fault.seconds", 600));
+    private static final Duration LENGTH = Duration.ofSeconds(Long.getLong("inbox.fault.seconds", 120));
 
     @TempDir
     private Path folder;

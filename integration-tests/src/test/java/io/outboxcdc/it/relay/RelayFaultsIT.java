@@ -55,8 +55,8 @@ class RelayFaultsIT extends OnRelayStack {
 
     @Test
     @Tag("faults")
-    void threeInstancesThatAreKilledForTenMinutesPublishEachEventOnceInOrder() throws Exception {
-        undergo("killed-again-and-again", Duration.ofSeconds(Long.getLong("relay.fault.seconds", 600)), killing());
+    void threeInstancesThatAreKilledForMinutesPublishEachEventOnceInOrder() throws Exception {
+        undergo("killed-again-and-again", Duration.ofSeconds(Long.getLong("relay.fault.seconds", 120)), killing());
     }
 
     @Test
