@@ -45,24 +45,29 @@ import static org.awaitility.Awaitility.await;
 class StalledTaskIT {
 
     private static final String NAME = OutboxPipeline.CONNECTOR;
+    private static final String AT_LEAST_ONCE = "outbox-connector-at-least-once.json";
 
     @Test
     @Tag("ci")
     void aDeletedTopicDoesNotStallTheDefaultPipeline() throws Exception {
         try (SharedPipeline shared = SharedPipeline.startWithoutConnector()) {
-            deleteATopicUnderTheTask(shared.pipeline());
+            deleteATopicUnderTheTask(shared.pipeline(), ConnectorVariant.shipped(AT_LEAST_ONCE));
         }
     }
 
     @ParameterizedTest
     @Tag("full")
-    @CsvSource({"enabled, false", "disabled, false"})
-    void aDeletedTopicDoesNotStallSilently(String exactlyOnce, String autoCreate) throws Exception {
+    @CsvSource({"enabled, true", "disabled, true", "disabled, false"})
+    void aDeletedTopicDoesNotStallSilently(String exactlyOnce, boolean setsLinger) throws Exception {
+        Map<String, String> settings = ConnectorVariant.shipped(AT_LEAST_ONCE);
+        if (!setsLinger) {
+            settings.remove("producer.override.linger.ms");
+        }
         StackOptions options = TestHome.options()
-                .withBrokerSettings(Map.of("auto.create.topics.enable", autoCreate), Map.of())
+                .withBrokerSettings(Map.of("auto.create.topics.enable", "false"), Map.of())
                 .withWorkerSettings(Map.of("exactly.once.source.support", exactlyOnce));
         try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(options)) {
-            deleteATopicUnderTheTask(pipeline);
+            deleteATopicUnderTheTask(pipeline, settings);
         }
     }
 
@@ -144,7 +149,7 @@ class StalledTaskIT {
                 Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers());
                 Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
             ConnectRest connect = pipeline.stack().connect();
-            connect.put(NAME, ConnectorVariant.json(ConnectorVariant.shipped("outbox-connector-at-least-once.json")));
+            connect.put(NAME, ConnectorVariant.json(ConnectorVariant.shipped(AT_LEAST_ONCE)));
             OutboxTable outbox = new OutboxTable(pipeline.stack().postgres());
             topics.await("outbox.event.order", outbox.insert(OutboxRow.of("order")), SOON);
             // Kafka cannot create the heartbeat topic while one of its three replicas is shut down.
@@ -205,11 +210,12 @@ class StalledTaskIT {
         }
     }
 
-    private static void deleteATopicUnderTheTask(OutboxPipeline pipeline) throws Exception {
+    private static void deleteATopicUnderTheTask(OutboxPipeline pipeline, Map<String, String> settings)
+            throws Exception {
         try (Admin admin = TestStacks.admin(pipeline.stack().bootstrapServers());
                 Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
             ConnectRest connect = pipeline.stack().connect();
-            connect.put(NAME, ConnectorVariant.json(ConnectorVariant.shipped("outbox-connector-at-least-once.json")));
+            connect.put(NAME, ConnectorVariant.json(settings));
             OutboxTable outbox = new OutboxTable(pipeline.stack().postgres());
             outbox.insert(OutboxRow.of("deleted"));
             awaitConfirmed(outbox);

@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /** Watches the Kafka side of one task, until Connect closes the task's producer. */
@@ -81,15 +82,16 @@ public final class DeliveryGuard {
                 ? Optional.of(new LossDetector(new KafkaLogs(admin, settings)))
                 : Optional.empty();
         losses.ifPresent(producer::reportTo);
-        // Without transactions, sending collected records and flushing need a thread each, because both can block until
-        // the stall detector intervenes.
-        watchdog = Executors.newScheduledThreadPool(transactional ? 1 : 3, work -> {
+        ThreadFactory threads = work -> {
             Thread thread = new Thread(work, name);
             thread.setDaemon(true);
             return thread;
-        });
+        };
+        // Without transactions a second thread is needed, because sending collected records can block until the stall
+        // detector intervenes.
+        watchdog = Executors.newScheduledThreadPool(transactional ? 1 : 2, threads);
         promptFlush = !transactional && PromptFlush.isNeeded(config)
-                ? Optional.of(new PromptFlush(original::flush, watchdog))
+                ? Optional.of(new PromptFlush(original::flush, threads))
                 : Optional.empty();
     }
 
@@ -249,6 +251,7 @@ public final class DeliveryGuard {
     private void close() {
         OF_WORKER.remove(this);
         watchdog.shutdownNow();
+        promptFlush.ifPresent(PromptFlush::close);
         admin.close(Duration.ZERO);
     }
 }

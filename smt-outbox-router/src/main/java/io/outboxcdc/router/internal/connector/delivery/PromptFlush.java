@@ -3,23 +3,33 @@ package io.outboxcdc.router.internal.connector.delivery;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.config.AbstractConfig;
 
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Sends a poll's records without waiting for {@code linger.ms}, whose default is 5 ms since Kafka 4.0. No record follows before the
- * next poll, and without transactions no commit flushes them. The flush runs on another thread, because it waits for Kafka.
+ * next poll, and without transactions no commit flushes them. It shares its thread with nothing, because a flush blocks for as long as
+ * a write is stalled.
  */
-final class PromptFlush {
+final class PromptFlush implements AutoCloseable {
 
     private final Runnable flush;
-    private final Executor thread;
-    private final AtomicBoolean queued = new AtomicBoolean();
+    private final ExecutorService thread;
 
-    PromptFlush(Runnable flush, Executor thread) {
+    PromptFlush(Runnable flush, ThreadFactory threads) {
         this.flush = flush;
-        this.thread = thread;
+        // One waiting flush covers all later requests.
+        thread = new ThreadPoolExecutor(
+                1,
+                1,
+                0,
+                TimeUnit.SECONDS,
+                new ArrayBlockingQueue<>(1),
+                threads,
+                new ThreadPoolExecutor.DiscardPolicy());
     }
 
     /** False if the user has chosen to linger. */
@@ -30,15 +40,12 @@ final class PromptFlush {
 
     /** Returns at once. A failed send reaches its callback. */
     void request() {
-        if (queued.compareAndSet(false, true)) {
-            try {
-                thread.execute(() -> {
-                    queued.set(false);
-                    flush.run();
-                });
-            } catch (RejectedExecutionException e) {
-                // The producer is closing, which sends or fails the records.
-            }
-        }
+        thread.execute(flush);
+    }
+
+    /** Does not interrupt a flush, which ends when the producer closes. */
+    @Override
+    public void close() {
+        thread.shutdown();
     }
 }

@@ -6,10 +6,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Queue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,19 +32,28 @@ class PromptFlushTest {
     }
 
     @Test
-    void requestsDoNotPileUpWhileKafkaBlocksAFlush() {
-        Queue<Runnable> waiting = new ArrayDeque<>();
+    void aBlockedFlushHoldsOneThreadAndOneMoreFlushFollowsIt() throws InterruptedException {
+        Semaphore acknowledged = new Semaphore(0);
         AtomicInteger flushes = new AtomicInteger();
-        PromptFlush flush = new PromptFlush(flushes::incrementAndGet, waiting::add);
+        List<Thread> threads = new CopyOnWriteArrayList<>();
+        Runnable blocking = () -> {
+            acknowledged.acquireUninterruptibly();
+            flushes.incrementAndGet();
+        };
 
-        flush.request();
-        flush.request();
-        assertThat(waiting).hasSize(1);
-        assertThat(flushes).hasValue(0);
+        try (PromptFlush flush = new PromptFlush(blocking, work -> {
+            Thread thread = new Thread(work);
+            threads.add(thread);
+            return thread;
+        })) {
+            for (int poll = 0; poll < 10; poll++) {
+                flush.request();
+            }
+        }
+        acknowledged.release(10);
 
-        waiting.remove().run();
-        flush.request();
-        assertThat(waiting).hasSize(1);
-        assertThat(flushes).hasValue(1);
+        assertThat(threads).hasSize(1);
+        threads.get(0).join();
+        assertThat(flushes).hasValue(2);
     }
 }
