@@ -4,12 +4,19 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /** Decides which classes run, and in which order. */
 final class Plan {
 
     /** Assumed for a class that has never passed. */
     private static final Duration UNKNOWN = Duration.ofMinutes(5);
+
+    /** More stacks would starve each other on two cores. */
+    private static final int STACKS = 2;
+
+    /** Classes with a stack often wait for timers, which leaves CPU for one without. */
+    private static final int CLASSES = 3;
 
     private Plan() {}
 
@@ -34,6 +41,23 @@ final class Plan {
                     "No class " + name + " has a test that CI omits. The record lists the classes that do.");
         }
         return matches;
+    }
+
+    /** The first waiting class that may start beside the running ones. A class that runs alone waits until it is the first. */
+    static Optional<TestClass> next(List<TestClass> waiting, List<TestClass> running) {
+        if (waiting.isEmpty() || running.size() == CLASSES || running.stream().anyMatch(TestClass::runsAlone)) {
+            return Optional.empty();
+        }
+        if (waiting.get(0).runsAlone()) {
+            return running.isEmpty() ? Optional.of(waiting.get(0)) : Optional.empty();
+        }
+        List<TestClass> sharing =
+                waiting.stream().filter(test -> !test.runsAlone()).toList();
+        long stacks = running.stream().filter(TestClass::needsStack).count();
+        return sharing.stream()
+                .filter(test -> test.needsStack() && stacks < STACKS)
+                .findFirst()
+                .or(() -> sharing.stream().filter(test -> !test.needsStack()).findFirst());
     }
 
     static boolean fits(Result last, Instant now, Instant deadline) {

@@ -15,11 +15,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
-/** Runs classes two at a time until the deadline, and records each result. Start it with {@code .ci/rest}. */
+/** Runs classes side by side until the deadline, and records each result. Start it with {@code .ci/rest}. */
 public final class RestRun {
-
-    /** More stacks would starve each other on two cores. */
-    private static final int JVMS = 2;
 
     private record Finished(TestClass test, TestJvm jvm, String state, Duration took) {}
 
@@ -29,8 +26,8 @@ public final class RestRun {
     private final String commit;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final CompletionService<Finished> completions = new ExecutorCompletionService<>(threads);
-    private final List<TestJvm> idle = new ArrayList<>();
-    private int running;
+    private final List<TestClass> running = new ArrayList<>();
+    private final List<Finished> idle = new ArrayList<>();
 
     private RestRun(ResultFile results, List<String> jvmOptions, String release, String commit) {
         this.results = results;
@@ -79,70 +76,63 @@ public final class RestRun {
 
     private void run(List<TestClass> plan, Instant deadline)
             throws IOException, InterruptedException, ExecutionException {
-        int postponed = 0;
+        List<TestClass> waiting = new ArrayList<>(plan);
+        int ran = 0;
         try {
-            for (TestClass test : plan) {
-                if (!startInTime(test, deadline)) {
-                    postponed++;
+            while (true) {
+                waiting.removeIf(test -> !Plan.fits(results.of(test), Instant.now(), deadline));
+                Optional<TestClass> next = Plan.next(waiting, running);
+                if (next.isPresent()) {
+                    waiting.remove(next.get());
+                    start(next.get());
+                    ran++;
+                } else if (running.isEmpty()) {
+                    break;
+                } else {
+                    awaitOne();
                 }
             }
-            awaitAtMost(0);
         } finally {
             threads.shutdown();
-            idle.forEach(TestJvm::close);
+            idle.forEach(finished -> finished.jvm().close());
         }
-        System.out.printf("%d classes ran, and %d did not fit in the time.%n", plan.size() - postponed, postponed);
+        System.out.printf("%d classes ran, and %d did not fit in the time.%n", ran, plan.size() - ran);
     }
 
-    private boolean startInTime(TestClass test, Instant deadline)
-            throws IOException, InterruptedException, ExecutionException {
+    private void start(TestClass test) throws IOException {
         if (test.tags().contains("docker") && !Boolean.getBoolean("rest.docker")) {
             save(test, Result.LACKS + "docker", Duration.ZERO);
-            return true;
+            return;
         }
-        // The first check spares the wait for a class that cannot fit anyway.
-        if (!Plan.fits(results.of(test), Instant.now(), deadline)) {
-            return false;
-        }
-        int others = test.runsAlone() ? 0 : JVMS - 1;
-        awaitAtMost(others);
-        if (!Plan.fits(results.of(test), Instant.now(), deadline)) {
-            return false;
-        }
-        TestJvm jvm = jvmFor(test.suite(), others);
-        running++;
+        TestJvm jvm = jvmFor(test);
+        running.add(test);
         completions.submit(() -> {
             Instant start = Instant.now();
             return new Finished(test, jvm, jvm.run(test), Duration.between(start, Instant.now()));
         });
-        if (test.runsAlone()) {
-            awaitAtMost(0);
-        }
-        return true;
     }
 
-    /** An idle JVM may hold a stack, so it counts like a running one. */
-    private TestJvm jvmFor(Suite suite, int others) throws IOException {
-        Optional<TestJvm> reused =
-                idle.stream().filter(jvm -> jvm.suite().equals(suite)).findFirst();
+    /** An idle JVM may still hold a stack, so it ends unless this class takes it over. */
+    private TestJvm jvmFor(TestClass test) throws IOException {
+        Optional<Finished> reused = idle.stream()
+                .filter(last ->
+                        last.test().suite().equals(test.suite()) && last.test().needsStack() == test.needsStack())
+                .findFirst();
         reused.ifPresent(idle::remove);
-        while (running + idle.size() > others) {
-            idle.remove(0).close();
-        }
-        return reused.isPresent() ? reused.get() : new TestJvm(suite, jvmOptions);
+        idle.forEach(last -> last.jvm().close());
+        idle.clear();
+        return reused.isPresent() ? reused.get().jvm() : new TestJvm(test.suite(), jvmOptions);
     }
 
-    private void awaitAtMost(int classes) throws IOException, InterruptedException, ExecutionException {
-        while (running > classes) {
-            Finished finished = completions.take().get();
-            running--;
-            save(finished.test(), finished.state(), finished.took());
-            // A failed test may have left its stack broken.
-            if (finished.state().equals(Result.FAILED)) {
-                finished.jvm().close();
-            } else {
-                idle.add(finished.jvm());
-            }
+    private void awaitOne() throws IOException, InterruptedException, ExecutionException {
+        Finished finished = completions.take().get();
+        running.remove(finished.test());
+        save(finished.test(), finished.state(), finished.took());
+        // A failed test may have left its stack broken.
+        if (finished.state().equals(Result.FAILED)) {
+            finished.jvm().close();
+        } else {
+            idle.add(finished);
         }
     }
 

@@ -20,6 +20,11 @@ record TestClass(Suite suite, String className, boolean selected, Set<String> ta
         return tags.contains("alone") || tags.contains("docker");
     }
 
+    /** The SQL tests need only PostgreSQL. */
+    boolean needsStack() {
+        return !className.contains(".it.sql.");
+    }
+
     boolean isCalled(String simpleName) {
         return className.endsWith("." + simpleName) || name().endsWith("." + simpleName);
     }

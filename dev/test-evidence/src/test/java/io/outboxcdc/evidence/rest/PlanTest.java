@@ -70,6 +70,26 @@ class PlanTest {
     }
 
     @Test
+    void onlyAClassWithoutAStackStartsBesideTwoStacks() {
+        TestClass sql = selected("a.it.sql.FourthIT");
+
+        assertThat(Plan.next(List.of(sql, SECOND), List.of(FIRST))).contains(SECOND);
+        assertThat(Plan.next(List.of(THIRD), List.of(FIRST, SECOND))).isEmpty();
+        assertThat(Plan.next(List.of(THIRD, sql), List.of(FIRST, SECOND))).contains(sql);
+        assertThat(Plan.next(List.of(selected("a.it.sql.FifthIT")), List.of(FIRST, SECOND, sql)))
+                .isEmpty();
+    }
+
+    @Test
+    void aClassThatRunsAloneWaitsForTheOthersAndTheyWaitForIt() {
+        TestClass alone = new TestClass(SUITE, "a.ComposeIT", true, Set.of("docker"));
+
+        assertThat(Plan.next(List.of(alone, SECOND), List.of(FIRST))).isEmpty();
+        assertThat(Plan.next(List.of(alone, SECOND), List.of())).contains(alone);
+        assertThat(Plan.next(List.of(SECOND), List.of(alone))).isEmpty();
+    }
+
+    @Test
     void theRecordFollowsDeletedClassesAndThoseThatLeaveCi() throws IOException {
         save(FIRST, Result.PASSED, "c1", NOON);
         new ResultFile(file).align(List.of(FIRST, new TestClass(SUITE, SECOND.className(), false, Set.of("ci"))));
