@@ -19,6 +19,8 @@
     <slf4j.version>2.0.20</slf4j.version>
     <kafka.version>4.4.0</kafka.version>
     <flyway.version>12.11.0</flyway.version>
+    <!-- Only -Pfull has Kotlin on the class path, but the compiled class stays in target. -->
+    <it.unloadable>**/KotlinIT*</it.unloadable>
   </properties>
 
   <dependencyManagement>
@@ -195,6 +197,10 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <excludes>
+            <exclude>**/*$*</exclude>
+            <exclude>${it.unloadable}</exclude>
+          </excludes>
           <systemPropertyVariables>
             <maven.home>${maven.home}</maven.home>
             <maven.repo.local>${settings.localRepository}</maven.repo.local>
@@ -239,6 +245,7 @@
       <id>full</id>
       <properties>
         <kotlin.version>2.4.21</kotlin.version>
+        <it.unloadable>none</it.unloadable>
         <!-- The daemon would outlive the build by 30 minutes. -->
         <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
       </properties>

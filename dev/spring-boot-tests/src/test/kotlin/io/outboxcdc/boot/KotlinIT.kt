@@ -4,6 +4,7 @@ import io.outboxcdc.spring.AggregateEvent
 import io.outboxcdc.spring.OutboxPublisher
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.assertThatThrownBy
+import org.junit.jupiter.api.Tag
 import org.junit.jupiter.api.Test
 import org.junit.jupiter.api.extension.ExtendWith
 import org.springframework.jdbc.core.JdbcTemplate
@@ -44,6 +45,7 @@ open class Carts(private val outbox: OutboxPublisher, private val jdbc: JdbcTemp
 private class Fixture : ListenerFixture()
 
 @ExtendWith(Broker.Shutdown::class)
+@Tag("full")
 class KotlinIT {
 
     private val test = Fixture()
