@@ -81,6 +81,14 @@ class PlanTest {
     }
 
     @Test
+    void aClassOfTheStarterNeedsAStackOnlyIfItIsTaggedOrAnExample() {
+        assertThat(selected("a.boot.ListenerIT").needsStack()).isFalse();
+        assertThat(selected("a.boot.example.OrdersIT").needsStack()).isTrue();
+        assertThat(new TestClass(SUITE, "a.boot.ReplayIT", true, Set.of("stack")).needsStack())
+                .isTrue();
+    }
+
+    @Test
     void aClassThatRunsAloneWaitsForTheOthersAndTheyWaitForIt() {
         TestClass alone = new TestClass(SUITE, "a.ComposeIT", true, Set.of("docker"));
 
