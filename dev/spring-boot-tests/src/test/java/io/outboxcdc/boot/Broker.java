@@ -5,18 +5,26 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
 
 import java.util.Map;
+import java.util.Optional;
 
-/** One broker for the whole JVM. */
+/** One broker for each run of tests. A JVM of {@code .ci/rest} has several runs. */
 final class Broker {
 
-    private static final EmbeddedKafkaKraftBroker BROKER = start();
+    private static Optional<EmbeddedKafkaKraftBroker> running = Optional.empty();
 
     private Broker() {}
 
     /** Creates the topics and returns the bootstrap servers. */
-    static String with(String... topics) {
-        BROKER.addTopics(topics);
-        return BROKER.getBrokersAsString();
+    static synchronized String with(String... topics) {
+        EmbeddedKafkaKraftBroker broker = running.orElseGet(Broker::start);
+        running = Optional.of(broker);
+        broker.addTopics(topics);
+        return broker.getBrokersAsString();
+    }
+
+    private static synchronized void stop() {
+        running.ifPresent(EmbeddedKafkaKraftBroker::destroy);
+        running = Optional.empty();
     }
 
     private static EmbeddedKafkaKraftBroker start() {
@@ -44,7 +52,7 @@ final class Broker {
     private static final class Resource implements ExtensionContext.Store.CloseableResource, AutoCloseable {
         @Override
         public void close() {
-            BROKER.destroy();
+            stop();
         }
     }
 }
