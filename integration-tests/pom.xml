@@ -337,7 +337,7 @@
         <configuration>
           <!-- Runs test classes in parallel, because they mostly wait for other processes. -->
           <forkCount>${it.forks}</forkCount>
-          <!-- .ci/rest sets these variables and properties too. -->
+          <!-- .ci/rest sets these properties too, and its class Suite the variables. -->
           <environmentVariables>
             <!-- Kafka's default. -->
             <LOCAL_BROKER_TRANSACTION_VERSION>2</LOCAL_BROKER_TRANSACTION_VERSION>

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +37,17 @@ record Suite(Path module, String variant, String tags, List<String> properties) 
                 List.of("-Dpostgres.versions=14")));
         suites.add(new Suite(boot3, "@boot-3", "!benchmark & !faults", List.of()));
         return suites;
+    }
+
+    /** The variables that the module's POM gives Failsafe. Other modules test the local broker's own defaults. */
+    Map<String, String> environment() {
+        if (!module.endsWith("integration-tests")) {
+            return Map.of();
+        }
+        return Map.of(
+                "LOCAL_BROKER_TRANSACTION_VERSION", "2",
+                "TESTCONTAINERS_IMAGE_SUBSTITUTOR", "io.outboxcdc.it.fixture.HelperImage",
+                "TESTCONTAINERS_RYUK_DISABLED", "true");
     }
 
     private static boolean hasTests(Path module) {

@@ -37,10 +37,10 @@ final class TestJvm implements AutoCloseable {
         command.addAll(suite.properties());
         command.addAll(List.of("-ea", "-Dbasedir=" + module, "-cp", classPath));
         command.addAll(List.of(TestJvmMain.class.getName(), suite.tags(), suite.variant()));
-        this.process = new ProcessBuilder(command)
-                .directory(module.toFile())
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+        ProcessBuilder jvm =
+                new ProcessBuilder(command).directory(module.toFile()).redirectError(ProcessBuilder.Redirect.INHERIT);
+        jvm.environment().putAll(suite.environment());
+        this.process = jvm.start();
         this.requests = new PrintStream(process.getOutputStream(), true, UTF_8);
         this.answers = process.inputReader(UTF_8);
     }
