@@ -111,7 +111,7 @@ class MonitorActionsIT {
                             .expect(3)
                             .text())
                     .contains("outbox_cdc", "pg_hba.conf")
-                    .doesNotContain("Correct database.hostname");
+                    .doesNotContain("Correct database.hostname", "outbox_writer");
 
             watched.execute("ALTER ROLE outbox_cdc LOGIN");
 

@@ -88,7 +88,7 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
                 ReportedState.readSettled(() -> SlotConnector.all(connectReader), this::ownState);
         Optional<ConnectorFacts> existing = Optional.ofNullable(all.get(name()));
         Set<String> deployed = existing.map(found -> found.config().keySet()).orElse(Set.of());
-        problems.addAll(WorkerReview.problems(request.settings(), check, deployed));
+        problems.addAll(WorkerReview.problems(request.settings(), check, deployed, request.database()));
         // A misspelt setting that does not block the deployment stays without effect.
         Set<String> ignored = new HashSet<>(request.accepted());
         ignored.addAll(deployed);

@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.state.Cadence;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.service.NearestName;
@@ -13,6 +14,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -65,18 +67,19 @@ final class WorkerReview {
     private WorkerReview() {}
 
     static List<Finding> problems(Map<String, String> settings, ConfigCheck check) {
-        return problems(settings, check, Set.of());
+        return problems(settings, check, Set.of(), Optional.empty());
     }
 
     /**
      * Reports invalid and unknown settings. {@code deployed} names those that the connector already runs with; an unknown one
      * among them blocks a change only if it belongs to a transform.
      */
-    static List<Finding> problems(Map<String, String> settings, ConfigCheck check, Set<String> deployed) {
+    static List<Finding> problems(
+            Map<String, String> settings, ConfigCheck check, Set<String> deployed, Optional<DatabaseAddress> database) {
         List<Finding> problems = new ArrayList<>();
         check.problems()
-                .forEach(
-                        (setting, errors) -> errors.forEach(error -> problems.add(rejected(setting, error, settings))));
+                .forEach((setting, errors) ->
+                        errors.forEach(error -> problems.add(rejected(setting, error, settings, database))));
         for (String setting : unknown(settings, check)) {
             // OutboxRouter fails on an unknown option, unlike the stock router.
             boolean ofTransform = setting.startsWith("transforms.");
@@ -128,11 +131,9 @@ final class WorkerReview {
                 .toList();
     }
 
-    /**
-     * Debezium attributes every connection failure to the host name. If that comes from a config provider, Connect 4.2.2 also hides
-     * the cause.
-     */
-    private static Finding rejected(String setting, String error, Map<String, String> settings) {
+    /** Debezium attributes every connection failure to the host name. */
+    private static Finding rejected(
+            String setting, String error, Map<String, String> settings, Optional<DatabaseAddress> database) {
         String object = "setting " + setting;
         String problem = "the worker refuses " + setting + ": " + error;
         String login = "the worker cannot log in to the database as "
@@ -145,12 +146,12 @@ final class WorkerReview {
                     login + ": " + error,
                     "Correct database.user or database.password, or the secret that it refers to." + rotation);
         }
-        if (setting.equals("database.hostname") && error.contains("resolved from the config provider")) {
+        if (HiddenLoginError.is(setting, error)) {
             return Finding.error(
                     setting,
                     object,
                     login + ", and only its log has the cause",
-                    "Check database.password and database.user, then database.hostname and database.port." + rotation);
+                    HiddenLoginError.advice(Pipeline.of(settings), database) + rotation);
         }
         if (setting.equals("database.hostname") && error.contains("FATAL:")) {
             return Finding.error(

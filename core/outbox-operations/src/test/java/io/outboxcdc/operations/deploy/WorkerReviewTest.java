@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -46,6 +47,19 @@ class WorkerReviewTest {
                 .extracting(Finding::fix)
                 .asString()
                 .contains("database.password");
+    }
+
+    @Test
+    void aLoginErrorThatConnectHidesNamesEachPossibleCause() {
+        ConfigCheck check = new ConfigCheck(
+                Set.of("database.hostname"),
+                Map.of("database.hostname", List.of("Invalid value resolved from the config provider")));
+
+        assertThat(WorkerReview.problems(Map.of("database.hostname", "${env:HOST}"), check))
+                .singleElement()
+                .extracting(Finding::fix)
+                .asString()
+                .contains("database.password", "database.port", "LOGIN", "pg_hba.conf");
     }
 
     @Test
@@ -102,7 +116,8 @@ class WorkerReviewTest {
     void anUnknownSettingThatIsAlreadyDeployedBlocksOnlyInATransform() {
         Map<String, String> settings = Map.of("table.whitelist", "x", "transforms.outbox.old", "x");
 
-        assertThat(WorkerReview.problems(settings, new ConfigCheck(KNOWN, Map.of()), settings.keySet()))
+        assertThat(WorkerReview.problems(
+                        settings, new ConfigCheck(KNOWN, Map.of()), settings.keySet(), Optional.empty()))
                 .hasSize(2)
                 .filteredOn(Finding::blocksDeployment)
                 .extracting(Finding::code)
