@@ -67,6 +67,11 @@ class UpgradeUnderLoadIT {
 
     @Test
     void holdsCheckpointsAndFindingsSurviveTogether() throws Exception {
+        assertAuditedPipelineSurvives(ReleasedBuild.V0_10_0);
+    }
+
+    @Test
+    void anOffsetWithoutTheSlotsNameSurvives() throws Exception {
         assertAuditedPipelineSurvives(ReleasedBuild.V0_9_0);
     }
 

@@ -38,7 +38,9 @@ class MySqlUpgradeIT {
         "MARIADB, V0_8_0, 3.8.0.Final",
         "MYSQL, V0_8_0, 3.8.0.Final",
         "MARIADB, V0_9_0, 3.8.0.Final",
-        "MYSQL, V0_9_0, 3.8.0.Final"
+        "MYSQL, V0_9_0, 3.8.0.Final",
+        "MARIADB, V0_10_0, 3.8.0.Final",
+        "MYSQL, V0_10_0, 3.8.0.Final"
     })
     void theConnectorResumesAtTheReleasesOffset(
             Flavor flavor, ReleasedBuild release, String debezium, @TempDir Path folder) throws Exception {

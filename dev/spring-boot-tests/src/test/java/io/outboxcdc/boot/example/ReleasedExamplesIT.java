@@ -81,7 +81,8 @@ class ReleasedExamplesIT {
         "0.6.0, fe8872cf, false",
         "0.7.0, 69b8b611, false",
         "0.8.0, 22ede6f4, false",
-        "0.9.0, 2cc44844, false"
+        "0.9.0, 2cc44844, false",
+        "0.10.0, d569bcbf, false"
     })
     void aReleasedExamplePassesItsTestsUnchanged(
             String release, String commit, boolean relocated, @TempDir Path example) throws Exception {

@@ -23,7 +23,7 @@ class ServerUpgradeIT {
             "CASE WHEN n % 3 = 0 THEN jsonb_build_object(repeat('x', 300), 'x') END";
 
     @ParameterizedTest
-    @EnumSource(names = {"V0_4_0", "V0_5_0", "V0_6_0", "V0_7_0", "V0_8_0", "V0_9_0"})
+    @EnumSource(names = {"V0_4_0", "V0_5_0", "V0_6_0", "V0_7_0", "V0_8_0", "V0_9_0", "V0_10_0"})
     void theEngineResumesAtTheReleasesOffset(ReleasedBuild release, @TempDir Path folder) throws Exception {
         try (ServerPipeline pipeline =
                 new ServerPipeline(folder, new RabbitBroker(folder), "-XX:TieredStopAtLevel=1")) {
