@@ -1,6 +1,7 @@
 package io.outboxcdc.it.architecture;
 
 import io.outboxcdc.it.fixture.RequiresProgram;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,14 +36,45 @@ class ReleaseRecordTest {
         "a.OneIT, lacks MySQL, 1.0.0, 1, true",
         "a.OneIT, passed, 1.0.0, 1, true",
         "a.OneIT, failed, 2.0.0, 1, true",
+        "a.OneIT, skipped, 2.0.0, 1, true",
         "a.OneIT, pending, -, 1, true",
         "a.OtherIT, passed, 2.0.0, 1, true"
     })
     void aReleaseNeedsAPassOfEveryClassOnItsVersion(
             String name, String result, String release, int exitCode, boolean listed, @TempDir Path folder)
             throws Exception {
-        Files.writeString(folder.resolve("record.tsv"), String.join("\t", name, result, release, "-", "-", "0\n"));
+        Check check = check(folder, 1, row(name, result, release));
 
+        assertThat(check.exitCode()).as(check.output()).isEqualTo(exitCode);
+        assertThat(check.output().contains("a.OneIT")).as(check.output()).isEqualTo(listed);
+    }
+
+    @Test
+    void theDeletedRowOfAVariantIsNoticed(@TempDir Path folder) throws Exception {
+        assertThat(check(folder, 2, row("a.OneIT", "passed", "2.0.0")).exitCode()).isEqualTo(1);
+    }
+
+    @Test
+    void variantsAreCountedApartAndOnlyIfATestRan(@TempDir Path folder) throws Exception {
+        String rows = row("a.OneIT", "passed", "2.0.0")
+                + row("a.OneIT@b", "passed", "2.0.0")
+                + row("a.OneIT@c", "passed", "2.0.0")
+                + row("a.OneIT@d", "skipped", "2.0.0");
+
+        Check check = check(folder, 4, rows);
+
+        assertThat(check.exitCode()).isZero();
+        assertThat(check.output()).contains("1 classes", "2 variants", "1 variants");
+    }
+
+    private record Check(int exitCode, String output) {}
+
+    private static String row(String name, String result, String release) {
+        return String.join("\t", name, result, release, "-", "-", "0\n");
+    }
+
+    private static Check check(Path folder, int written, String rows) throws Exception {
+        Files.writeString(folder.resolve("record.tsv"), rows + "# rows\t" + written + "\n");
         Process check = new ProcessBuilder(
                         "bash",
                         "-c",
@@ -52,8 +84,6 @@ class ReleaseRecordTest {
                 .redirectErrorStream(true)
                 .start();
         String output = new String(check.getInputStream().readAllBytes(), UTF_8);
-
-        assertThat(check.waitFor()).as(output).isEqualTo(exitCode);
-        assertThat(output.contains("a.OneIT")).as(output).isEqualTo(listed);
+        return new Check(check.waitFor(), output);
     }
 }

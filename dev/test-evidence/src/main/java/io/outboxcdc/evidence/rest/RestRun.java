@@ -8,12 +8,13 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.stream.Stream;
 
 /** Runs classes side by side until the deadline, and records each result. Start it with {@code .ci/rest}. */
 public final class RestRun {
@@ -24,25 +25,29 @@ public final class RestRun {
     private final List<String> jvmOptions;
     private final String release;
     private final String commit;
+    private final boolean recorded;
+    private final Set<String> failed = new TreeSet<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final CompletionService<Finished> completions = new ExecutorCompletionService<>(threads);
     private final List<TestClass> running = new ArrayList<>();
     private final List<Finished> idle = new ArrayList<>();
 
-    private RestRun(ResultFile results, List<String> jvmOptions, String release, String commit) {
+    private RestRun(ResultFile results, List<String> jvmOptions, String release, String commit, boolean recorded) {
         this.results = results;
         this.jvmOptions = jvmOptions;
         this.release = release;
         this.commit = commit;
+        this.recorded = recorded;
     }
 
-    /** The arguments are the deadline in epoch seconds, the version, the commit, and then JVM options and class names. */
+    /** The arguments are the deadline in epoch seconds, the version, the commit, JVM options, {@code --}, and the request. */
     public static void main(String[] args) throws IOException, InterruptedException, ExecutionException {
         Instant deadline = Instant.ofEpochSecond(Long.parseLong(args[0]));
-        List<String> options =
-                Stream.of(args).skip(3).filter(each -> each.startsWith("-")).toList();
-        List<String> names =
-                Stream.of(args).skip(3).filter(each -> !each.startsWith("-")).toList();
+        List<String> arguments = List.of(args);
+        int separator = arguments.indexOf("--");
+        Request request = Request.of(arguments.subList(separator + 1, args.length));
+        List<String> options = new ArrayList<>(arguments.subList(3, separator));
+        options.addAll(request.properties());
         Path home = Path.of("").toAbsolutePath();
         ResultFile results = new ResultFile(home.resolve(".ci/record.tsv"));
 
@@ -52,24 +57,28 @@ public final class RestRun {
                 found.addAll(jvm.list());
             }
         }
-        results.align(found);
+        if (request.isRecorded()) {
+            results.align(found);
+        } else {
+            System.out.println("This run is not recorded, because a property other than a seed can omit cases.");
+        }
 
         List<TestClass> plan;
         try {
-            plan = names.isEmpty() ? Plan.oldestFirst(found, results) : Plan.named(found, names);
+            plan = request.classes().isEmpty() ? Plan.oldestFirst(found, results) : Plan.named(found, request.classes());
         } catch (IllegalArgumentException e) {
             System.err.println(e.getMessage());
             System.exit(2);
             return;
         }
-        new RestRun(results, options, args[1], args[2]).run(plan, deadline);
-
-        List<String> failed = found.stream()
+        RestRun rest = new RestRun(results, options, args[1], args[2], request.isRecorded());
+        found.stream()
                 .filter(test -> results.of(test).state().equals(Result.FAILED))
-                .map(TestClass::name)
-                .toList();
-        if (!failed.isEmpty()) {
-            System.err.println("These classes have failed, and run again only when you name them: " + failed);
+                .forEach(test -> rest.failed.add(test.name()));
+        rest.run(plan, deadline);
+
+        if (!rest.failed.isEmpty()) {
+            System.err.println("These classes have failed. Find the cause, and then run them by name: " + rest.failed);
             System.exit(1);
         }
     }
@@ -138,7 +147,14 @@ public final class RestRun {
 
     private void save(TestClass test, String state, Duration took) throws IOException {
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-        results.put(test, results.of(test).after(state, release, commit, now, took));
+        if (recorded) {
+            results.put(test, results.of(test).after(state, release, commit, now, took));
+        }
+        if (state.equals(Result.FAILED)) {
+            failed.add(test.name());
+        } else {
+            failed.remove(test.name());
+        }
         System.out.printf("%6d s  %s: %s%n", took.toSeconds(), test.name(), state);
     }
 }

@@ -15,6 +15,7 @@ record Result(String state, String release, String passedAt, Instant ranAt, Dura
 
     static final String PASSED = "passed";
     static final String FAILED = "failed";
+    static final String SKIPPED = "skipped";
     static final String LACKS = "lacks ";
     static final String PENDING = "pending";
     static final String CI = "ci";

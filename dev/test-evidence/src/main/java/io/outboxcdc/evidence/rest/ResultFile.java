@@ -77,6 +77,8 @@ final class ResultFile {
                 result.passedAt(),
                 result.ranAt().equals(Instant.EPOCH) ? "-" : result.ranAt().toString(),
                 Long.toString(result.took().toSeconds()))));
+        // With this count, .ci/check-record notices a deleted row.
+        lines.add("# rows\t" + results.size());
         Path part = Files.write(file.resolveSibling(file.getFileName() + ".part"), lines);
         Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
     }

@@ -46,7 +46,7 @@ final class Tally implements TestExecutionListener {
         }
     }
 
-    /** A class whose tests are all skipped proves nothing, unless it is a variant to which none of them applies. */
+    /** A class whose tests are all skipped has failed, unless it is a variant to which none of them applies. */
     synchronized String state(boolean variant) {
         if (failed) {
             return Result.FAILED;
@@ -54,10 +54,13 @@ final class Tally implements TestExecutionListener {
         if (!missing.isEmpty()) {
             return Result.LACKS + String.join(", ", missing);
         }
-        if (!passed && !variant) {
-            console.println("Every test was skipped, and none named a missing program.");
-            return Result.FAILED;
+        if (passed) {
+            return Result.PASSED;
         }
-        return Result.PASSED;
+        if (variant) {
+            return Result.SKIPPED;
+        }
+        console.println("Every test was skipped, and none named a missing program.");
+        return Result.FAILED;
     }
 }

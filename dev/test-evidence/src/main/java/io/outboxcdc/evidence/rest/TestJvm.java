@@ -45,10 +45,6 @@ final class TestJvm implements AutoCloseable {
         this.answers = process.inputReader(UTF_8);
     }
 
-    Suite suite() {
-        return suite;
-    }
-
     List<TestClass> list() throws IOException {
         String answer = ask(TestJvmMain.LIST)
                 .orElseThrow(() -> new IOException("The tests of " + suite.module() + " could not be listed."));

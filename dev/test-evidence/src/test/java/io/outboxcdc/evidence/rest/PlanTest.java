@@ -105,7 +105,7 @@ class PlanTest {
 
         new ResultFile(file).align(List.of(SECOND));
 
-        assertThat(Files.readAllLines(file)).hasSize(2).last().isEqualTo("a.SecondIT\tpending\t-\t-\t-\t0");
+        assertThat(Files.readAllLines(file)).hasSize(3).endsWith("a.SecondIT\tpending\t-\t-\t-\t0", "# rows\t1");
     }
 
     private void save(TestClass test, String state, String commit, Instant at) throws IOException {

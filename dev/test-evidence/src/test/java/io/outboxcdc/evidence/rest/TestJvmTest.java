@@ -46,6 +46,16 @@ class TestJvmTest {
         assertThat(jvm.run(sample(sample))).isEqualTo(state);
     }
 
+    @ParameterizedTest
+    @CsvSource({"Passing, passed", "Skipped, skipped"})
+    void aVariantPassesOnlyIfATestRan(String sample, String state) throws IOException {
+        Suite variant = new Suite(suite.module(), "@other", suite.tags(), suite.properties());
+
+        try (TestJvm own = new TestJvm(variant, List.of("-XX:TieredStopAtLevel=1"))) {
+            assertThat(own.run(sample(sample))).isEqualTo(state);
+        }
+    }
+
     @Test
     void aClassThatEndsItsJvmHasFailed() throws IOException {
         try (TestJvm own = new TestJvm(suite, List.of("-XX:TieredStopAtLevel=1"))) {
