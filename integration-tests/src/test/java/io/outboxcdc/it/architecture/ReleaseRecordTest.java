@@ -51,7 +51,8 @@ class ReleaseRecordTest {
 
     @Test
     void theDeletedRowOfAVariantIsNoticed(@TempDir Path folder) throws Exception {
-        assertThat(check(folder, 2, row("a.OneIT", "passed", "2.0.0")).exitCode()).isEqualTo(1);
+        assertThat(check(folder, 2, row("a.OneIT", "passed", "2.0.0")).exitCode())
+                .isEqualTo(1);
     }
 
     @Test

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /** The configurations of the contenders that run on Kafka Connect. All deliver the same headers. */
@@ -16,6 +17,9 @@ final class ConnectorConfigs {
 
     /** The record size above which an event becomes a dead letter in {@link Scenario#HELD}. */
     static final int HELD_RECORD_BYTES = 20_000;
+
+    static final Map<String, String> FOR_DISTANT_BROKERS =
+            Map.of("producer.override.batch.size", "131072", "producer.override.compression.type", "lz4");
 
     private static final String STRINGS = "org.apache.kafka.connect.storage.StringConverter";
 
@@ -60,9 +64,16 @@ final class ConnectorConfigs {
         return switch (publisher) {
             case OURS -> shipped;
             case OURS_MINIMAL -> minimal.deepCopy().setAll(shipped.retain(SHARED));
+            case OURS_DISTANT -> {
+                ObjectNode config = of(Publisher.OURS_MINIMAL, scenario);
+                FOR_DISTANT_BROKERS.forEach(config::put);
+                yield config;
+            }
             case OURS_HOLD -> shipped.put("transforms.outbox.on.invalid.event", "hold");
             case STOCK_DEFAULT -> stock(shipped);
             case STOCK_TUNED -> tuned(shipped, scenario.shape);
+            case STOCK_EAGER ->
+                tuned(shipped, scenario.shape).put("poll.interval.ms", "1").put("producer.override.linger.ms", "0");
             case RELAY, RAW_SLOT -> throw new IllegalArgumentException(publisher + " is not a connector");
         };
     }

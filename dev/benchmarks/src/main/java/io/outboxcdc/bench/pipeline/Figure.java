@@ -30,6 +30,10 @@ enum Figure {
         this.title = title;
     }
 
+    boolean isBetterWhenHigher() {
+        return this == EVENTS_PER_SECOND || this == WRITTEN_PER_SECOND;
+    }
+
     boolean isPercentile() {
         return this == P50_MS || this == P99_MS;
     }

@@ -29,21 +29,6 @@ public final class PipelineBenchmark {
     private static final Set<Scenario.Kind> READING_HEAP =
             Set.of(Scenario.Kind.MEMORY, Scenario.Kind.IDLE, Scenario.Kind.HELD);
 
-    /**
-     * Scenarios that need their own warm-up. The initial drains have too few batches for the JIT compiler to optimize per-batch
-     * code, and do not write these scenarios' partitions.
-     */
-    private static final Set<Scenario> WITH_OWN_WARM_UP = Set.of(
-            Scenario.LATENCY,
-            Scenario.LATENCY_200,
-            Scenario.AT_LEAST_ONCE_LATENCY,
-            Scenario.AT_LEAST_ONCE_200,
-            Scenario.DRAIN_300P,
-            Scenario.DRAIN_1200P,
-            Scenario.CLUSTER_2MS_LATENCY,
-            Scenario.CLUSTER_2MS_300P,
-            Scenario.CLUSTER_AT_LEAST_ONCE);
-
     private final Plan plan;
     private final Testbed testbed;
     private final ExecutorService threads;
@@ -135,10 +120,13 @@ public final class PipelineBenchmark {
                     progress.accept("restarting the worker without exactly-once");
                     testbed.disableExactlyOnce();
                     exactlyOnce = false;
-                    warmUp(Scenario.AT_LEAST_ONCE_DRAIN, plan.warmUps());
+                    warmUp(Scenario.AT_LEAST_ONCE_DRAIN, plan.warmUps(), plan.shortSeconds());
                 } else if (!warm) {
                     boolean onCluster = scenario.shape.brokers() > 1;
-                    warmUp(onCluster ? Scenario.CLUSTER_2MS_3P : Scenario.DRAIN_240B_X10, plan.warmUps());
+                    warmUp(
+                            onCluster ? Scenario.CLUSTER_2MS_3P : Scenario.DRAIN_240B_X10,
+                            plan.warmUps(),
+                            plan.shortSeconds());
                 }
                 warm = true;
                 comparePublishers(scenario);
@@ -146,18 +134,13 @@ public final class PipelineBenchmark {
         }
     }
 
-    /**
-     * Runs trials whose results are discarded. Only the first round includes every contender on the worker, because they share
-     * most of their code.
-     */
-    private void warmUp(Scenario scenario, int rounds)
+    /** Runs trials whose results are discarded. Every contender that runs in a JVM gets the same ones. */
+    private void warmUp(Scenario scenario, int rounds, int latencySeconds)
             throws SQLException, InterruptedException, ExecutionException, IOException {
         for (int round = 0; round < rounds; round++) {
             for (Publisher publisher : plan.order(scenario, 0)) {
-                if (publisher == Publisher.OURS
-                        || publisher == Publisher.STOCK_TUNED
-                        || (round == 0 && publisher != Publisher.RAW_SLOT)) {
-                    show(scenario + " warm-up", publisher, measure(scenario, publisher, plan.shortSeconds()));
+                if (publisher != Publisher.RAW_SLOT) {
+                    show(scenario + " warm-up", publisher, measure(scenario, publisher, latencySeconds));
                 }
             }
         }
@@ -166,10 +149,10 @@ public final class PipelineBenchmark {
     private void comparePublishers(Scenario scenario)
             throws SQLException, InterruptedException, ExecutionException, IOException {
         progress.accept(scenario + ": preparing");
-        if (WITH_OWN_WARM_UP.contains(scenario)) {
-            Publisher first = plan.order(scenario, 0).get(0);
-            // While the JIT compiler works, it delays other threads by milliseconds, which decides a p99.
-            show(scenario + " warm-up", first, measure(scenario, first, (plan.warmUps() + 1) * plan.seconds()));
+        // The first drains neither optimize the code that runs for each batch, nor write the partitions of other
+        // shapes.
+        if (scenario.kind == Scenario.Kind.LATENCY || !scenario.shape.equals(Shape.P3)) {
+            warmUp(scenario, 1, plan.seconds());
         }
         for (int round = 0; !plan.order(scenario, round).isEmpty(); round++) {
             for (Publisher publisher : plan.order(scenario, round)) {

@@ -3,7 +3,6 @@ package io.outboxcdc.bench.pipeline;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.ToDoubleFunction;
 
 /** The samples of a run, with their medians, ranges and ratios to a baseline. */
 public final class PipelineReport {
@@ -27,10 +27,21 @@ public final class PipelineReport {
 
     private record Group(Scenario scenario, Figure figure) {
 
-        String baseline() {
-            return scenario == Scenario.WRITER ? WriterCost.baseline(figure).label : Publisher.STOCK_TUNED.toString();
+        /** The contender to compare with: the better tuning of Debezium by this summary, or the writer without events. */
+        Optional<Baseline> baseline(Map<String, Series> contenders, ToDoubleFunction<Series> summary) {
+            List<String> candidates = scenario == Scenario.WRITER
+                    ? List.of(WriterCost.baseline(figure).label)
+                    : List.of(Publisher.STOCK_TUNED.toString(), Publisher.STOCK_EAGER.toString());
+            Comparator<Baseline> ascending = Comparator.comparingDouble(Baseline::value);
+            return contenders.entrySet().stream()
+                    .filter(each -> candidates.contains(each.getKey()))
+                    .map(each -> new Baseline(each.getKey(), summary.applyAsDouble(each.getValue())))
+                    .min(figure.isBetterWhenHigher() ? ascending.reversed() : ascending)
+                    .filter(best -> best.value() != 0);
         }
     }
+
+    private record Baseline(String contender, double value) {}
 
     PipelineReport(Plan plan) {
         this.plan = plan;
@@ -47,20 +58,33 @@ public final class PipelineReport {
     public String text() {
         StringBuilder text = new StringBuilder();
         samples.forEach((group, contenders) -> {
-            String summary = group.figure.isPercentile() ? "pooled" : "median";
-            text.append(ROW.formatted(group.scenario + ": " + group.figure.title, summary, "min", "max", "ratio"));
-            contenders.forEach((contender, series) -> text.append(ROW.formatted(
-                    "  " + contender,
-                    number(series.value()),
-                    number(Collections.min(series.rounds())),
-                    number(Collections.max(series.rounds())),
-                    ratio(series, contenders.get(group.baseline()))
-                            .map(ratio -> String.format(Locale.ROOT, "%.2f", ratio))
-                            .orElse("-"))));
+            String title = group.scenario + ": " + group.figure.title;
+            if (group.figure.isPercentile()) {
+                text.append(table(title, "pooled", group, contenders, Series::value));
+            }
+            text.append(table(title, "median", group, contenders, Series::median));
         });
         return text
-                + "Rounds: up to %s, or %s without a target. Ratios compare the first column with %s, or for the writer with the last row.%n"
-                        .formatted(plan.rounds(), plan.otherRounds(), Publisher.STOCK_TUNED);
+                + "Rounds: up to %s, or %s without a target. Ratios compare the first column with the better of %s and %s, or for the writer with the last row.%n"
+                        .formatted(plan.rounds(), plan.otherRounds(), Publisher.STOCK_TUNED, Publisher.STOCK_EAGER);
+    }
+
+    private static String table(
+            String title,
+            String column,
+            Group group,
+            Map<String, Series> contenders,
+            ToDoubleFunction<Series> summary) {
+        StringBuilder table = new StringBuilder(ROW.formatted(title, column, "min", "max", "ratio"));
+        contenders.forEach((contender, series) -> table.append(ROW.formatted(
+                "  " + contender,
+                number(summary.applyAsDouble(series)),
+                number(Collections.min(series.rounds())),
+                number(Collections.max(series.rounds())),
+                group.baseline(contenders, summary)
+                        .map(base -> String.format(Locale.ROOT, "%.2f", summary.applyAsDouble(series) / base.value()))
+                        .orElse("-"))));
+        return table.toString();
     }
 
     /** Writes one object, with an entry in {@code results} for each scenario, figure and contender. */
@@ -80,27 +104,24 @@ public final class PipelineReport {
                     .put("scenario", group.scenario.toString())
                     .put("figure", group.figure.name().toLowerCase(Locale.ROOT))
                     .put("contender", contender)
-                    .put("median", median(series.rounds()))
+                    .put("median", series.median())
                     .put("min", Collections.min(series.rounds()))
                     .put("max", Collections.max(series.rounds()))
                     .putPOJO("samples", series.rounds());
             if (group.figure.isPercentile()) {
                 result.put("pooled", series.value()).put("pooled_events", series.pooledEvents());
+                group.baseline(contenders, Series::median)
+                        .ifPresent(base -> result.put("median_ratio", series.median() / base.value()));
             }
-            ratio(series, contenders.get(group.baseline()))
-                    .ifPresent(ratio -> result.put("baseline", group.baseline()).put("ratio", ratio));
+            group.baseline(contenders, Series::value)
+                    .ifPresent(base ->
+                            result.put("baseline", base.contender()).put("ratio", series.value() / base.value()));
         }));
         mapper.writerWithDefaultPrettyPrinter().writeValue(file.toFile(), report);
     }
 
     static String number(double value) {
         return String.format(Locale.ROOT, value < 100 ? "%.1f" : "%,.0f", value);
-    }
-
-    private static Optional<Double> ratio(Series series, @Nullable Series baseline) {
-        return Optional.ofNullable(baseline)
-                .map(base -> series.value() / base.value())
-                .filter(Double::isFinite);
     }
 
     /** Unlike the mean, the median is unaffected by one noisy sample. */

@@ -11,7 +11,11 @@ public enum Publisher {
     /** Reads the slot and discards the rows, which shows the limit that PostgreSQL sets. */
     RAW_SLOT("raw-slot"),
     /** With the README's short configuration. */
-    OURS_MINIMAL("ours-minimal");
+    OURS_MINIMAL("ours-minimal"),
+    /** The README's configuration, with the lines that the manual suggests for distant brokers. */
+    OURS_DISTANT("ours-distant"),
+    /** Tuned for latency: it neither pauses between polls nor lingers. */
+    STOCK_EAGER("stock-eager");
 
     private final String label;
 

@@ -51,6 +51,7 @@ public enum Scenario {
     CLUSTER_2MS_300P("cluster-2ms-300p", Kind.DRAIN, Shape.P300.onCluster(2)),
     CLUSTER_20MS_300P("cluster-20ms-300p", Kind.DRAIN, Shape.P300.onCluster(20)),
     CLUSTER_300P_LATENCY("cluster-300p-latency", Kind.LATENCY, Shape.P300.onCluster(2)),
+    CLUSTER_20MS_AT_LEAST_ONCE("cluster-20ms-at-least-once", Kind.DRAIN, Shape.P3.onCluster(20)),
     CLUSTER_AT_LEAST_ONCE("cluster-at-least-once", Kind.LATENCY, Shape.P300.onCluster(2));
 
     enum Kind {
@@ -88,11 +89,11 @@ public enum Scenario {
     }
 
     boolean includes(Publisher publisher) {
-        if (publisher == Publisher.OURS_MINIMAL) {
-            return this == DRAIN_240B_X10
-                    || this == LATENCY_200
-                    || this == AT_LEAST_ONCE_DRAIN
-                    || this == AT_LEAST_ONCE_200;
+        if (publisher == Publisher.OURS_MINIMAL || publisher == Publisher.STOCK_EAGER) {
+            return this == DRAIN_240B_X10 || isHeadline();
+        }
+        if (publisher == Publisher.OURS_DISTANT) {
+            return this == DRAIN_240B_X10 || this == CLUSTER_20MS_AT_LEAST_ONCE;
         }
         return switch (this) {
             case DRAIN_240B_X10 -> true;
@@ -109,15 +110,26 @@ public enum Scenario {
 
     /** Whether one of the project's performance targets depends on this contender's result. */
     boolean hasTarget(Publisher publisher) {
+        if (isHeadline()) {
+            return publisher != Publisher.STOCK_DEFAULT;
+        }
         boolean compared = publisher == OURS || publisher == STOCK_TUNED;
         return switch (this) {
             case DRAIN_240B_X10 -> compared || publisher == OURS_HOLD;
             case DRAIN_4KB_X10, DRAIN_300P -> compared || publisher == RELAY;
-            case LATENCY_200, AT_LEAST_ONCE_200 -> compared || publisher == Publisher.OURS_MINIMAL;
-            case AT_LEAST_ONCE_DRAIN, AT_LEAST_ONCE_2000, CLUSTER_AT_LEAST_ONCE -> compared;
-            case DRAIN_240B_X1, DRAIN_4KB_JSON, LATENCY, LATENCY_2000, IDLE_20, CLUSTER_2MS_LATENCY -> compared;
+            case CLUSTER_AT_LEAST_ONCE -> compared;
+            case DRAIN_240B_X1, DRAIN_4KB_JSON, LATENCY, IDLE_20, CLUSTER_2MS_LATENCY -> compared;
 
             default -> compared && kind == Kind.DRAIN && !shape.equals(Shape.P3);
+        };
+    }
+
+    /** These rows compare the README's file with both tunings of Debezium. */
+    private boolean isHeadline() {
+        return switch (this) {
+            case AT_LEAST_ONCE_DRAIN, AT_LEAST_ONCE_200, AT_LEAST_ONCE_2000, CLUSTER_20MS_AT_LEAST_ONCE -> true;
+            case LATENCY_200, LATENCY_2000 -> true;
+            default -> false;
         };
     }
 

@@ -31,6 +31,10 @@ final class Series {
         return value;
     }
 
+    double median() {
+        return PipelineReport.median(rounds);
+    }
+
     List<Double> rounds() {
         return List.copyOf(rounds);
     }

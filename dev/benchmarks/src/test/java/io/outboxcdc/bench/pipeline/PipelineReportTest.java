@@ -56,7 +56,27 @@ class PipelineReportTest {
         assertThat(json.findValuesAsText("median")).containsExactly("5.0", "10.0", "5.0", "10.0");
         assertThat(json.findValuesAsText("pooled")).containsExactly("5.0", "10.0", "80.0", "10.0");
         assertThat(json.findValuesAsText("pooled_events")).containsOnly("300");
-        assertThat(report.text()).containsPattern("ours +80.0 +5.0 +80.0 +8.00");
+        assertThat(report.text())
+                .containsPattern("ours +80.0 +5.0 +80.0 +8.00")
+                .containsPattern("ours +5.0 +5.0 +80.0 +0.50");
+        assertThat(json.findValuesAsText("median_ratio")).containsExactly("0.5", "1.0", "0.5", "1.0");
+    }
+
+    @Test
+    void eachRowIsComparedWithTheBetterTuningOfDebezium(@TempDir Path folder) throws IOException {
+        PipelineReport report = new PipelineReport(new Plan(Set.of(), Set.of(), 1, 1, Map.of(), 30_000, 2, true));
+        Map.of("stock-tuned", 20.0, "stock-eager", 10.0)
+                .forEach((contender, value) -> report.add(
+                        Scenario.LATENCY,
+                        contender,
+                        new Measurement(Map.of(Figure.EVENTS_PER_SECOND, value, Figure.P50_MS, value))));
+
+        report.writeJson(folder.resolve("report.json"));
+
+        assertThat(new ObjectMapper()
+                        .readTree(folder.resolve("report.json").toFile())
+                        .findValuesAsText("baseline"))
+                .containsExactly("stock-tuned", "stock-tuned", "stock-eager", "stock-eager");
     }
 
     private static Measurement roundOf(double millis) {

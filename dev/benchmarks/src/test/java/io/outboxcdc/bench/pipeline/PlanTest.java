@@ -21,9 +21,9 @@ class PlanTest {
 
     @Test
     void eachContenderRunsFirstOnce() {
-        Plan plan = plan(7, 7, Map.of());
+        Plan plan = plan(9, 9, Map.of());
 
-        assertThat(IntStream.range(0, 7)
+        assertThat(IntStream.range(0, 9)
                         .mapToObj(round ->
                                 plan.order(Scenario.DRAIN_240B_X10, round).get(0)))
                 .containsExactly(Publisher.values());

@@ -65,7 +65,9 @@ public final class RestRun {
 
         List<TestClass> plan;
         try {
-            plan = request.classes().isEmpty() ? Plan.oldestFirst(found, results) : Plan.named(found, request.classes());
+            plan = request.classes().isEmpty()
+                    ? Plan.oldestFirst(found, results)
+                    : Plan.named(found, request.classes());
         } catch (IllegalArgumentException e) {
             System.err.println(e.getMessage());
             System.exit(2);
