@@ -17,9 +17,17 @@ final class InboxContainer extends ConcurrentMessageListenerContainer<byte[], by
     private record Attempt(TopicPartition partition, CompletableFuture<Boolean> ended) {}
 
     private final Set<Attempt> attempts = ConcurrentHashMap.newKeySet();
+    private final InboxAccess access;
 
-    InboxContainer(ConsumerFactory<? super byte[], ? super byte[]> consumers, ContainerProperties properties) {
+    InboxContainer(ConsumerFactory<? super byte[], ? super byte[]> consumers, ContainerProperties properties, InboxAccess access) {
         super(consumers, properties);
+        this.access = access;
+    }
+
+    @Override
+    protected void doStart() {
+        access.require();
+        super.doStart();
     }
 
     boolean isActive() {

@@ -109,7 +109,7 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
     protected InboxContainer createContainerInstance(KafkaListenerEndpoint endpoint) {
         return new InboxContainer(
                 Objects.requireNonNull(getConsumerFactory()),
-                super.createContainerInstance(endpoint).getContainerProperties());
+                super.createContainerInstance(endpoint).getContainerProperties(), groups.access());
     }
 
     private static boolean declaresPayloadType(KafkaListenerEndpoint endpoint) {

@@ -37,6 +37,7 @@ final class InboxGroups implements DisposableBean {
     private static final long LATEST_FIRST_COUNT_MILLIS = 1_000;
     private static final long SHUTDOWN_SECONDS = 30;
 
+    private final InboxAccess access;
     private final DataSource dataSource;
     private final DataSource transactions;
     private final WorkerConnections connections;
@@ -54,6 +55,7 @@ final class InboxGroups implements DisposableBean {
             ObservationRegistry observations,
             Supplier<MessageTrace> unsampled,
             List<Observer> observers) {
+        this.access = new InboxAccess(database, properties.table());
         this.dataSource = database.dataSource();
         this.transactions = new ManagedTransactions(dataSource, database.manager());
         this.connections = new WorkerConnections(dataSource, properties.workers());
@@ -68,6 +70,10 @@ final class InboxGroups implements DisposableBean {
 
     synchronized Group named(String name) {
         return groups.computeIfAbsent(name, this::create);
+    }
+
+    InboxAccess access() {
+        return access;
     }
 
     List<Group> all() {
