@@ -44,6 +44,7 @@ DECLARE
     has_relay constant boolean := to_regclass('public.outbox_shard') IS NOT NULL;
     slots name[] := '{}';
     publications name[] := '{}';
+    monitored name[] := ARRAY['outbox_partition', 'outbox_upkeep'];
     problems text[];
     locked boolean;
     statement text;
@@ -73,6 +74,9 @@ BEGIN
     IF has_registry THEN
         slots := ARRAY(SELECT slot_name FROM public.outbox_slot);
         publications := ARRAY(SELECT publication_name FROM public.outbox_slot);
+    END IF;
+    IF to_regclass('public.outbox_partition') IS NOT NULL THEN
+        monitored := monitored || ARRAY(SELECT partition_name FROM public.outbox_partition);
     END IF;
 
     problems := ARRAY(
@@ -159,6 +163,11 @@ BEGIN
         UNION ALL
         SELECT 13, format('REVOKE ALL ON public.outbox FROM %I', rolname) FROM pg_roles
         WHERE rolname IN ('outbox_writer', 'outbox_monitor', 'outbox_relay') AND has_registry AND events IS NOT NULL
+        UNION ALL
+        -- Otherwise the tables that a partitioned outbox keeps would prevent DROP ROLE.
+        SELECT 9, format('REVOKE ALL ON %s FROM outbox_monitor', oid::regclass) FROM pg_class
+        WHERE relnamespace = 'public'::regnamespace AND relname = ANY (monitored)
+          AND relowner = 'outbox_owner'::regrole AND to_regrole('outbox_monitor') IS NOT NULL
         ) AS steps (step, command) ORDER BY step
     LOOP
         EXECUTE statement;

@@ -19,7 +19,10 @@ final class InboxContainer extends ConcurrentMessageListenerContainer<byte[], by
     private final Set<Attempt> attempts = ConcurrentHashMap.newKeySet();
     private final InboxAccess access;
 
-    InboxContainer(ConsumerFactory<? super byte[], ? super byte[]> consumers, ContainerProperties properties, InboxAccess access) {
+    InboxContainer(
+            ConsumerFactory<? super byte[], ? super byte[]> consumers,
+            ContainerProperties properties,
+            InboxAccess access) {
         super(consumers, properties);
         this.access = access;
     }

@@ -109,7 +109,8 @@ final class InboxContainerFactory extends ConcurrentKafkaListenerContainerFactor
     protected InboxContainer createContainerInstance(KafkaListenerEndpoint endpoint) {
         return new InboxContainer(
                 Objects.requireNonNull(getConsumerFactory()),
-                super.createContainerInstance(endpoint).getContainerProperties(), groups.access());
+                super.createContainerInstance(endpoint).getContainerProperties(),
+                groups.access());
     }
 
     private static boolean declaresPayloadType(KafkaListenerEndpoint endpoint) {

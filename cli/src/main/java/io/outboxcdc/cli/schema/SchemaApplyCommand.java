@@ -44,7 +44,7 @@ final class SchemaApplyCommand extends DatabaseCommand {
     @Option(
             names = "--set-passwords",
             description =
-                    "Create the maintenance and recovery logins, and set the passwords from the variables that init lists.")
+                    "Set each login's password whose variable is exported, such as OUTBOX_DB_PASSWORD, and create the login if necessary.")
     private boolean setPasswords;
 
     @Option(names = "--writer", paramLabel = "ROLE", description = "Let this role write events; repeatable.")
@@ -70,7 +70,7 @@ final class SchemaApplyCommand extends DatabaseCommand {
             if (!dryRun) {
                 upgrade.lock();
             }
-            SchemaPlan plan = pipeline.plan(connection, settings, Optional.ofNullable(only));
+            SchemaPlan plan = pipeline.plan(connection, settings, Optional.ofNullable(only), !writers.isEmpty());
             plan.requireNoDowngrade();
             upgrade.requireCompatibleTable(plan);
             Logins logins = logins(plan);
@@ -88,7 +88,7 @@ final class SchemaApplyCommand extends DatabaseCommand {
             upgrade.apply(plan, logins);
             logins.apply(connection, address);
             loginSteps.forEach(step -> output.say("Done: " + step));
-            SchemaReport.print(SchemaPlan.read(connection, plan.names(), Map.of(), Optional.empty()), output);
+            SchemaReport.print(SchemaPlan.read(connection, plan.names(), Map.of(), Optional.empty(), false), output);
             return output.finish("applied", 0);
         } catch (SQLException e) {
             throw new OperationException(address, e, "See sql/README.md#without-a-superuser.");
@@ -97,11 +97,15 @@ final class SchemaApplyCommand extends DatabaseCommand {
 
     private Logins logins(SchemaPlan plan) {
         if (!plan.includesOutbox() && (setPasswords || !writers.isEmpty())) {
-            throw new UsageError("--set-passwords and --writer need an outbox. Omit them, or pass --only outbox.");
+            throw new UsageError(
+                    "--set-passwords and --writer need an outbox. To add one to this database, pass --only outbox.");
         }
         Logins logins = new Logins(plan.names(), writers);
         if (setPasswords) {
-            logins.readPasswords(Invocation.environment(command));
+            List<String> unset = logins.readPasswords(Invocation.environment(command));
+            if (!unset.isEmpty()) {
+                output.say("Leaving the logins of these unset variables unchanged: " + String.join(", ", unset) + ".");
+            }
         }
         return logins;
     }

@@ -44,7 +44,8 @@ final class SchemaArguments {
     @Option(names = "--inbox-table", paramLabel = "TABLE", description = "The inbox, likewise.")
     private @Nullable String inboxTable;
 
-    SchemaPlan plan(Connection connection, Map<String, String> settings, Optional<SchemaPlan.Part> only)
+    SchemaPlan plan(
+            Connection connection, Map<String, String> settings, Optional<SchemaPlan.Part> only, boolean hasWriters)
             throws SQLException {
         if (folder != null && (name != null || table != null || inboxTable != null)) {
             throw new UsageError("DIR already names the pipeline. Omit --name, --table and --inbox-table.");
@@ -64,7 +65,7 @@ final class SchemaArguments {
                     generated
                             .map(PipelineNames::inbox)
                             .or(() -> Optional.ofNullable(inboxTable).map(TableName::parse)));
-            return SchemaPlan.read(connection, names, given, only);
+            return SchemaPlan.read(connection, names, given, only, hasWriters);
         } catch (IllegalArgumentException e) {
             throw new UsageError(String.valueOf(e.getMessage()));
         }

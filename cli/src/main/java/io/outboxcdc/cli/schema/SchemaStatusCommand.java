@@ -29,7 +29,7 @@ final class SchemaStatusCommand extends DatabaseCommand {
     public Integer call() {
         DatabaseAddress address = database.address();
         try (Connection connection = address.connect()) {
-            SchemaPlan plan = pipeline.plan(connection, Map.of(), Optional.empty());
+            SchemaPlan plan = pipeline.plan(connection, Map.of(), Optional.empty(), false);
             SchemaReport.print(plan, output);
             output.say(
                     switch (plan.state()) {

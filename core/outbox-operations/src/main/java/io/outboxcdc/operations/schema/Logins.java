@@ -31,34 +31,35 @@ public final class Logins {
         this.writers = writers;
     }
 
-    /** Pipelines that share a worker need different variables. The shipped worker allows those starting with OUTBOX_. */
+    /** Pipelines that share a worker need different variables. */
     public static String variablePrefix(PipelineNames names) {
         return names.name().equals(PipelineNames.STANDARD.name())
                 ? "OUTBOX_"
                 : "OUTBOX_" + names.name().toUpperCase(Locale.ROOT).replace('-', '_') + "_";
     }
 
-    /** Takes the passwords from the variables that the files of {@code init} refer to. */
-    public void readPasswords(Map<String, String> environment) {
+    /**
+     * Takes the passwords that are exported. The other logins stay unchanged, so that each can be added when it is needed.
+     *
+     * @return the variables that are unset or empty
+     */
+    public List<String> readPasswords(Map<String, String> environment) {
         List<String> missing = new ArrayList<>();
-        for (String kind : List.of("cdc", "monitor", "maintenance")) {
+        for (String kind : List.of("cdc", "monitor", "maintenance", "recovery")) {
             String variable =
                     variablePrefix(names) + (kind.equals("cdc") ? "DB" : kind.toUpperCase(Locale.ROOT)) + "_PASSWORD";
             String password = environment.getOrDefault(variable, "");
             if (password.isEmpty()) {
                 missing.add(variable);
+            } else {
+                passwords.put(names.role(kind), password);
             }
-            passwords.put(names.role(kind), password);
         }
-        // Optional, because not every installation runs the recovery service.
-        String recovery = environment.getOrDefault(variablePrefix(names) + "RECOVERY_PASSWORD", "");
-        if (!recovery.isEmpty()) {
-            passwords.put(names.role("recovery"), recovery);
+        if (passwords.isEmpty()) {
+            throw new OperationException("--set-passwords needs a password in at least one of "
+                    + String.join(", ", missing) + ". Nothing was changed.");
         }
-        if (!missing.isEmpty()) {
-            throw new OperationException(
-                    "--set-passwords needs a password in " + String.join(", ", missing) + ". Nothing was changed.");
-        }
+        return missing;
     }
 
     /** Checks that the writers exist, and describes each step. */

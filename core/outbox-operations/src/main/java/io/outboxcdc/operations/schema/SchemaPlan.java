@@ -42,22 +42,31 @@ public record SchemaPlan(
      *
      * @param connection in auto-commit mode
      * @param only if empty, both parts, except in a consumer's database or where another table has the inbox's name
+     * @param hasWriters whether an application is to write events here, so that this is not only a consumer's database
      */
     public static SchemaPlan read(
-            Connection connection, PipelineNames names, Map<String, String> given, Optional<Part> only)
+            Connection connection,
+            PipelineNames names,
+            Map<String, String> given,
+            Optional<Part> only,
+            boolean hasWriters)
             throws SQLException {
         Poolers.adapt(connection);
         connection.setAutoCommit(false);
         try {
             Sql.execute(connection, "SET LOCAL lock_timeout = '30s'");
-            return read(new SchemaReader(connection), names, given, only);
+            return read(new SchemaReader(connection), names, given, only, hasWriters);
         } finally {
             Sql.endTransaction(connection);
         }
     }
 
     private static SchemaPlan read(
-            SchemaReader reader, PipelineNames names, Map<String, String> given, Optional<Part> only)
+            SchemaReader reader,
+            PipelineNames names,
+            Map<String, String> given,
+            Optional<Part> only,
+            boolean hasWriters)
             throws SQLException {
         Installation outbox = reader.outbox(names.outbox());
         Installation inbox = reader.inbox(names.inbox());
@@ -80,7 +89,7 @@ public record SchemaPlan(
 
         List<String> scripts = new ArrayList<>();
         // A consumer's database must not get a slot by accident.
-        if (only.map(Part.OUTBOX::equals).orElse(outbox.exists() || !inbox.exists())) {
+        if (only.map(Part.OUTBOX::equals).orElse(hasWriters || outbox.exists() || !inbox.exists())) {
             scripts.addAll(reader.scripts(names.outbox(), relay));
         }
         if (only.map(Part.INBOX::equals).orElse(inbox.exists() || reader.isUnused(names.inbox()))) {
