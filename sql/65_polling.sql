@@ -5,10 +5,11 @@
 --                        are numbered in transaction order
 --   outbox.published_at  when the relay published the event; NULL if pending, infinity while it is held
 --   outbox.attempts      number of failed publish attempts
---   outbox_shard         shards and their leases; batch is the last batch marked as published
+--   outbox_shard         shards and their leases; batch is the last batch marked as published, and kafka_cluster
+--                        the id of the cluster that the events go to
 --   outbox_kept_row      events with an unresolved dead letter, whose rows retention keeps
 --   public.outbox_relay  running instances, which divide the shards among themselves
---   outbox_relay, role   LOGIN: reads the outbox, marks and deletes its rows; cannot insert
+--   outbox_relay, role   LOGIN: reads the outbox, marks its rows and, while it is the publisher, deletes them; cannot insert
 --
 -- This script also grants INSERT to writers. Events wait in the table until a relay runs.
 -- For on.invalid.event=hold, apply 55_holds.sql before it.
@@ -146,6 +147,10 @@ BEGIN
     IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_shard'::regclass AND attname = 'letters_since') THEN
         ALTER TABLE public.outbox_shard ADD COLUMN letters_since timestamptz, ADD COLUMN large_row_bytes bigint;
     END IF;
+    -- The first relay records its Kafka cluster in the row of shard 0, and relays with another cluster publish nothing.
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_shard'::regclass AND attname = 'kafka_cluster') THEN
+        ALTER TABLE public.outbox_shard ADD COLUMN kafka_cluster text;
+    END IF;
     -- The same objects as in 25_upkeep.sql, so that the relay does not depend on that script.
     IF to_regclass('public.outbox_kept_row') IS NULL THEN
         CREATE TABLE public.outbox_kept_row (
@@ -269,7 +274,14 @@ BEGIN
         GRANT USAGE ON SCHEMA public TO outbox_relay;
     END IF;
     GRANT INSERT ON public.outbox TO outbox_writer;
-    GRANT SELECT, DELETE, UPDATE (published_at, attempts) ON public.outbox TO outbox_relay;
+    GRANT SELECT, UPDATE (published_at, attempts) ON public.outbox TO outbox_relay;
+    -- While the connector publishes, only maintenance may delete rows, because only it knows which are delivered.
+    IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox'::regclass AND attname = 'published_at' AND atthasdef) THEN
+        REVOKE DELETE ON public.outbox FROM outbox_relay;
+    ELSE
+        GRANT DELETE ON public.outbox TO outbox_relay;
+    END IF;
+    GRANT SELECT ON public.outbox_slot TO outbox_relay;
     GRANT SELECT, UPDATE ON public.outbox_shard TO outbox_relay;
     GRANT SELECT, INSERT, UPDATE, DELETE ON public.outbox_relay TO outbox_relay;
     GRANT SELECT ON public.outbox_shard, public.outbox_relay TO outbox_monitor;

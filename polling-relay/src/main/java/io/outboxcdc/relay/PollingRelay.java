@@ -9,6 +9,7 @@ import io.outboxcdc.relay.database.NotificationListener;
 import io.outboxcdc.relay.database.OutboxLayout;
 import io.outboxcdc.relay.database.Statements;
 import io.outboxcdc.relay.hold.HoldChecks;
+import io.outboxcdc.relay.publish.ClusterCheck;
 import io.outboxcdc.relay.publish.Topics;
 import io.outboxcdc.relay.serve.Counts;
 import io.outboxcdc.relay.serve.Pages;
@@ -34,6 +35,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -55,14 +57,14 @@ public final class PollingRelay implements AutoCloseable {
     private final ScheduledExecutorService timers;
     private boolean closed;
 
-    private PollingRelay(Configuration configuration, OutboxLayout layout) throws IOException {
-
+    private PollingRelay(Configuration configuration, OutboxLayout layout, ClusterCheck cluster) throws IOException {
         this.admin = Admin.create(configuration.kafka().admin());
         Configuration.Topics topics = configuration.topics();
         RelayContext context = new RelayContext(
                 configuration,
                 layout,
                 new Topics(admin, topics.create(), topics.deadLetter(), topics.position()),
+                cluster,
                 counts);
         this.shards = new Shards(context, ManagementFactory.getRuntimeMXBean().getName() + " " + UUID.randomUUID());
         counts.compute(RelayMetric.LAG_SECONDS, shards::lagSeconds);
@@ -117,9 +119,24 @@ public final class PollingRelay implements AutoCloseable {
                             + " published, and block their shard. Use the pipeline's outbox_relay role.",
                     layout.role());
         }
-        PollingRelay relay = new PollingRelay(configuration, layout);
+        configuration.warnings().forEach(LOG::warn);
+        PollingRelay relay = new PollingRelay(configuration, layout, checkCluster(configuration));
         relay.begin(configuration);
         return relay;
+    }
+
+    /** A Kafka that is down does not prevent the start, because each shard checks again before it publishes. */
+    private static ClusterCheck checkCluster(Configuration configuration) throws ConfigurationException, SQLException {
+        ClusterCheck cluster = new ClusterCheck(configuration.kafka());
+        cluster.refresh();
+        try (Connection connection = configuration.database().connect()) {
+            Optional<String> mismatch = cluster.compare(
+                    new Statements(connection, configuration.database().table()));
+            if (mismatch.isPresent()) {
+                throw new ConfigurationException("The database " + configuration.database(), List.of(mismatch.get()));
+            }
+        }
+        return cluster;
     }
 
     /** The router validates the columns at its first row, so routing a dummy row reveals errors at startup. */
@@ -159,12 +176,10 @@ public final class PollingRelay implements AutoCloseable {
         return server.url();
     }
 
-    /** The current value of a metric. */
-    public long count(RelayMetric metric) {
-        return counts.get(metric);
-    }
-
     private void deleteExpired() {
+        if (shards.isWithdrawn()) {
+            return;
+        }
         try {
             int removed;
             do {

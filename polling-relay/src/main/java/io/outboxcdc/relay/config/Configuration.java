@@ -7,6 +7,7 @@ import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.validate.SettingsReader;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -48,6 +49,25 @@ public record Configuration(
         return settings.onInvalidEvent() == Choice.OnInvalidEvent.HOLD
                 ? OptionalInt.of(settings.maxHeldAggregates())
                 : OptionalInt.empty();
+    }
+
+    /** Describes the settings that are rarely intended, but are not refused because some pipelines work with them. */
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        if (retention.keep().compareTo(Duration.ofHours(1)) < 0) {
+            warnings.add(
+                    "retention.ms is only " + retention.keep().toMillis()
+                            + " ms, so events that Kafka loses cannot be replayed. Set at least 1h; a value such as 7d is accepted.");
+        }
+        if (routerSettings().messagePrefix().isPresent()) {
+            warnings.add(
+                    "router.message.prefix has no effect. The relay publishes only rows, and no event of outbox_emit.");
+        }
+        if (kafka.ignoresKeys()) {
+            warnings.add("kafka.partitioner.ignore.keys or kafka.partitioner.class spreads an aggregate's events over"
+                    + " partitions, so consumers can read them out of order. Remove the setting.");
+        }
+        return warnings;
     }
 
     /** Whether missing topics are created, and the names of the relay's own topics. */

@@ -15,7 +15,6 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.common.config.types.Password;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -50,15 +49,6 @@ public final class ConfigurationReader {
 
     private ConfigurationReader(ConfigurationFile file) {
         this.file = file;
-    }
-
-    /**
-     * Reads a file.
-     *
-     * @param environment where {@code ${env:NAME}} is looked up
-     */
-    public static Configuration read(Path file, Map<String, String> environment) throws ConfigurationException {
-        return read(ConfigurationFile.read(file, environment));
     }
 
     public static Configuration read(ConfigurationFile file) throws ConfigurationException {
@@ -98,7 +88,9 @@ public final class ConfigurationReader {
         checkKafka();
         readTable();
         try {
-            checkHold(SettingsReader.read(router()));
+            Settings router = SettingsReader.read(router());
+            checkHold(router);
+            checkDestinations(router);
         } catch (ConfigException e) {
             file.problem("options that begin with " + RelayOption.ROUTER + ": " + e.getMessage());
         }
@@ -119,6 +111,17 @@ public final class ConfigurationReader {
             file.problem(
                     "HOLD_UNSUPPORTED: the relay holds events by the columns id and aggregate_id. Remove"
                             + " router.table.field.event.id and router.table.field.event.key, or change router.on.invalid.event");
+        }
+    }
+
+    private void checkDestinations(Settings router) {
+        String name = table.schema() + "." + table.table();
+        if (router.tables().stream().noneMatch(pattern -> pattern.matcher(name).matches())) {
+            file.problem(RelayOption.ROUTER + "table.include.list does not match the table " + name
+                    + ", so its events would not be routed. Remove the option, or correct " + RelayOption.TABLE.key());
+        }
+        if (router.deadLetterTopic().equals(values.get(RelayOption.POSITION_TOPIC.key()))) {
+            file.problem(RelayOption.POSITION_TOPIC.key() + " must differ from " + RelayOption.ROUTER + DEAD_LETTER);
         }
     }
 

@@ -109,7 +109,7 @@ public enum RelayOption {
             ConfigDef.Type.LONG,
             604_800_000L,
             Range.atLeast(0),
-            "Retention of published events; 7 days by default."),
+            "Retention of published events; 7 days by default. The relay warns below an hour."),
     CLEANUP_INTERVAL(
             "cleanup.interval.ms",
             ConfigDef.Type.LONG,
@@ -165,10 +165,6 @@ public enum RelayOption {
             return String.valueOf(Values.duration(text).toMillis());
         }
         return key.endsWith(".bytes") ? String.valueOf(Values.size(text)) : text;
-    }
-
-    String doc() {
-        return doc;
     }
 
     static ConfigDef definition() {

@@ -1,28 +1,71 @@
 package io.outboxcdc.relay.database;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 
-/** Deletes published rows after their retention period, in small transactions. Instances can run it concurrently. */
+/**
+ * Deletes published rows after their retention period, in small transactions. Instances can run it concurrently.
+ *
+ * <p>The connector's rows get their {@code published_at} from the column's default, before they are delivered. So it deletes nothing
+ * while there is a default, or a registered slot that may still owe such rows.
+ */
 public record CleanUp(Database database, Duration retention, int batchRows, long maxRecordBytes) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CleanUp.class);
 
     /** Deletes one batch of expired rows, and returns their number. */
     public int run() throws SQLException {
         try (Connection connection = database.connect()) {
             Statements sql = new Statements(connection, database.table());
+            if (OutboxLayout.isTakenOver(connection, sql.table()) || awaitsSlot(sql)) {
+                return 0;
+            }
+            requirePrivilege(sql);
             String unneeded = exceptListedIn(sql, "kept_row", "kept_at")
                     + exceptListedIn(sql, "held", "hold_key")
                     + exceptEarlierLargeRows(sql);
             // The condition on created_at uses its index. Retention itself counts from published_at.
-            return sql.run("""
-                    DELETE FROM {outbox} WHERE ctid = ANY (ARRAY(
+            // The default is checked again, because the statement may have waited for a cutover's lock.
+            return sql.run(
+                            """
+                    DELETE FROM {outbox} WHERE NOT EXISTS (%s) AND ctid = ANY (ARRAY(
                         SELECT ctid FROM {outbox} AS event
                         WHERE created_at < now() - ? * interval '1 millisecond'
                             AND published_at < now() - ? * interval '1 millisecond'%s
                         ORDER BY created_at LIMIT ? FOR UPDATE SKIP LOCKED))
-                    RETURNING 1""".formatted(unneeded), retention.toMillis(), retention.toMillis(), batchRows)
+                    RETURNING 1""".formatted(OutboxLayout.TAKEN_OVER, unneeded),
+                            sql.table().sql(),
+                            retention.toMillis(),
+                            retention.toMillis(),
+                            batchRows)
                     .size();
+        }
+    }
+
+    /** Older SQL does not let the relay read the registry. */
+    private static boolean awaitsSlot(Statements sql) throws SQLException {
+        List<String> slots = sql.may("SELECT", "slot") ? sql.run("SELECT slot_name FROM {outbox_slot}") : List.of();
+        if (!slots.isEmpty()) {
+            LOG.warn(
+                    "Retention is suspended while {} lists the slots {}, which may have undelivered events. Complete the"
+                            + " switch: docs/how-to/run-the-polling-relay.md#switch-between-polling-and-cdc",
+                    sql.table().related("slot"),
+                    slots);
+        }
+        return !slots.isEmpty();
+    }
+
+    private static void requirePrivilege(Statements sql) throws SQLException {
+        if (!sql.exists(
+                "SELECT WHERE has_table_privilege(?, 'DELETE')", sql.table().sql())) {
+            throw new SQLException("The relay may not delete from " + sql.table() + ". Run: GRANT DELETE ON "
+                    + sql.table().sql() + " TO "
+                    + sql.run("SELECT quote_ident(current_user)").get(0) + ";");
         }
     }
 

@@ -25,6 +25,10 @@ import java.util.Optional;
 public record OutboxLayout(
         String database, TableName table, int shards, List<OutboxColumn> columns, boolean takenOver, String role) {
 
+    /** The query of {@link #isTakenOver}. Parameter: the table. */
+    static final String TAKEN_OVER =
+            "SELECT FROM pg_attribute WHERE attrelid = ?::regclass AND attname = 'published_at' AND atthasdef";
+
     private static final String REMEDY = " Apply sql/65_polling.sql with outbox.polling = on.";
 
     public OutboxLayout {
@@ -83,9 +87,7 @@ public record OutboxLayout(
      * sql/65_polling.sql}.
      */
     public static boolean isTakenOver(Connection connection, TableName table) throws SQLException {
-        String query =
-                "SELECT FROM pg_attribute WHERE attrelid = ?::regclass AND attname = 'published_at' AND atthasdef";
-        return new Statements(connection, table).exists(query, table.sql());
+        return new Statements(connection, table).exists(TAKEN_OVER, table.sql());
     }
 
     public static int countShards(Connection connection, TableName table) throws SQLException {

@@ -3,6 +3,7 @@ package io.outboxcdc.relay.publish;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.RoundRobinPartitioner;
 import org.apache.kafka.common.compress.Compression;
 
 import java.time.Duration;
@@ -70,6 +71,17 @@ public record ClientSettings(Map<String, String> given) {
         settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, transactionalId);
         settings.put(ProducerConfig.CLIENT_ID_CONFIG, transactionalId);
         return settings;
+    }
+
+    /** Whether the producer is known to choose partitions without regard to the key. */
+    public boolean ignoresKeys() {
+        String partitioner =
+                given.getOrDefault(ProducerConfig.PARTITIONER_CLASS_CONFIG, "").strip();
+        String ignore = given.getOrDefault(ProducerConfig.PARTITIONER_IGNORE_KEYS_CONFIG, "")
+                .strip();
+        return partitioner.isEmpty()
+                ? Boolean.parseBoolean(ignore)
+                : partitioner.equals(RoundRobinPartitioner.class.getName());
     }
 
     /** The time after which Kafka aborts an open transaction. */

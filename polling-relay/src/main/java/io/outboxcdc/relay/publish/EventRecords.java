@@ -88,9 +88,11 @@ public final class EventRecords {
         if (!row.unfetched().isEmpty()) {
             return oversized.deadLetter(row, now);
         }
-        SourceRecord routed = router.apply(changes.of(row, now));
-        if (routed == null) {
-            throw new IllegalStateException("The router dropped the row " + row.id() + ", which is an INSERT.");
+        SourceRecord change = changes.of(row, now);
+        SourceRecord routed = router.apply(change);
+        if (routed == null || routed.valueSchema() == change.valueSchema()) {
+            throw new IllegalStateException("The router does not treat the rows of " + changes.tableName()
+                    + " as events. Check source.name and the options that begin with router.");
         }
         RecordHeaders written = new RecordHeaders();
         for (Header header : routed.headers()) {

@@ -3,6 +3,7 @@ package io.outboxcdc.relay.shard;
 import io.outboxcdc.relay.change.ChangeRecords;
 import io.outboxcdc.relay.config.Configuration;
 import io.outboxcdc.relay.database.OutboxLayout;
+import io.outboxcdc.relay.publish.ClusterCheck;
 import io.outboxcdc.relay.publish.EventRecords;
 import io.outboxcdc.relay.publish.Topics;
 import io.outboxcdc.relay.serve.Counts;
@@ -17,7 +18,8 @@ import java.util.Map;
  *
  * @param layout the layout at startup; column types may have changed since
  */
-public record RelayContext(Configuration configuration, OutboxLayout layout, Topics topics, Counts counts) {
+public record RelayContext(
+        Configuration configuration, OutboxLayout layout, Topics topics, ClusterCheck cluster, Counts counts) {
 
     Connection connect() throws SQLException {
         return configuration.database().connect();

@@ -105,12 +105,13 @@ final class ShardSession implements AutoCloseable {
      * Opens a session for a leased shard.
      *
      * @return empty if the lease was lost; that is checked first, to avoid fencing the new owner
-     * @throws KafkaException if Kafka is unavailable
+     * @throws KafkaException if Kafka is unavailable, or is not the cluster that the database records
      */
     static Optional<ShardSession> open(RelayContext context, Lease lease, BlockedAggregates blocked)
             throws SQLException {
         Connection connection = context.connect();
         try {
+            context.cluster().require(new Statements(connection, context.table()));
             if (ShardTable.batch(connection, context.table(), lease).isEmpty()) {
                 connection.close();
                 return Optional.empty();

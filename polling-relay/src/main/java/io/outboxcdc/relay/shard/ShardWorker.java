@@ -6,6 +6,8 @@ import io.outboxcdc.relay.database.Lease;
 import io.outboxcdc.relay.database.ShardTable;
 import io.outboxcdc.relay.serve.RelayMetric;
 import io.outboxcdc.sql.internal.Backoff;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.ProducerFencedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -110,7 +112,7 @@ final class ShardWorker implements Runnable {
                     failures = lasted ? 1 : failures + 1;
                     context.counts().add(RelayMetric.INTERRUPTIONS, 1);
                     context.topics().forget();
-                    LOG.warn("Shard {} failed and will restart: {}", lease.shard(), e.toString());
+                    LOG.warn("Shard {} failed and will restart: {}{}", lease.shard(), e, fencingHint(e));
                     Thread.sleep(AFTER_FAILURE.delayMillis(failures));
                 }
             }
@@ -119,6 +121,16 @@ final class ShardWorker implements Runnable {
         } finally {
             release();
         }
+    }
+
+    private String fencingHint(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ProducerFencedException || cause instanceof InvalidProducerEpochException) {
+                return " If this recurs, the relay of another outbox also has relay.name="
+                        + context.configuration().name() + ". Give each outbox its own.";
+            }
+        }
+        return "";
     }
 
     private void publish(ShardSession session) throws SQLException, InterruptedException {

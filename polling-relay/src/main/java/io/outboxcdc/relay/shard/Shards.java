@@ -5,6 +5,7 @@ import io.outboxcdc.relay.database.Lease;
 import io.outboxcdc.relay.database.OutboxLayout;
 import io.outboxcdc.relay.database.ShardRows;
 import io.outboxcdc.relay.database.ShardTable;
+import io.outboxcdc.relay.database.Statements;
 import io.outboxcdc.relay.serve.RelayMetric;
 import io.outboxcdc.sql.internal.task.RowSecurity;
 import org.jspecify.annotations.Nullable;
@@ -15,12 +16,14 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Runs a worker for each shard in this instance's fair share. One thread must call {@link #tick()} several times per
@@ -38,6 +41,7 @@ public final class Shards implements AutoCloseable {
     private @Nullable Connection connection;
     private boolean takenOver;
     private volatile String databaseProblem = "";
+    private volatile boolean withdrawn;
     private volatile boolean closed;
     private volatile Lag lag = new Lag(Duration.ZERO, Instant.now());
     private volatile long renewedNanos = System.nanoTime();
@@ -57,6 +61,16 @@ public final class Shards implements AutoCloseable {
             Connection current = connection();
             context.configuration().database().requireAllRows(current);
             requireSameShards(current);
+            if (withdrawn) {
+                // No worker is left to notice that the address leads to the right cluster again.
+                context.cluster().refresh();
+            }
+            Optional<String> mismatch = context.cluster().compare(new Statements(current, context.table()));
+            withdrawn = mismatch.isPresent();
+            if (mismatch.isPresent()) {
+                withdraw(table(current), mismatch.get());
+                return;
+            }
             share(table(current));
             logPublisherChange(current);
             renewedNanos = System.nanoTime();
@@ -127,6 +141,22 @@ public final class Shards implements AutoCloseable {
         context.counts().set(RelayMetric.SHARDS, workers.size());
     }
 
+    /** Leaves all shards to the instances that have the right Kafka cluster. */
+    private void withdraw(ShardTable table, String reason) throws SQLException {
+        workers.values().forEach(ShardWorker::stop);
+        table.leave();
+        context.counts().set(RelayMetric.SHARDS, 0);
+        if (!reason.equals(databaseProblem)) {
+            LOG.error("Publishing is suspended. {}", reason);
+        }
+        databaseProblem = reason;
+    }
+
+    /** Whether this instance publishes nothing, because its Kafka cluster is not the outbox's. */
+    public boolean isWithdrawn() {
+        return withdrawn;
+    }
+
     /** Stops all workers if the shard count changed, because events then map to shards that other instances own. */
     private void requireSameShards(Connection current) throws SQLException {
         int shards = OutboxLayout.countShards(current, context.table());
@@ -166,14 +196,19 @@ public final class Shards implements AutoCloseable {
     private void measure(Connection current) throws SQLException {
         Instant now = Instant.now();
         long seconds = 0;
-        int blocked = 0;
-        for (ShardWorker worker : workers.values()) {
-            Optional<Instant> oldest = new ShardRows(current, worker.lease().shard(), context.layout()).oldest();
+        // A withdrawn instance may be the only one, so it reports the lag of all shards.
+        Collection<Integer> measured = withdrawn
+                ? IntStream.range(0, context.layout().shards()).boxed().toList()
+                : workers.keySet();
+        for (int shard : measured) {
+            Optional<Instant> oldest = new ShardRows(current, shard, context.layout()).oldest();
             seconds = Math.max(
                     seconds,
                     oldest.map(time -> Duration.between(time, now).toSeconds()).orElse(0L));
-            blocked += worker.blockedAggregates();
         }
+        int blocked = workers.values().stream()
+                .mapToInt(ShardWorker::blockedAggregates)
+                .sum();
         lag = new Lag(Duration.ofSeconds(seconds), Instant.now());
         context.counts().set(RelayMetric.BLOCKED_AGGREGATES, blocked);
     }

@@ -3,6 +3,8 @@ package io.outboxcdc.relay.config;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -126,6 +128,43 @@ class ConfigurationReaderTest {
         assertThat(read(Map.of("router.on.invalid.event", "hold")).holdLimit()).hasValue(100_000);
         assertThatThrownBy(() -> read(Map.of("router.on.invalid.event", "hold", "router.table.field.event.key", "id")))
                 .hasMessageContaining("HOLD_UNSUPPORTED");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "router.table.include.list, public.events",
+        "router.table.include.list, outbox",
+        "position.topic, outbox.dead-letter"
+    })
+    void aValueThatDivertsEventsIsRefused(String option, String value) {
+        assertThatThrownBy(() -> read(Map.of(option, value))).hasMessageContaining(option);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "retention.ms, 7",
+        "retention.ms, 0",
+        "router.message.prefix, outbox",
+        "kafka.partitioner.ignore.keys, TRUE",
+        "kafka.partitioner.class, org.apache.kafka.clients.producer.RoundRobinPartitioner"
+    })
+    void aRiskyValueIsAcceptedWithAWarning(String option, String value) throws ConfigurationException {
+        assertThat(read(Map.of(option, value)).warnings())
+                .singleElement()
+                .asString()
+                .contains(option);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            router.table.include.list     | shop.events, PUBLIC.out.*
+            table                         | shop."Order Events (é)"
+            retention.ms                  | 1h
+            kafka.partitioner.ignore.keys | false
+            kafka.partitioner.class       | com.example.ByTenant
+            """)
+    void anOrdinaryValueIsAcceptedSilently(String option, String value) throws ConfigurationException {
+        assertThat(read(Map.of(option, value)).warnings()).isEmpty();
     }
 
     private static Configuration read(Map<String, String> more) throws ConfigurationException {
