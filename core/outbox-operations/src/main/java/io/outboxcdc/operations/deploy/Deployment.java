@@ -104,6 +104,11 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
                 pipeline.readsBinlog()
                         ? BinlogGuardReview.adapt(checked, pipeline.settings(), connect.get("/connector-plugins"))
                         : checked);
+        if (request.kafka().isPresent() && facts.kafka().isPresent()) {
+            new LoginReview(request.kafka().get(), pipeline, existing.map(ConnectorFacts::pipeline))
+                    .finding(facts.kafka().get())
+                    .ifPresent(problems::add);
+        }
         if (facts.database().isPresent()) {
             request.database().ifPresent(address -> problems.addAll(SchemaCheck.run(connect, address, meant)));
             // The offset may be another pipeline's, and then advice to delete it would do harm.

@@ -1,0 +1,103 @@
+package io.outboxcdc.operations.deploy;
+
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.kafka.KafkaAcls;
+import io.outboxcdc.admin.internal.kafka.KafkaClients;
+import io.outboxcdc.admin.kafka.KafkaCluster;
+import io.outboxcdc.admin.model.ConnectorSettings;
+import io.outboxcdc.admin.model.Pipeline;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.ExecutionException;
+import java.util.regex.Pattern;
+
+/**
+ * Refuses a connector that may not write its heartbeats, because the first one would stop its task. Kafka tells a client only its
+ * own privileges, so this needs {@code client} to have the connector's login.
+ */
+record LoginReview(Properties client, Pipeline pipeline, Optional<Pipeline> deployed) {
+
+    private static final String JAAS = "sasl.jaas.config";
+
+    /** Matches no name that a config provider supplies. */
+    private static final Pattern USER = Pattern.compile("\\busername\\s*=\\s*[\"']?([^\"'\\s;$]+)[\"'\\s;]");
+
+    Optional<Finding> finding(KafkaCluster kafka) throws InterruptedException {
+        Optional<String> topic = heartbeats(pipeline).filter(name -> !name.contains("*"));
+        ConnectorSettings producer = pipeline.settings().under("producer.override.");
+        Optional<String> login = user(String.valueOf(client.get(JAAS)));
+        boolean named = login.isPresent() && login.equals(producer.text(JAAS).flatMap(LoginReview::user));
+        // Connect does not reveal the worker's login. One that may write the connector's events is taken for it, unless the
+        // connector already sends these heartbeats.
+        boolean ofWorker = producer.text(JAAS).isEmpty()
+                && deployed.isPresent()
+                && !deployed.flatMap(LoginReview::heartbeats).equals(topic);
+        if (topic.isEmpty() || !(named || ofWorker) || producer.text("bootstrap.servers").isPresent()) {
+            return Optional.empty();
+        }
+        Admin admin = Admin.create(
+                KafkaClients.withTimeout(client, KafkaClients.timeout(client).orElse(KafkaClients.TIMEOUT)));
+        try {
+            boolean denied = mayWrite(admin, topic.get()).equals(Optional.of(false));
+            return denied && (named || writesEvents(admin, kafka))
+                    ? Optional.of(refusal(topic.get(), named))
+                    : Optional.empty();
+        } finally {
+            admin.close(Duration.ZERO);
+        }
+    }
+
+    private Finding refusal(String heartbeats, boolean named) {
+        List<String> topics = new ArrayList<>(List.of(heartbeats));
+        topics.addAll(pipeline.deadLetterTopics());
+        return Finding.error(
+                "KAFKA_ACL",
+                "brokers",
+                (named ? "the connector's Kafka login" : "this Kafka login may write the connector's events, but")
+                        + " may not write topic " + heartbeats + ": the first heartbeat would stop the task",
+                (named ? "" : "If the workers have another login that may, add --accept KAFKA_ACL. ")
+                        + KafkaAcls.grant(
+                                client, List.of(KafkaAcls.rule("Write Create DescribeConfigs", "topic", topics))));
+    }
+
+    private boolean writesEvents(Admin admin, KafkaCluster kafka) throws InterruptedException {
+        Optional<String> events =
+                kafka.topicNames().stream().filter(pipeline::isEventTopic).sorted().findFirst();
+        return events.isPresent() && mayWrite(admin, events.get()).orElse(false);
+    }
+
+    /** Empty if Kafka does not say. Write implies Describe, so a login that may not describe a topic may not write it. */
+    private static Optional<Boolean> mayWrite(Admin admin, String topic) throws InterruptedException {
+        try {
+            return admin
+                    .describeTopics(List.of(topic), new DescribeTopicsOptions().includeAuthorizedOperations(true))
+                    .allTopicNames()
+                    .get()
+                    .values()
+                    .stream()
+                    .flatMap(described -> Optional.ofNullable(described.authorizedOperations()).stream())
+                    // A server that reports no operation at all, not even Describe, does not implement the request.
+                    .filter(allowed -> !allowed.isEmpty())
+                    .map(allowed -> allowed.contains(AclOperation.WRITE))
+                    .findFirst();
+        } catch (ExecutionException e) {
+            return e.getCause() instanceof TopicAuthorizationException ? Optional.of(false) : Optional.empty();
+        }
+    }
+
+    private static Optional<String> heartbeats(Pipeline pipeline) {
+        return pipeline.heartbeatTopic().filter(topic -> pipeline.sendsHeartbeats());
+    }
+
+    private static Optional<String> user(String jaas) {
+        return USER.matcher(jaas).results().findFirst().map(found -> found.group(1));
+    }
+}
