@@ -8,12 +8,14 @@ import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OnSharedPipeline;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.stack.PostgresAddress;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.LongUnaryOperator;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -78,6 +81,41 @@ class DeployCommandIT extends OnSharedPipeline {
                 .singleElement()
                 .asString()
                 .contains("[slot.nmae] ", "Did you mean slot.name?");
+    }
+
+    @Test
+    void aDelegatesSettingIsKeptAndAMisspelledOneIsCorrectedAsAdvised() throws Exception {
+        String delegate = "value.converter.delegate.converter.type";
+        ConnectorVariant binary = ready("delegated")
+                .with("value.converter", "io.debezium.converters.BinaryDataConverter")
+                .with(delegate + ".schemas.enable", "false")
+                .with("producer.override.sasl.plugin.option", "x")
+                .with("value.converter.delegate.converter.tpye", "org.apache.kafka.connect.json.JsonConverter");
+        assertThat(refusal("delegated", binary)).contains("Did you mean " + delegate + "?");
+
+        binary = binary.without("value.converter.delegate.converter.tpye")
+                .with(delegate, "org.apache.kafka.connect.json.JsonConverter");
+        assertThat(deployed("delegated", binary)).doesNotContain("[" + delegate, "[producer.override.sasl");
+
+        UUID id = UUID.randomUUID();
+        outbox.execute("INSERT INTO delegated (id, aggregate_type, aggregate_id, payload) VALUES ('" + id
+                + "', 'delegated', '1', '7')");
+        try (Topics records = new Topics(pipeline.stack())) {
+            assertThat(records.await("outbox.event.delegated", id, SOON).value())
+                    .asString(StandardCharsets.UTF_8)
+                    .isEqualTo("\"7\"");
+        }
+        connect().delete("delegated");
+    }
+
+    @Test
+    void aConverterThatCannotStartIsReportedWithItsOwnMessage() throws Exception {
+        ConnectorVariant broken = ready("undelegated")
+                .with("value.converter", "io.debezium.converters.BinaryDataConverter")
+                .with("value.converter.delegate.converter.type", "com.example.AbsentConverter");
+
+        assertThat(refusal("undelegated", broken)).contains("has failed", "com.example.AbsentConverter");
+        connect().delete("undelegated");
     }
 
     @Test

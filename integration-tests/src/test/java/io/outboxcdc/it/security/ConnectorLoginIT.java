@@ -89,7 +89,9 @@ class ConnectorLoginIT {
                 folder,
                 List.of(refusal.substring(refusal.indexOf("kafka-acls.sh"))
                         .replace("BROKER", secured.stack().bootstrapServers())
-                        .replace("ADMIN.properties", folder.resolve("admin.properties").toString())),
+                        .replace(
+                                "ADMIN.properties",
+                                folder.resolve("admin.properties").toString())),
                 Map.of());
 
         deploy(settings, login).expect(0);
@@ -141,7 +143,10 @@ class ConnectorLoginIT {
                             .map(acl -> new AclBinding(
                                     acl.pattern(),
                                     new AccessControlEntry(
-                                            to, "*", acl.entry().operation(), acl.entry().permissionType())))
+                                            to,
+                                            "*",
+                                            acl.entry().operation(),
+                                            acl.entry().permissionType())))
                             .toList())
                     .all()
                     .get();

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /**
  * Removes secrets and row data from stack traces. An exception about a record may quote it, so messages are shown only
- * for exception types that concern connections, positions and settings.
+ * for exception types that concern connections, positions and settings, and for a converter that could not start.
  */
 final class TraceRedaction {
 
@@ -45,25 +45,34 @@ final class TraceRedaction {
                     + " (\\[?[A-Z]+_[A-Z_]+\\b.*)",
             Pattern.MULTILINE);
 
+    /** The worker configures its converters before the task starts, so such an exception cannot quote a record. */
+    private static final Pattern CONVERTER_START = Pattern.compile(
+            "^\\s+at \\S*org\\.apache\\.kafka\\.connect\\.runtime\\.isolation\\.Plugins\\.new(Header)?Converter\\(",
+            Pattern.MULTILINE);
+
+    /** As in {@code https://user:password@registry}. */
+    private static final Pattern LOGIN_IN_URL = Pattern.compile("(://[^/@\\s:]+:)\\S+@");
+
     /** As in {@code jdbc:postgresql://db/shop?password=...}. */
     private static final Pattern SECRET_IN_URL = Pattern.compile(
             "([\\w.]*(?:password|secret|token|credential)[\\w.]*)\\s*=\\s*[^\\s&;,]+", Pattern.CASE_INSENSITIVE);
 
     /** Kafka quotes the value of a setting that it rejects. */
     private static final Pattern SECRET_SETTING = Pattern.compile(
-            "Invalid value .* for(?= configuration \\S*(?:password|secret|token|credential|jaas))",
+            "Invalid value .* for(?= configuration \\S*(?:password|secret|token|credential|jaas|user\\.info))",
             Pattern.CASE_INSENSITIVE);
 
     private TraceRedaction() {}
 
     /** The exceptions of a trace, outermost first. */
     static List<String> causes(String trace) {
+        boolean beforeRecords = CONVERTER_START.matcher(trace).find();
         return Stream.concat(
                         trace.strip().lines().limit(1),
                         trace.lines()
                                 .filter(line -> line.startsWith(CAUSE))
                                 .map(line -> line.substring(CAUSE.length())))
-                .map(line -> coded(line).orElseGet(() -> shown(line.strip()))
+                .map(line -> coded(line).orElseGet(() -> shown(line.strip(), beforeRecords))
                         + (line.startsWith(ROUTER_OPTIONS) ? wrongOptions(trace) : ""))
                 .toList();
     }
@@ -87,14 +96,17 @@ final class TraceRedaction {
     }
 
     static String withoutSecrets(String text) {
-        String inUrls = SECRET_IN_URL.matcher(text).replaceAll("$1=***");
+        String inUrls = SECRET_IN_URL
+                .matcher(LOGIN_IN_URL.matcher(text).replaceAll("$1***@"))
+                .replaceAll("$1=***");
         return SECRET_SETTING.matcher(inUrls).replaceAll("Invalid value *** for");
     }
 
-    private static String shown(String cause) {
+    private static String shown(String cause, boolean beforeRecords) {
         int colon = cause.indexOf(": ");
         String type = colon < 0 ? cause : cause.substring(0, colon);
-        if (SAFE_TYPES.stream().noneMatch(cause::startsWith)
+        if (!beforeRecords
+                && SAFE_TYPES.stream().noneMatch(cause::startsWith)
                 && !ROUTER_ERROR.matcher(cause).matches()) {
             return type;
         }

@@ -81,6 +81,17 @@ class TaskFailureTest {
     }
 
     @Test
+    void aConverterThatCannotStartKeepsItsMessageWithoutItsSecrets() {
+        String frame = "\n\tat org.apache.kafka.connect.runtime.isolation.Plugins.newConverter(Plugins.java:1)\n";
+
+        assertThat(cause("java.lang.IllegalArgumentException: No registry at https://me:hush@registry" + frame))
+                .isEqualTo("IllegalArgumentException: No registry at https://me:***@registry");
+        assertThat(cause("a.ConfigException: Invalid value hush for configuration basic.auth.user.info" + frame))
+                .contains("basic.auth.user.info")
+                .doesNotContain("hush");
+    }
+
+    @Test
     void aMessageThatMayHoldAPieceOfARecordIsNotShown() {
         TaskFailure failure = TaskFailure.of("org.apache.kafka.connect.errors.DataException: Converting failed" + FRAME
                         + "Caused by: com.fasterxml.jackson.core.JsonParseException: Unrecognized token 'hush'" + FRAME)

@@ -35,12 +35,15 @@ record LoginReview(Properties client, Pipeline pipeline, Optional<Pipeline> depl
         ConnectorSettings producer = pipeline.settings().under("producer.override.");
         Optional<String> login = user(String.valueOf(client.get(JAAS)));
         boolean named = login.isPresent() && login.equals(producer.text(JAAS).flatMap(LoginReview::user));
-        // Connect does not reveal the worker's login. One that may write the connector's events is taken for it, unless the
+        // Connect does not reveal the worker's login. One that may write the connector's events is taken for it, unless
+        // the
         // connector already sends these heartbeats.
         boolean ofWorker = producer.text(JAAS).isEmpty()
                 && deployed.isPresent()
                 && !deployed.flatMap(LoginReview::heartbeats).equals(topic);
-        if (topic.isEmpty() || !(named || ofWorker) || producer.text("bootstrap.servers").isPresent()) {
+        if (topic.isEmpty()
+                || !(named || ofWorker)
+                || producer.text("bootstrap.servers").isPresent()) {
             return Optional.empty();
         }
         Admin admin = Admin.create(
@@ -69,8 +72,10 @@ record LoginReview(Properties client, Pipeline pipeline, Optional<Pipeline> depl
     }
 
     private boolean writesEvents(Admin admin, KafkaCluster kafka) throws InterruptedException {
-        Optional<String> events =
-                kafka.topicNames().stream().filter(pipeline::isEventTopic).sorted().findFirst();
+        Optional<String> events = kafka.topicNames().stream()
+                .filter(pipeline::isEventTopic)
+                .sorted()
+                .findFirst();
         return events.isPresent() && mayWrite(admin, events.get()).orElse(false);
     }
 

@@ -1,7 +1,10 @@
 package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.admin.check.Finding;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
 import java.util.Map;
@@ -18,8 +21,51 @@ class WorkerReviewTest {
     void anUnknownSettingIsReportedWithTheNearestName() {
         assertThat(WorkerReview.problems(Map.of("slot.nmae", "x"), new ConfigCheck(KNOWN, Map.of())))
                 .singleElement()
-                .hasToString("[slot.nmae] unknown setting slot.nmae: Kafka Connect ignores it."
-                        + " To do: Did you mean slot.name?");
+                .returns("slot.nmae", Finding::code)
+                .returns(true, Finding::blocksDeployment)
+                .extracting(Finding::fix)
+                .asString()
+                .contains("Did you mean slot.name?", "--accept slot.nmae");
+    }
+
+    /** Each plugin declares the second column. The first is its prefix, and the last is the finding's level, if any. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            value.converter  | delegate.converter.type | io.debezium.BinaryDataConverter | delegate.converter.type.schemas.enable |
+            value.converter  | delegate.converter.type | io.debezium.BinaryDataConverter | schema.registry.url     |
+            value.converter  | delegate.converter.type | io.debezium.BinaryDataConverter | delegate.convertr.type  | ERROR
+            value.converter  | decimal.format          | OutboxConverter                 | decimal.fromat          | ERROR
+            key.converter    | converter.encoding      | org.apache.kafka.StringConverter | schemas.enable         |
+            header.converter | registry.url            | com.example.Converter           | registry.uri            | WARNING
+            transforms.t     | field                   | com.example.Encrypt             | kms.region              |
+            transforms.t     | target.type             | com.example.Encrypt             | target.region           |
+            predicates.p     | pattern                 | com.example.Matches             | flags                   |
+            transforms.t     | route.by.field          | io.debezium.EventRouter         | route.by.feild          | ERROR
+            transforms.t     | route.by.field          | io.debezium.EventRouter         | route.by.column         | WARNING
+            transforms.t     | route.by.field          | io.outboxcdc.router.OutboxRouter | anything               | ERROR
+            database         | hostname                | io.debezium.PostgresConnector   | hostnmae                | ERROR
+            database         | hostname                | io.debezium.PostgresConnector   | sslMode                 | ERROR
+            database         | hostname                | io.debezium.PostgresConnector   | cloudSqlInstance        | WARNING
+            producer.override | linger.ms              | none                            | sasl.plugin.option      |
+            producer.override | linger.ms              | none                            | batch.szie              | WARNING
+            admin.override   | client.id               | none                            | sasl.plugin.option      |
+            config.providers | none                    | none                            | vault.param.address     |
+            """)
+    void aSettingThatAPluginMayReadBlocksOnlyAsAMisspelling(
+            String group, String declared, String plugin, String option, Finding.@Nullable Level level) {
+        String type = switch (group) {
+            case "transforms.t", "predicates.p" -> group + ".type";
+            case "database" -> "connector.class";
+            default -> group;
+        };
+        ConfigCheck check = new ConfigCheck(Set.of(type, group + "." + declared), Map.of());
+
+        List<Finding> findings = WorkerReview.problems(Map.of(type, plugin, group + "." + option, "x"), check);
+
+        assertThat(findings).extracting(Finding::severity).isEqualTo(level == null ? List.of() : List.of(level));
+        assertThat(findings)
+                .filteredOn(finding -> finding.fix().contains("Remove"))
+                .hasSize(plugin.endsWith("OutboxRouter") ? 1 : 0);
     }
 
     @Test
@@ -113,11 +159,15 @@ class WorkerReviewTest {
     }
 
     @Test
-    void anUnknownSettingThatIsAlreadyDeployedBlocksOnlyInATransform() {
-        Map<String, String> settings = Map.of("table.whitelist", "x", "transforms.outbox.old", "x");
+    void anUnknownSettingThatIsAlreadyDeployedBlocksOnlyInOurRouter() {
+        Map<String, String> settings =
+                Map.of("table.whitelist", "x", "transforms.outbox.type", "OutboxRouter", "transforms.outbox.old", "x");
 
         assertThat(WorkerReview.problems(
-                        settings, new ConfigCheck(KNOWN, Map.of()), settings.keySet(), Optional.empty()))
+                        settings,
+                        new ConfigCheck(Set.of("transforms.outbox.type"), Map.of()),
+                        settings.keySet(),
+                        Optional.empty()))
                 .hasSize(2)
                 .filteredOn(Finding::blocksDeployment)
                 .extracting(Finding::code)
