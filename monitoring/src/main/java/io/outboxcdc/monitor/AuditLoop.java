@@ -9,6 +9,8 @@ import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.state.AcceptedFilter;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.operations.audit.Audit;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.verify.AddressCheck;
 import io.outboxcdc.operations.verify.KafkaTopicLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +42,10 @@ record AuditLoop(
         AuditLog log = new AuditLog(name, this::log);
         long begin = System.nanoTime();
         try {
+            // A sample establishes that the connector reads this database.
+            while (healthSample.get().databases().isEmpty()) {
+                Thread.sleep(100);
+            }
             while (true) {
                 long started = System.nanoTime();
                 attempt(audit, log, Duration.ofNanos(started - begin));
@@ -74,7 +80,8 @@ record AuditLoop(
         try {
             for (ExpectedSlot shard : shards) {
                 Optional<ConnectTarget> cluster = configuration.clusterWithKafka(shard);
-                Optional<Pipeline> pipeline = cluster.flatMap(found -> found.deployed(shard));
+                Optional<Pipeline> pipeline =
+                        cluster.filter(found -> isSampled(shard)).flatMap(found -> found.deployed(shard));
                 if (pipeline.isPresent()) {
                     round(audit, shard, pipeline.get(), cluster.orElseThrow());
                     log.succeeded();
@@ -89,8 +96,19 @@ record AuditLoop(
         }
     }
 
+    private boolean isSampled(ExpectedSlot shard) {
+        return shard.connector()
+                .flatMap(connector -> healthSample
+                        .get()
+                        .cluster(connector.cluster())
+                        .map(cluster -> cluster.lastKnown().get(connector.name())))
+                .isPresent();
+    }
+
     private void round(Audit audit, ExpectedSlot shard, Pipeline pipeline, ConnectTarget cluster)
             throws SQLException, InterruptedException {
+        AddressCheck.refuse(new AddressCheck(database.address())
+                .ofKafka(OutboxTables.of(Optional.of(pipeline)), List.of(shard.slot()), cluster.kafka()));
         Optional<Set<String>> filters = AcceptedFilter.of(
                 shard,
                 healthSample

@@ -9,6 +9,7 @@ import io.outboxcdc.health.internal.binding.PipelineChoice;
 import io.outboxcdc.health.internal.binding.PipelineFinder;
 import io.outboxcdc.health.internal.verdict.StatusObserver;
 import io.outboxcdc.operations.slot.SlotConnector;
+import io.outboxcdc.operations.verify.AddressCheck;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -53,6 +54,13 @@ public final class ConnectorArgument extends ConnectArgument {
     /** Like {@link #name}, for a command that must report an outage quickly. A slow source may leave the choice unchecked. */
     public String likelyName() {
         return require(finder(StatusObserver.OUTAGE).get()).name();
+    }
+
+    /** Fails if the worker says that a connector with these settings reads another database than the command's. */
+    public void requireOwn(String name, Map<String, String> settings) {
+        AddressCheck.refuse(DatabaseArgument.of(running().getCommandSpec())
+                .flatMap(database ->
+                        new AddressCheck(database).ofConnector(target(Set.of(), Map.of()), name, settings)));
     }
 
     /** What the worker must say before the connector's offset is changed. */

@@ -1,7 +1,10 @@
 package io.outboxcdc.cli.arguments;
 
+import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.cli.arguments.ConnectionSettings.Setting;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.verify.AddressCheck;
 import io.outboxcdc.service.Endpoint;
 import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.service.TextFile;
@@ -13,6 +16,7 @@ import picocli.CommandLine.Spec;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 
@@ -70,6 +74,11 @@ public final class KafkaArguments {
             }
         });
         return client;
+    }
+
+    /** Fails if a cluster is given, and the database records another one for the pipeline. */
+    public void requireOwn(DatabaseAddress database, OutboxTables outbox, List<String> slots) {
+        AddressCheck.refuse(optional().flatMap(client -> new AddressCheck(database).ofKafka(outbox, slots, client)));
     }
 
     /** The client properties, if a cluster is given. */

@@ -71,12 +71,12 @@ public final class PipelineArguments {
         }
         String name = chosenName();
         try {
-            return Optional.of(routing(
-                    connect.client()
-                            .pipelineConfig(name)
-                            .orElseThrow(() -> new CommandFailure(
-                                    "There is no connector " + name + " at " + connect.url() + ". Check --connector.")),
-                    "Connector " + name));
+            Map<String, String> settings = connect.client()
+                    .pipelineConfig(name)
+                    .orElseThrow(() -> new CommandFailure(
+                            "There is no connector " + name + " at " + connect.url() + ". Check --connector."));
+            connect.requireOwn(name, settings);
+            return Optional.of(routing(settings, "Connector " + name));
         } catch (ConnectRestException | CommandFailure e) {
             CommandLine line = Objects.requireNonNull(command).commandLine();
             String failure = e.getMessage() + WITHOUT_CONNECT;

@@ -1,7 +1,7 @@
 package io.outboxcdc.cli.connector;
 
 import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.admin.internal.connect.ReportedState;
+import io.outboxcdc.admin.internal.identity.PipelineIdentity;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.read.WorkerAnswer;
 import io.outboxcdc.admin.internal.read.WorkerAnswer.Demand;
@@ -25,31 +25,25 @@ record WorkerVeto(ConnectorArgument connect, DatabaseAddress database) {
         check(connect.client(), name, connect.demand());
     }
 
-    /** A copy shows that its original's connector reads elsewhere only while that runs. */
     void beforeStateChange(String name) {
-        if (connect.demand() == Demand.NO_OTHER_SERVER) {
-            return;
-        }
-        ConnectClient client = connect.target(Set.of(), Map.of()).client(EVIDENCE_TIMEOUT);
-        if (connect.client()
-                .status(name)
-                .filter(status -> !ReportedState.of(status).taskRuns())
-                .isPresent()) {
-            check(client, name, Demand.NO_OTHER_SERVER);
-        }
+        check(connect.target(Set.of(), Map.of()).client(EVIDENCE_TIMEOUT), name, Demand.NO_OTHER_SERVER);
     }
 
     private void check(ConnectClient client, String name, Demand demand) {
         Optional<Map<String, String>> settings = connect.client()
                 .config(name)
                 .filter(found -> !Pipeline.of(found).readsBinlog());
-        settings.flatMap(found -> ownServer()
-                        .flatMap(own -> WorkerAnswer.ask(client, name, found)
-                                .ignoringReplicasOf(own)
-                                .objection(own, demand)))
+        settings.flatMap(found ->
+                        ownServer().flatMap(own -> objection(WorkerAnswer.ask(client, name, found), own, demand)))
                 .ifPresent(objection -> {
                     throw new CommandFailure("Nothing was changed: " + objection);
                 });
+    }
+
+    private Optional<String> objection(WorkerAnswer answer, ServerIdentity own, Demand demand) {
+        return PipelineIdentity.ofConnector(connect.url(), answer, own)
+                .map(wrong -> wrong.problem() + ". " + wrong.fix())
+                .or(() -> answer.ignoringReplicasOf(own).objection(own, demand));
     }
 
     private Optional<ServerIdentity> ownServer() {

@@ -68,6 +68,7 @@ abstract class LetterCommand extends PipelineCommand {
         DatabaseAddress address = database.address();
         Properties client = kafka.client();
         OutboxTables outbox = new OutboxTables(pipeline.read(), tables);
+        kafka.requireOwn(address, outbox, outbox.pipeline().slot().stream().toList());
         EventTopics names = topics.topics(outbox.connector());
         if (names.deadLetters().isEmpty()) {
             Optional<String> doubt = doubt(outbox, Set.of());

@@ -124,6 +124,7 @@ public final class FindCommand extends PipelineCommand {
                 kafka.client(),
                 topics.topics(outbox.connector()),
                 grace);
+        kafka.requireOwn(options.database(), outbox, options.slots());
         return new EventLookup(options, new ConsumerProgress(groups, inboxes));
     }
 }

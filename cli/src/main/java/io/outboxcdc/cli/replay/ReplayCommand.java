@@ -90,6 +90,7 @@ public final class ReplayCommand extends PipelineCommand {
         DatabaseAddress address = database.address();
         OutboxTables outbox = pipeline.read();
         Optional<Properties> client = kafka.optional();
+        kafka.requireOwn(address, outbox, pipeline.slots(outbox));
         EventTopics topics =
                 client.flatMap(given -> outbox.connector()).map(EventTopics::of).orElseGet(EventTopics::shipped);
         try (Connection connection = address.connectWithOwnSession();

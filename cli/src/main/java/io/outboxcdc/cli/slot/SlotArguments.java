@@ -16,6 +16,7 @@ import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotOperation;
 import io.outboxcdc.operations.slot.SlotPreconditions;
 import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.verify.AddressCheck;
 import io.outboxcdc.operations.verify.CannotVerifyException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -93,6 +94,13 @@ final class SlotArguments {
                 reader.map(each -> connector.slotReader().pipeline())
                         .filter(pipeline -> !pipeline.routers().isEmpty()),
                 tableNames);
+        Optional<RecoveryKafka> topics = kafka.map(each -> each.apply(tables));
+        reader.ifPresent(found -> connector
+                .client()
+                .config(found.name())
+                .ifPresent(settings -> connector.requireOwn(found.name(), settings)));
+        AddressCheck.refuse(
+                topics.flatMap(given -> new AddressCheck(address).ofKafka(tables, List.of(slot), given.client())));
         try (Connection connection = address.connectWithOwnSession()) {
             SlotChange change = new SlotChange(connection, address, slot, tables, this::reader);
             SlotChange.Plan plan = change.plan(reader, request);
@@ -109,8 +117,8 @@ final class SlotArguments {
             if (plan.operation() instanceof SlotOperation.Recreate recreate
                     && recreate.replaySince().isPresent()) {
 
-                replay = Optional.of(change.planReplay(
-                        plan, recreate.replaySince().get(), kafka.map(each -> each.apply(tables)), maxWritePause));
+                replay = Optional.of(
+                        change.planReplay(plan, recreate.replaySince().get(), topics, maxWritePause));
                 report.replay(replay.get().rehearsal(), replay.get().topics(), maxWritePause);
                 tables.connector()
                         .filter(Pipeline::takesSnapshot)

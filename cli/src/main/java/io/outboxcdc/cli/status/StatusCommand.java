@@ -15,6 +15,7 @@ import io.outboxcdc.health.internal.state.SlotState;
 import io.outboxcdc.health.internal.verdict.StatusObserver;
 import io.outboxcdc.health.internal.verdict.StatusRequest;
 import io.outboxcdc.health.internal.verdict.UnidentifiedPipeline;
+import io.outboxcdc.operations.verify.AddressCheck;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -129,6 +130,9 @@ public final class StatusCommand extends PipelineCommand {
                                         + " for the slot to advance, which it does when the worker stores an offset (offset.flush.interval.ms) ...");
             }
             Optional<StatusObserver.Status> status = observer.sample(limit);
+            if (!watch) {
+                AddressCheck.refuse(observer.misdirections().stream().findFirst());
+            }
             if (status.isPresent()) {
                 confirmBeforeReportingLoss(status.get(), connector);
                 exitCode = StatusReport.print(output, status.get());

@@ -71,6 +71,7 @@ public final class VerifyCommand extends PipelineCommand {
         }
         truncateJsonFile();
         VerifyOptions options = arguments.options(database, kafka.client());
+        kafka.requireOwn(options.database(), options.tables(), options.slots());
         PrintWriter out = output.out();
         ProgressLog progress = new ProgressLog(output.err());
         VerifyReport report = new VerifyReport();

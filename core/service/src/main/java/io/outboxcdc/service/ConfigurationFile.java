@@ -27,6 +27,9 @@ import java.util.regex.Pattern;
 public final class ConfigurationFile {
 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{env:([^}]*?)(?::([-+])([^}]*))?}");
+    /** An empty address would silently turn these off, and nobody misses an alert until it is needed. */
+    private static final Pattern RECEIVER = Pattern.compile("alert\\.\\w+\\.url");
+
     private static final String UNSET_VARIABLE = " names the environment variable ";
 
     private final String name;
@@ -180,6 +183,10 @@ public final class ConfigurationFile {
             } else if (found == null) {
                 unresolved.add(key);
                 problems.add(key + UNSET_VARIABLE + matcher.group(1) + ", which is not set");
+            } else if (found.isBlank() && RECEIVER.matcher(key).matches()) {
+                unresolved.add(key);
+                problems.add(key + UNSET_VARIABLE + matcher.group(1)
+                        + ", which is empty. If it is optional, write ${env:" + matcher.group(1) + ":-}");
             }
             matcher.appendReplacement(resolved, Matcher.quoteReplacement(found == null ? "" : found));
         }

@@ -5,6 +5,7 @@ import io.outboxcdc.admin.internal.read.WorkerAnswer;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.health.internal.state.ServerFacts;
+import io.outboxcdc.sql.internal.task.ServerIdentity;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -52,10 +53,11 @@ final class LoginProbe {
         if (answer.loginError().isPresent()) {
             return Login.REFUSED;
         }
-        // Either server may be a standby of the other.
-        boolean another = own.filter(server -> !server.inRecovery())
-                .flatMap(server -> answer.server()
-                        .filter(read -> !read.standby() && !read.started().equals(server.started())))
+        // The sample has compared the database's name. The server is asked for again, since a name can lead elsewhere
+        // by now.
+        boolean another = own.flatMap(server -> answer.server()
+                        .map(read -> new ServerIdentity(server.started(), server.inRecovery(), read.database())))
+                .flatMap(server -> answer.ignoringReplicasOf(server).otherServer(server))
                 .isPresent();
         return another ? Login.TO_ANOTHER_SERVER : Login.POSSIBLE;
     }

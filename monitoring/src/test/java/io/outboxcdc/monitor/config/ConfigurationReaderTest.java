@@ -128,6 +128,17 @@ class ConfigurationReaderTest {
     }
 
     @Test
+    void anEmptyVariableForAReceiverIsRefusedUnlessItIsMarkedAsOptional() throws ConfigurationException {
+        for (String receiver : Set.of("alert.webhook.url", "alert.alertmanager.url")) {
+            assertThatThrownBy(() -> read(Map.of(receiver, "${env:EMPTY}")))
+                    .hasMessageContaining(receiver)
+                    .hasMessageContaining("${env:EMPTY:-}");
+            assertThat(read(Map.of(receiver, "${env:EMPTY:-}")).alerts())
+                    .isEqualTo(read(Map.of()).alerts());
+        }
+    }
+
+    @Test
     void maintenanceIsOffUntilALoginIsGivenForIt() throws ConfigurationException {
         assertThat(read(Map.of()).upkeeps()).isEmpty();
 
@@ -255,6 +266,6 @@ class ConfigurationReaderTest {
         Map<String, String> all = new HashMap<>(LEAST);
         all.putAll(more);
         return ConfigurationReader.read(
-                ConfigurationFile.of("monitor.properties", all, Map.of("PASSWORD", "secret")), RULES);
+                ConfigurationFile.of("monitor.properties", all, Map.of("PASSWORD", "secret", "EMPTY", "")), RULES);
     }
 }

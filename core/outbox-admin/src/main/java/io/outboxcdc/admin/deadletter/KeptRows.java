@@ -1,10 +1,13 @@
 package io.outboxcdc.admin.deadletter;
 
+import io.outboxcdc.admin.internal.identity.Misdirection;
+import io.outboxcdc.admin.internal.identity.PipelineIdentity;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.kafka.TopicScanner;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 import java.sql.Connection;
@@ -83,6 +86,11 @@ public record KeptRows(Connection connection, TableId outbox) {
     public void update(Map<?, ?> client, Collection<String> topics, Optional<Pipeline> connector) throws SQLException {
         if (!Sql.exists(connection, Sql.related(outbox, "letter_scan"), "next_offset")) {
             return;
+        }
+        List<String> slots = connector.flatMap(Pipeline::slot).stream().toList();
+        Optional<Misdirection> wrong = PipelineIdentity.ofKafka(connection, slots, List.of(outbox), client);
+        if (wrong.isPresent()) {
+            throw new KafkaException(wrong.get().message());
         }
         if (Sql.exists(connection, Sql.related(outbox, "retention_mark"), "column_versions")) {
             // Record column changes first, because a scan releases only the entries that precede it.

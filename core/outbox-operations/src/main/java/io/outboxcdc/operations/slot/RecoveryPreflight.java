@@ -48,6 +48,19 @@ record RecoveryPreflight(Connection connection, RecoveryTarget target, SlotConte
         if (veto.isPresent()) {
             return List.of(veto.get());
         }
+        List<String> problems = new ArrayList<>(ownProblems(options));
+        // A running task keeps its connection even if its login no longer works.
+        if (isStreaming() || target.scope().tables().pipeline().takesSnapshot()) {
+            target.connector()
+                    .validationErrors()
+                    .forEach(error -> problems.add("connector "
+                            + target.connector().name() + " would not start again. Fix this first: " + error));
+        }
+        return problems;
+    }
+
+    /** The problems that do not depend on the worker. */
+    List<String> ownProblems(RecoveryOptions options) throws SQLException {
         Pipeline pipeline = target.scope().tables().pipeline();
         List<String> problems =
                 new ArrayList<>(Sql.texts(connection, SERVER_PROBLEMS, target.slot(), !pipeline.usesOutboxConnector()));
@@ -59,13 +72,6 @@ record RecoveryPreflight(Connection connection, RecoveryTarget target, SlotConte
 
         if (options.unattended() && choseSnapshots(pipeline)) {
             problems.add("the recovery must set snapshot.mode=no_data. To confirm that, recover without --watch.");
-        }
-        // A running task keeps its connection even if its login no longer works.
-        if (isStreaming() || pipeline.takesSnapshot()) {
-            target.connector()
-                    .validationErrors()
-                    .forEach(error -> problems.add("connector "
-                            + target.connector().name() + " would not start again. Fix this first: " + error));
         }
         return problems;
     }

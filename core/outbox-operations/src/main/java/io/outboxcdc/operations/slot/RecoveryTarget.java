@@ -1,12 +1,17 @@
 package io.outboxcdc.operations.slot;
 
+import io.outboxcdc.admin.internal.identity.Misdirection;
+import io.outboxcdc.admin.internal.identity.PipelineIdentity;
 import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.verify.VerifyOptions;
+import io.outboxcdc.sql.internal.task.ServerIdentity;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
 
 /**
  * The pipeline or shard to recover.
@@ -24,6 +29,16 @@ public record RecoveryTarget(SlotConnector connector, VerifyOptions scope) {
 
     public AdvisoryLock lock() {
         return AdvisoryLock.slotRecovery(slot());
+    }
+
+    /** Why the connector or the Kafka cluster is not this database's. */
+    public Optional<Misdirection> misdirection(Connection connection) throws SQLException {
+        Optional<Misdirection> foreign =
+                PipelineIdentity.ofConnector(connector.url(), connector.ask(), ServerIdentity.read(connection));
+        return foreign.isPresent()
+                ? foreign
+                : PipelineIdentity.ofKafka(
+                        connection, List.of(slot()), scope.tables().routed(connection), scope.client());
     }
 
     /** Whether anything but our retention, which waits for a recovery, may delete outbox rows. */

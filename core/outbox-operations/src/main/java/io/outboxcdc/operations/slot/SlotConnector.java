@@ -104,8 +104,11 @@ public record SlotConnector(
 
     /** Why the worker forbids a change of the offset from this connection, which is to the slot's server. */
     Optional<String> veto(Connection connection, Demand required) throws SQLException {
-        WorkerAnswer answer = WorkerAnswer.ask(client, name, client.config(name).orElseThrow(this::missing));
-        return answer.objection(ServerIdentity.read(connection), required);
+        return ask().objection(ServerIdentity.read(connection), required);
+    }
+
+    WorkerAnswer ask() {
+        return WorkerAnswer.ask(client, name, client.config(name).orElseThrow(this::missing));
     }
 
     /** Keeps the connector from taking a snapshot once its offset is deleted, which would duplicate or skip events. */

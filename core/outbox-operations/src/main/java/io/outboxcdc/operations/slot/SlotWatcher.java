@@ -2,6 +2,7 @@ package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.connect.ReportedState;
+import io.outboxcdc.admin.internal.identity.Misdirection;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Words;
@@ -47,6 +48,7 @@ public final class SlotWatcher {
     private final ProgressLog progress;
     private final Consumer<Update> listener;
     private Optional<Symptoms> planned = Optional.empty();
+    private final ServiceReadiness readiness;
     private final Backoff backoff;
     private int attempts;
     private long nextPlan;
@@ -69,6 +71,7 @@ public final class SlotWatcher {
 
         this.progress = progress;
         this.listener = listener;
+        this.readiness = new ServiceReadiness(options);
         this.backoff = new Backoff(Collections.min(List.of(interval, MAX_BACKOFF)), MAX_BACKOFF);
     }
 
@@ -107,6 +110,7 @@ public final class SlotWatcher {
                     && !symptoms.replayPending()
                     && !database.hasUnattendedStop()) {
                 planned = Optional.empty();
+                readiness.checkIfDue(connection, target, found);
                 reportRunning(target, database);
             } else if (!planned.equals(Optional.of(symptoms)) || System.nanoTime() - nextPlan >= 0) {
                 attempt(connection, target, database, symptoms);
@@ -124,7 +128,15 @@ public final class SlotWatcher {
         planned = Optional.of(symptoms);
         try {
             RecoverySession.setTimeout(connection, PLAN_TIMEOUT);
-            recover(new RecoveryPlanner(connection, target, options, progress), database);
+            Optional<Misdirection> wrong = target.misdirection(connection);
+            if (wrong.isPresent()) {
+                report(
+                        State.WAITING,
+                        "Not recovering: " + wrong.get().problem() + ". "
+                                + wrong.get().fix());
+            } else {
+                recover(new RecoveryPlanner(connection, target, options, progress), database);
+            }
         } finally {
             nextPlan = System.nanoTime() + backoff.delay(attempts).toNanos();
         }
@@ -226,7 +238,10 @@ public final class SlotWatcher {
         }
         checkedEarlierList = true;
         listed = Optional.empty();
-        report(State.STREAMING, "The task is running, and slot " + target.slot() + " is being read.");
+        String streaming = "The task is running, and slot " + target.slot() + " is being read." + readiness.limits();
+        readiness
+                .obstacle()
+                .ifPresentOrElse(reason -> report(State.WAITING, reason), () -> report(State.STREAMING, streaming));
     }
 
     private boolean reportIfIncomplete(RecoveryTarget target) {

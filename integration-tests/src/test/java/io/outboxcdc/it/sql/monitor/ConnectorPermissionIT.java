@@ -219,6 +219,9 @@ class ConnectorPermissionIT extends EachPostgresVersion {
         "another, stop --delete-offset --yes --connector outbox",
         "another, stop",
         "another, restart",
+        "another, stop --connector outbox",
+        "another, resume --connector outbox",
+        "another, slot recreate outbox --connector outbox",
         "unreachable, slot recover --yes",
         "unreachable, stop --delete-offset --yes"
     })
@@ -237,7 +240,7 @@ class ConnectorPermissionIT extends EachPostgresVersion {
         "standby, stop --delete-offset --yes",
         "unreachable, stop",
         "unreachable, stop --delete-offset --yes --connector outbox",
-        "another, stop --connector outbox"
+        "standby, stop --connector outbox"
     })
     void otherwiseTheTableDecides(String answer, String command) throws Exception {
         failOnACopy(answer);

@@ -241,7 +241,8 @@ class SharedConnectIT extends EachPostgresVersion {
             // One for the binding, and one for the first sample. A sample that times out adds two.
             assertThat(connect.requests(".*/offsets")).hasSizeBetween(2, 4);
             int others = connect.requests(".*(?<!/offsets)").size();
-            assertThat(others).isLessThanOrEqualTo(monitor.samples() + 2);
+            assertThat(connect.requests(".*/validate")).hasSize(1);
+            assertThat(others).isLessThanOrEqualTo(monitor.samples() + 3);
         }
     }
 

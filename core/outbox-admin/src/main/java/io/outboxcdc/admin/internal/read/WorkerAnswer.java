@@ -54,13 +54,24 @@ public record WorkerAnswer(
                 connector, server.filter(read -> read.isSameAs(own) || !read.mayReplicate(own)), loginError, silence);
     }
 
+    /** The database that the connector reads in place of this one. */
+    public Optional<ServerIdentity> otherServer(ServerIdentity own) {
+        return server.filter(read -> !read.isSameAs(own));
+    }
+
+    /** The step after a deliberate move. It uses the REST API, because the commands refuse until it is done. */
+    public static String afterMove(String connector) {
+        String path = ConnectClient.path(connector);
+        return "Only if you have moved the database, send PUT " + path + "/stop, and then PUT " + path
+                + "/config with its new address.";
+    }
+
     /** Why the connector must not be changed from this server, as a clause and the advice. */
     public Optional<String> objection(ServerIdentity own, Demand demand) {
-        if (server.filter(read -> !read.isSameAs(own)).isPresent()) {
+        if (otherServer(own).isPresent()) {
             return Optional.of("the worker reports that connector " + connector + " reads "
                     + server.orElseThrow().describe() + ", but this is " + own.describe()
-                    + ". Check --jdbc-url and --connector. If the pipeline has moved, first stop the connector and PUT its configuration"
-                    + " with the new address, which leaves it stopped.");
+                    + ". Check --jdbc-url and --connector. " + afterMove(connector));
         }
         Optional<String> failure = loginError.or(() -> silence);
         boolean met = switch (demand) {

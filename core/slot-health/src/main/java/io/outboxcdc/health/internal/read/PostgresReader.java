@@ -1,5 +1,6 @@
 package io.outboxcdc.health.internal.read;
 
+import io.outboxcdc.admin.internal.identity.RecordedCluster;
 import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
@@ -11,11 +12,13 @@ import io.outboxcdc.health.internal.state.OutboxFacts;
 import io.outboxcdc.health.internal.state.PendingReplay;
 import io.outboxcdc.health.internal.state.PublicationFacts;
 import io.outboxcdc.health.internal.state.ServerFacts;
+import io.outboxcdc.sql.internal.task.ServerIdentity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,6 +103,20 @@ public final class PostgresReader implements AutoCloseable {
         return connection
                 .attempt(open -> Lsn.parse(Sql.text(open, ServerSql.HEAD)))
                 .value();
+    }
+
+    public Reading<ServerIdentity> identity() {
+        return connection.attempt(ServerIdentity::read);
+    }
+
+    public Reading<Optional<RecordedCluster>> recordedCluster(ExpectedSlot slot) {
+        return connection.attempt(open -> RecordedCluster.read(open, List.of(slot.slot()), publications.tables(slot)));
+    }
+
+    /** The time by the server's clock. */
+    public Reading<Instant> time() {
+        return connection.attempt(open -> Instant.ofEpochMilli(
+                Sql.number(open, "SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint")));
     }
 
     /** Those of the locks that any session holds. */

@@ -3,6 +3,8 @@ package io.outboxcdc.health.internal.read;
 import io.outboxcdc.admin.connect.Poll;
 import io.outboxcdc.admin.deadletter.DeadLetterReader;
 import io.outboxcdc.admin.inbox.ParkedMessages;
+import io.outboxcdc.admin.internal.identity.Misdirection;
+import io.outboxcdc.admin.internal.identity.PipelineIdentity;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.kafka.FirstContact;
 import io.outboxcdc.admin.internal.kafka.KafkaAcls;
@@ -248,6 +250,11 @@ public final class UnresolvedCounts implements AutoCloseable {
         try {
             if (!readers.containsKey(slot.slot())) {
                 FirstContact.requireReachable(kafka.apply(slot));
+                Optional<Misdirection> wrong =
+                        PipelineIdentity.ofKafka(open, List.of(slot.slot()), facts.tables(slot), kafka.apply(slot));
+                if (wrong.isPresent()) {
+                    return Reading.unknown(wrong.get().message());
+                }
             }
             TopicScanner scanner = scanners.computeIfAbsent(kafka.apply(slot), TopicScanner::new);
             List<String> topics =

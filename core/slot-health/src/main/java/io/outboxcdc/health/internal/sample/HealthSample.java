@@ -1,6 +1,7 @@
 package io.outboxcdc.health.internal.sample;
 
 import io.outboxcdc.admin.internal.harm.VacuumHorizon;
+import io.outboxcdc.admin.internal.identity.Misdirection;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.GroupLag;
@@ -28,7 +29,8 @@ public record HealthSample(
         List<DatabaseStatus> databases,
         List<SlotStatus> slots,
         List<ClusterStatus> clusters,
-        List<String> unwatched) {
+        List<String> unwatched,
+        List<Misdirection> misdirections) {
 
     /** Before the first sample. */
     public static final HealthSample NONE =
@@ -90,11 +92,11 @@ public record HealthSample(
             List<DatabaseStatus> databases,
             List<SlotStatus> slots,
             List<ClusterStatus> clusters) {
-        this(time, duration, databases, slots, clusters, List.of());
+        this(time, duration, databases, slots, clusters, List.of(), List.of());
     }
 
     public HealthSample withUnwatched(List<String> notices) {
-        return new HealthSample(time, duration, databases, slots, clusters, notices);
+        return new HealthSample(time, duration, databases, slots, clusters, notices, misdirections);
     }
 
     public Optional<DatabaseStatus> database(@Nullable String name) {
@@ -106,7 +108,9 @@ public record HealthSample(
         Stream<String> ofServers = databases.stream()
                 .flatMap(database -> database.lastKnown().map(ServerNotices::of).orElse(List.of()).stream()
                         .map(notice -> databases.size() > 1 ? database.name() + ": " + notice : notice));
-        return Stream.concat(unwatched.stream(), ofServers).toList();
+        return Stream.of(misdirections.stream().map(Misdirection::message), unwatched.stream(), ofServers)
+                .flatMap(part -> part)
+                .toList();
     }
 
     public Optional<ClusterStatus> cluster(@Nullable String name) {

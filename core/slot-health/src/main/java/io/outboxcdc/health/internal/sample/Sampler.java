@@ -3,6 +3,7 @@ package io.outboxcdc.health.internal.sample;
 import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.identity.Misdirection;
 import io.outboxcdc.admin.internal.read.SlotPosition;
 import io.outboxcdc.admin.internal.read.SlotPosition.Outlook;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
@@ -49,10 +50,19 @@ public final class Sampler {
     /** What the previous sample lets expect of each slot, by its key. */
     private final Map<String, Outlook> outlooks = new HashMap<>();
 
+    private final IdentityWatch identity;
+    private final HeartbeatClock heartbeats = new HeartbeatClock();
+
+    /** How far this clock is ahead of each database's. */
+    private final Map<String, Duration> clockOffsets = new HashMap<>();
+
+    private Misdirections misdirections = Misdirections.NONE;
+
     public Sampler(
             Clock clock, Sources sources, List<DatabaseTarget> databases, Thresholds thresholds, Duration interval) {
         this.clock = clock;
         this.sources = sources;
+        this.identity = new IdentityWatch(sources);
         this.evaluator = new Evaluator(databases, thresholds, interval);
         this.scheduled = thresholds.schedules().keySet();
         databases.forEach(database -> watched.put(
@@ -98,6 +108,14 @@ public final class Sampler {
         Map<String, Reading<ServerFacts>> facts = sources.readDatabases();
         Map<String, ClusterStatus> clusters = sources.readClusters(positions(facts));
         Map<String, Optional<Lsn>> heads = sources.readHeads();
+        misdirections = identity.compare(facts, clusters);
+        clusters.replaceAll((name, cluster) -> misdirections.hideFrom(cluster));
+        if (clusters.values().stream().anyMatch(cluster -> cluster.kafka().isPresent())) {
+            facts.forEach((name, reading) -> reading.flatMap(
+                            any -> sources.database(name).time())
+                    .value()
+                    .ifPresent(time -> clockOffsets.put(name, Duration.between(time, clock.instant()))));
+        }
         facts.replaceAll((name, reading) -> reading.map(server -> server.with(publications(name, server))));
         Instant now = clock.instant();
 
@@ -112,7 +130,7 @@ public final class Sampler {
                     name,
                     reading,
                     heads.getOrDefault(name, Optional.empty()),
-                    slots.stream().map(slot -> input(slot, clusters)).toList());
+                    slots.stream().map(slot -> input(slot, clusters, now)).toList());
             statuses.addAll(own);
             databases.add(evaluator.status(
                     name,
@@ -122,7 +140,22 @@ public final class Sampler {
         });
         outlooks.clear();
         statuses.forEach(status -> outlooks.put(status.expected().key(), outlook(status.observation())));
-        return new HealthSample(now, Duration.between(begin, now), databases, statuses, List.copyOf(clusters.values()));
+        boolean seesPipeline = statuses.stream()
+                        .anyMatch(slot -> !slot.expected().isDiscovered())
+                || databases.stream()
+                        .anyMatch(each ->
+                                each.lastKnown().flatMap(ServerFacts::relay).isPresent());
+        List<Misdirection> wrong = seesPipeline || !misdirections.all().isEmpty()
+                ? misdirections.all()
+                : identity.siblings(facts, clusters);
+        return new HealthSample(
+                now,
+                Duration.between(begin, now),
+                databases,
+                statuses,
+                List.copyOf(clusters.values()),
+                List.of(),
+                wrong);
     }
 
     private void select(Map<String, Reading<ServerFacts>> facts) {
@@ -195,7 +228,8 @@ public final class Sampler {
 
     private Optional<ConnectorFacts> lastKnown(ConnectorRef reference) {
         return Optional.ofNullable(
-                sources.cluster(reference.cluster()).lastKnown().get(reference.name()));
+                        sources.cluster(reference.cluster()).lastKnown().get(reference.name()))
+                .filter(any -> !misdirections.connectors().containsKey(reference));
     }
 
     /** The slots' positions, by cluster and connector name. */
@@ -227,15 +261,22 @@ public final class Sampler {
         return sample.standstill().isZero() ? Outlook.IDLE : Outlook.ADVANCE;
     }
 
-    private Evaluator.Input input(ExpectedSlot slot, Map<String, ClusterStatus> clusters) {
+    private Evaluator.Input input(ExpectedSlot slot, Map<String, ClusterStatus> clusters, Instant now) {
         Optional<ClusterStatus> cluster = slot.connector().map(reference -> clusters.get(reference.cluster()));
         String name = slot.connector().map(ConnectorRef::name).orElse("");
+        Optional<Misdirection> foreign = slot.connector().map(misdirections.connectors()::get);
+        boolean ownKafka = slot.connector().map(misdirections.kafka()::get).isEmpty();
+        Duration ahead = clockOffsets.getOrDefault(slot.database(), Duration.ZERO);
         return new Evaluator.Input(
                 slot,
-                cluster.map(status -> status.reading().map(all -> Optional.ofNullable(all.get(name)))),
+                cluster.map(status -> foreign.isPresent()
+                        ? Reading.unknown(foreign.get().message())
+                        : status.reading().map(all -> Optional.ofNullable(all.get(name)))),
                 slot.connector().flatMap(this::lastKnown),
-                cluster.filter(status -> sources.cluster(status.name()).readsHeartbeats(name))
-                        .flatMap(status -> status.kafkaOf(name)));
+                cluster.filter(status -> ownKafka && foreign.isEmpty())
+                        .filter(status -> sources.cluster(status.name()).readsHeartbeats(name))
+                        .flatMap(status -> status.kafkaOf(name))
+                        .map(reading -> reading.map(topics -> heartbeats.convert(slot.key(), topics, now, ahead))));
     }
 
     /** The findings about a slot's connector, brokers and tables. */

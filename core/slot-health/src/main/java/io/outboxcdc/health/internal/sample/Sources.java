@@ -57,6 +57,10 @@ public final class Sources implements AutoCloseable {
                 cluster -> cluster.read(slots.getOrDefault(cluster.target().name(), Map.of())));
     }
 
+    ExecutorService threads() {
+        return threads;
+    }
+
     Collection<ClusterSource> clusters() {
         return clusters.values();
     }

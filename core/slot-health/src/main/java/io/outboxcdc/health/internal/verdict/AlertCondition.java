@@ -1,5 +1,6 @@
 package io.outboxcdc.health.internal.verdict;
 
+import io.outboxcdc.admin.internal.identity.Misdirection;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.alert.MeasurementIndex;
 import io.outboxcdc.health.internal.alert.Severity;
@@ -76,6 +77,13 @@ public record AlertCondition(String name, Health health, String summary, Map<Str
                             labels));
                 }
             }
+        }
+        for (Misdirection wrong : healthSample.misdirections()) {
+            // These alerts fire only if the source serves no pipeline, but one unseen pipeline must change the verdict.
+            AlertRule rule =
+                    wrong.kind() == Misdirection.Kind.KAFKA ? AlertRule.KAFKA_UNREADABLE : AlertRule.CONNECT_UNREADABLE;
+            found.removeIf(other -> other.name.equals(rule.alertName()) && other.summary.equals(rule.summary()));
+            found.add(new AlertCondition(rule.alertName(), Health.UNKNOWN, wrong.summary(), Map.of()));
         }
         found.sort(Comparator.comparing(AlertCondition::health).reversed());
         return found;

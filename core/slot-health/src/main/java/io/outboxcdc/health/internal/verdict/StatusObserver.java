@@ -1,6 +1,7 @@
 package io.outboxcdc.health.internal.verdict;
 
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.identity.Misdirection;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.internal.read.ConnectReader;
@@ -85,6 +86,7 @@ public final class StatusObserver implements AutoCloseable {
     private Instant lastAvailable = started;
     private Optional<InsertCount> baseline = Optional.empty();
     private Duration defaultWait = SHORTEST_WAIT;
+    private List<Misdirection> misdirections = List.of();
     private int samples;
     private int failures;
 
@@ -124,10 +126,16 @@ public final class StatusObserver implements AutoCloseable {
         return Collections.min(List.of(defaultWait, LONGEST_WAIT));
     }
 
+    /** Those of the latest sample. */
+    public List<Misdirection> misdirections() {
+        return misdirections;
+    }
+
     /** Takes a sample, and returns a status if one is due. Slots have {@code wait} from the start to catch up, except in an outage. */
     public Optional<Status> sample(Duration wait) {
         sources.database(StatusRequest.DATABASE).expireTableStatistics();
         HealthSample healthSample = sampler.sample();
+        misdirections = healthSample.misdirections();
         kafka.take(healthSample);
         defaultWait = SHORTEST_WAIT.plus(healthSample.slots().stream()
                 .map(slot -> slot.observation().cadence().confirmationDelay())

@@ -1,0 +1,99 @@
+package io.outboxcdc.admin.internal.identity;
+
+import io.outboxcdc.admin.catalog.CatalogReader;
+import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.admin.model.TableId;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The Kafka cluster that a database records for a pipeline.
+ *
+ * @param ids of the last delivery. During a move, also of the cluster that the task or the operator has named since
+ * @param recordMove the statement that records another cluster, with {@link #NEW_ID} for its id
+ */
+public record RecordedCluster(String subject, List<String> ids, String recordMove) {
+
+    static final String NEW_ID = "<cluster>";
+
+    private static final TableId DEFAULT_OUTBOX = new TableId("public", "outbox");
+
+    private static final String IS_RELAYED = """
+            SELECT FROM pg_attribute a JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace
+            WHERE nspname = ? AND relname = ? AND attname = 'published_at' AND NOT atthasdef""";
+
+    /** Rows are read as JSON, because older scripts lack columns. */
+    private static final String OF_RELAY =
+            "SELECT DISTINCT id FROM %s s, jsonb_extract_path_text(to_jsonb(s), 'kafka_cluster') id WHERE id <> ''";
+
+    /** As in {@code SlotRow}, a receipt is void after a new registration, and once an older plugin has delivered. */
+    private static final String OF_RECEIPTS = """
+            SELECT j ->> 'slot_name', j -> 'receipt' ->> key
+            FROM %s r, to_jsonb(r) j, unnest('{cluster,loss_cluster,moved_to}'::text[]) WITH ORDINALITY k (key, place)
+            WHERE (j ->> 'delivered_at')::timestamptz > (j ->> 'registered_at')::timestamptz
+                AND (j #>> '{receipt,lsn}')::pg_lsn = (j ->> 'delivered_lsn')::pg_lsn
+                AND j #>> '{receipt,cluster}' <> '' AND j -> 'receipt' ->> key <> ''
+            ORDER BY place, 1""";
+
+    /** The record of whichever publishes the tables: the relay, or the connector of these slots and their shards. */
+    public static Optional<RecordedCluster> read(Connection connection, List<String> slots, List<TableId> tables)
+            throws SQLException {
+        CatalogReader catalog = new CatalogReader(connection);
+        for (TableId table : tables) {
+            TableId shards = Sql.related(table, "shard");
+            if (catalog.isReadable(shards) && Sql.hasRows(connection, IS_RELAYED, table.schema(), table.name())) {
+                return of(
+                        "table " + table,
+                        Sql.texts(connection, OF_RELAY.formatted(shards.sql())),
+                        "UPDATE " + shards.sql() + " SET kafka_cluster = " + NEW_ID + ";");
+            }
+        }
+        // The slot of an outbox without a registry may be registered in the default one.
+        for (TableId table : Stream.concat(tables.stream(), Stream.of(DEFAULT_OUTBOX))
+                .distinct()
+                .toList()) {
+            TableId registry = Sql.related(table, "slot");
+            Optional<RecordedCluster> found =
+                    catalog.isReadable(registry) ? ofReceipts(connection, registry, slots) : Optional.empty();
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<RecordedCluster> ofReceipts(Connection connection, TableId registry, List<String> slots)
+            throws SQLException {
+        List<String> pipelines =
+                slots.stream().map(slot -> Shard.of(slot).base()).toList();
+        List<String> names = new ArrayList<>();
+        List<String> ids = new ArrayList<>();
+        Sql.forEach(connection, OF_RECEIPTS.formatted(registry.sql()), row -> {
+            String slot = row.getString(1);
+            if (slot != null && pipelines.contains(Shard.of(slot).base())) {
+                names.add(slot);
+                ids.add(row.getString(2));
+            }
+        });
+        return names.isEmpty()
+                ? Optional.empty()
+                : of(
+                        "slot " + names.get(0),
+                        ids,
+                        "UPDATE " + registry.sql() + " SET receipt = receipt || jsonb_build_object('moved_to', "
+                                + NEW_ID + ") WHERE slot_name = " + Sql.literal(names.get(0)) + ";");
+    }
+
+    private static Optional<RecordedCluster> of(String subject, List<String> ids, String recordMove) {
+        return ids.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new RecordedCluster(subject, ids.stream().distinct().toList(), recordMove));
+    }
+}

@@ -1,0 +1,39 @@
+package io.outboxcdc.operations.doctor;
+
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.identity.Misdirection;
+import io.outboxcdc.admin.internal.read.ConnectTarget;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.operations.deploy.DeploymentRequest;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.verify.AddressCheck;
+
+import java.util.Optional;
+
+/** Finds an address of another environment, which would make every other finding about that system misleading. */
+final class IdentityCheck {
+
+    private IdentityCheck() {}
+
+    static Optional<Finding> ofDeployed(ConnectTarget cluster, ConnectorFacts connector, DeploymentRequest target) {
+        return target.database()
+                .flatMap(database ->
+                        new AddressCheck(database).ofConnector(cluster, connector.name(), connector.config()))
+                .flatMap(wrong -> unlessAccepted(wrong, target))
+                .or(() -> ofKafka(connector.pipeline(), target));
+    }
+
+    static Optional<Finding> ofKafka(Pipeline pipeline, DeploymentRequest target) {
+        OutboxTables outbox = OutboxTables.of(Optional.of(pipeline));
+        return target.database()
+                .flatMap(database -> target.kafka()
+                        .flatMap(client -> new AddressCheck(database)
+                                .ofKafka(outbox, pipeline.slot().stream().toList(), client)))
+                .flatMap(wrong -> unlessAccepted(wrong, target));
+    }
+
+    private static Optional<Finding> unlessAccepted(Misdirection wrong, DeploymentRequest target) {
+        return Optional.of(wrong.finding()).filter(finding -> !target.accepted().contains(finding.code()));
+    }
+}
