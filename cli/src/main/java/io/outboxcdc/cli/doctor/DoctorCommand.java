@@ -1,17 +1,22 @@
 package io.outboxcdc.cli.doctor;
 
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.kafka.KafkaClients;
+import io.outboxcdc.admin.internal.kafka.TransactionSupport;
 import io.outboxcdc.cli.arguments.ConnectorArgument;
 import io.outboxcdc.cli.arguments.FailoverArguments;
 import io.outboxcdc.cli.arguments.PipelineArguments;
 import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.arguments.TimeoutArgument;
+import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.health.internal.binding.ConnectorSearch;
 import io.outboxcdc.health.internal.verdict.StatusObserver;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.deploy.Probe;
 import io.outboxcdc.operations.doctor.Diagnosis;
+import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,6 +28,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -73,8 +79,34 @@ public final class DoctorCommand extends PipelineCommand {
     @Option(names = "--accept", paramLabel = "CODE", description = "Do not count this finding. Repeatable.")
     private Set<String> accepted = Set.of();
 
+    @Option(
+            names = "--exactly-once",
+            description = "Check only whether the brokers allow the Connect workers to enable exactly-once.")
+    private boolean exactlyOnce;
+
     @Override
     public Integer call() throws InterruptedException {
+        return exactlyOnce ? checkBrokers() : checkPipeline();
+    }
+
+    private int checkBrokers() throws InterruptedException {
+        if (probe != null || file != null) {
+            throw new UsageError("--exactly-once checks only the brokers. Omit --probe and --connector-config.");
+        }
+        Properties client = timeout.applyTo(kafka.client());
+        List<Finding> findings;
+        try {
+            findings = TransactionSupport.read(client).findings().stream()
+                    .map(finding -> accepted.contains(finding.code()) ? finding.accepted() : finding)
+                    .toList();
+        } catch (KafkaException e) {
+            throw new CommandFailure(KafkaClients.failure(client, e), e);
+        }
+        report(findings);
+        return verdict(findings, TransactionSupport.NOT_CHECKED, true);
+    }
+
+    private int checkPipeline() throws InterruptedException {
         DeploymentRequest target = new DeploymentRequest(
                 file == null ? connect.name() : connect.named().orElse(ConnectorSearch.DEFAULT),
                 file == null ? Map.of() : PipelineArguments.settings(file),
@@ -104,14 +136,21 @@ public final class DoctorCommand extends PipelineCommand {
                         .ifPresent(findings::add);
             }
         }
-        findings.sort(Comparator.comparing(Finding::severity));
-        findings.forEach(finding -> output.say(finding.severity() + " " + finding));
         output.put("connector", target.name());
-        output.put("findings", findings);
-        return verdict(findings, target.database().isPresent() && target.kafka().isPresent());
+        report(findings);
+        return verdict(
+                findings, Probe.NOT_SENT, target.database().isPresent() && target.kafka().isPresent());
     }
 
-    private int verdict(List<Finding> findings, boolean complete) {
+    private void report(List<Finding> findings) {
+        List<Finding> sorted =
+                findings.stream().sorted(Comparator.comparing(Finding::severity)).toList();
+        sorted.forEach(finding -> output.say(finding.severity() + " " + finding));
+        output.put("findings", sorted);
+    }
+
+    /** A finding with the code {@code undecided} means that a check had no result. */
+    private int verdict(List<Finding> findings, String undecided, boolean complete) {
         long errors = findings.stream().filter(Finding::blocksDeployment).count();
         long warnings = findings.stream()
                 .filter(finding -> finding.severity() == Finding.Level.WARNING)
@@ -123,7 +162,7 @@ public final class DoctorCommand extends PipelineCommand {
         if (errors > 0) {
             return output.finish("errors", 3);
         }
-        return complete && findings.stream().noneMatch(finding -> finding.code().equals(Probe.NOT_SENT))
+        return complete && findings.stream().noneMatch(finding -> finding.code().equals(undecided))
                 ? output.finish("ok", 0)
                 : output.finish("undecided", 4);
     }
