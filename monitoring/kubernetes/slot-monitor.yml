@@ -17,7 +17,7 @@ data:
     database.shop.jdbc.url=jdbc:postgresql://${env:OUTBOX_DB_HOST}:${env:OUTBOX_DB_PORT}/${env:OUTBOX_DB_NAME}
     database.shop.user=${env:OUTBOX_MONITOR_USER}
     database.shop.password=${env:OUTBOX_MONITOR_PASSWORD}
-    database.shop.slots=outbox
+    database.shop.slots=outbox,*
     database.shop.slot.outbox.connector=main/outbox
     database.shop.upkeep.user=${env:OUTBOX_MAINTENANCE_USER}
     database.shop.upkeep.password=${env:OUTBOX_MAINTENANCE_PASSWORD}

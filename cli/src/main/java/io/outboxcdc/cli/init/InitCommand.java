@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.concurrent.Callable;
 
 /** Writes the files of a pipeline with its own names. */
@@ -102,6 +103,13 @@ public final class InitCommand implements Callable<Integer> {
     private @Nullable String passwordFile;
 
     @Option(
+            names = "--worker-config",
+            paramLabel = "FILE",
+            description = "Your Connect worker's properties. The generated settings then keep its config providers, tuning and"
+                    + " login, and the ACLs name its group and topics (default: WORKER_CONFIG, if that file exists).")
+    private @Nullable Path workerConfig;
+
+    @Option(
             names = "--force",
             description = "Overwrite existing files that differ, and accept underscores in the name.")
     private boolean force;
@@ -140,7 +148,9 @@ public final class InitCommand implements Callable<Integer> {
         KubernetesFiles manifests = null;
         try {
             Map<String, String> files = pipeline.render(Invocation.home());
-            addLogins(files, pipeline);
+            if (broker == Broker.KAFKA) {
+                addWorkerAndLogins(files, pipeline);
+            }
             if (kubernetes != null) {
                 manifests = kubernetes.files(pipeline, Invocation.home());
                 files.putAll(manifests.render(files));
@@ -162,7 +172,10 @@ public final class InitCommand implements Callable<Integer> {
         if (broker != Broker.KAFKA) {
             command.commandLine().getOut().print(new DebeziumServerFiles(pipeline.names(), broker).nextSteps(folder));
         } else if (manifests == null) {
-            printNextSteps(pipeline);
+            NextSteps steps = new NextSteps(
+                    folder, pipeline, passwordFile(), secure != null, workerConfig().isPresent());
+            command.commandLine().getOut().print(steps.text());
+            command.commandLine().getOut().flush();
         } else {
             command.commandLine().getOut().println(manifests.nextSteps(folder));
         }
@@ -178,23 +191,38 @@ public final class InitCommand implements Callable<Integer> {
         return Optional.ofNullable(passwordFile).map(PasswordFile::new);
     }
 
-    private void addLogins(Map<String, String> files, PipelineFiles pipeline) throws IOException {
-        if (secure != null) {
-            SecuredFiles secured = secure.files(pipeline.names(), Invocation.home());
-            if (passwordFile()
-                    .filter(file -> !Path.of(file.path()).normalize().startsWith(secured.secrets()))
-                    .isPresent()) {
-                throw new UsageError(
-                        "--password-file must be in the workers' secrets folder, " + secured.secrets() + ".");
-            }
-            secured.addTo(files, pipeline.unsharded(Invocation.home()));
+    private Optional<Path> workerConfig() {
+        return Optional.ofNullable(workerConfig)
+                .or(() -> Optional.ofNullable(Invocation.environment(command).get("WORKER_CONFIG"))
+                        .map(Path::of)
+                        .filter(Files::isRegularFile));
+    }
+
+    private void addWorkerAndLogins(Map<String, String> files, PipelineFiles pipeline) throws IOException {
+        Path home = Invocation.home();
+        Optional<Properties> worker = workerConfig().map(WorkerFile::read);
+        Optional<SecuredFiles> secured = Optional.ofNullable(secure)
+                .map(options -> options.files(pipeline.names(), worker.orElseGet(() -> WorkerFile.read(WorkerFile.shipped(home)))));
+        Optional<String> secrets = secured.map(SecuredFiles::secrets).or(() -> passwordFile().map(PasswordFile::folder));
+        files.put(WorkerFile.NAME, new WorkerFile(worker, secrets, atLeastOnce).text(home));
+        if (secured.isPresent()) {
+            requireInFolder(secured.get().secrets());
+            secured.get().addTo(files, pipeline.unsharded(home));
         }
         passwordFile().ifPresent(file -> file.addTo(files, pipeline.variablePrefix()));
     }
 
+    private void requireInFolder(String secrets) {
+        if (passwordFile()
+                .filter(file -> !Path.of(file.path()).normalize().startsWith(secrets))
+                .isPresent()) {
+            throw new UsageError("--password-file must be in the workers' secrets folder, " + secrets + ".");
+        }
+    }
+
     private void rejectKafkaOptions() {
         for (String option :
-                List.of("--strict-order", "--shards", "--compression", "--kubernetes", "--secure", "--password-file")) {
+                List.of("--strict-order", "--shards", "--compression", "--kubernetes", "--secure", "--password-file", "--worker-config")) {
             if (broker != Broker.KAFKA && command.commandLine().getParseResult().hasMatchedOption(option)) {
                 throw new UsageError(option + " needs Kafka Connect. Omit it with --broker " + broker + ".");
             }
@@ -244,54 +272,5 @@ public final class InitCommand implements Callable<Integer> {
             throw new CommandFailure("nothing was written, because these files in " + folder + " have other content: "
                     + String.join(", ", conflicts) + ". Choose another folder, or overwrite them with --force.");
         }
-    }
-
-    private void printNextSteps(PipelineFiles pipeline) {
-        PipelineNames names = pipeline.names();
-        command.commandLine()
-                .getOut()
-                .printf(
-                        """
-                Wrote the pipeline's files to %3$s.
-                Rows inserted into %4$s will be published to %5$s<aggregate_type>.
-
-                Next steps, in that folder. If this pipeline already runs, keep its passwords, and skip 2 and 3.
-                1. Export %8$sDB_HOST, %8$sDB_PORT and %8$sDB_NAME, and four new passwords:
-                     %8$sDB_PASSWORD, %8$sMONITOR_PASSWORD, %8$sMAINTENANCE_PASSWORD, %8$sRECOVERY_PASSWORD
-                   To see event ids on the monitor's page, also export a random %8$sMONITOR_TOKEN.
-                2. Ask your DBA to compare %6$s with the server's settings, and to create the roles with those passwords:
-                     psql -d DATABASE -f dba.sql%10$s
-                3. Install the schema as the database's owner. A superuser can add --set-passwords instead of running dba.sql.
-                     outboxctl schema apply . --writer your_application --jdbc-url "$JDBC_URL"
-                4. Add %7$s to each Connect worker's configuration, and restart it with
-                   the plugin and %11$s.
-                5. Export CONNECT_URL and KAFKA_BOOTSTRAP_SERVERS, and deploy the connector:
-                     outboxctl deploy %1$s --jdbc-url "$JDBC_URL"
-                6. Start the monitor, which also runs retention:
-                     slot-monitor %2$s
-                7. Start the service that recovers a lost slot:
-                     PGPASSWORD="$%8$sRECOVERY_PASSWORD" outboxctl slot recover --watch --connector %9$s \\
-                       --jdbc-url "postgresql://%12$s@$%8$sDB_HOST:$%8$sDB_PORT/$%8$sDB_NAME"
-                8. Check the pipeline:
-                     outboxctl doctor --connector %9$s --jdbc-url "$JDBC_URL"
-                For details, see docs/how-to/install-the-router.md.
-
-                A connector's role can replicate every database that it can connect to. On a shared server,
-                restrict CONNECT on each database to the roles of its service.
-                """,
-                        pipeline.connectorFiles(),
-                        PipelineFiles.MONITOR,
-                        folder,
-                        names.outbox(),
-                        names.eventTopicPrefix(),
-                        ServerFiles.POSTGRES,
-                        ServerFiles.WORKER,
-                        pipeline.variablePrefix(),
-                        names.name(),
-                        secure == null ? "" : SecuredFiles.NEXT_STEP,
-                        passwordFile()
-                                .map(file -> file.workerInputs(pipeline.variablePrefix()))
-                                .orElse("the four " + pipeline.variablePrefix() + "DB_* variables"),
-                        names.role("recovery"));
     }
 }

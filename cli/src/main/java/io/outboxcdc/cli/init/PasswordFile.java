@@ -18,20 +18,10 @@ record PasswordFile(String path) {
         return path.substring(0, path.lastIndexOf('/'));
     }
 
-    /** Replaces the connectors' password variable, and gives the worker a file provider unless it has one. */
+    /** Replaces the connectors' password variable. */
     void addTo(Map<String, String> files, String variablePrefix) {
         files.replaceAll((file, text) -> file.endsWith(".json")
                 ? text.replace("${env:" + variablePrefix + "DB_PASSWORD}", "${file:" + path + ":password}")
                 : text);
-        files.computeIfPresent(
-                ServerFiles.WORKER,
-                (file, text) -> text.replace(
-                        "config.providers=env\n", "config.providers=env,file\n" + SecuredFiles.fileProvider(folder())));
-    }
-
-    /** What a worker needs besides the plugin. */
-    String workerInputs(String variablePrefix) {
-        return "%sDB_HOST, _PORT and _NAME. Write the line password=$%1$sDB_PASSWORD to %s"
-                .formatted(variablePrefix, path);
     }
 }

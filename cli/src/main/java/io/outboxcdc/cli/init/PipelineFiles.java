@@ -49,7 +49,6 @@ record PipelineFiles(
                         shard.connector("connector") + ".json",
                         connector(home, shard).toPrettyString() + "\n");
             }
-            files.put(ServerFiles.WORKER, ServerFiles.worker(home, atLeastOnce));
         } else {
             files.putAll(new DebeziumServerFiles(names, broker).render(connector(home, shards().get(0))));
         }
@@ -139,7 +138,8 @@ record PipelineFiles(
                 database.%1$s.jdbc.url=jdbc:postgresql://${env:%2$sDB_HOST}:${env:%2$sDB_PORT}/${env:%2$sDB_NAME}
                 database.%1$s.user=%3$s
                 database.%1$s.password=${env:%2$sMONITOR_PASSWORD}
-                database.%1$s.slots=%4$s
+                # The slots that must exist. "*" adds the server's other slots, which share its disk and WAL limit.
+                database.%1$s.slots=%4$s,*
                 %5$s
 
                 # The monitor deletes expired events if %2$sMAINTENANCE_PASSWORD is set.

@@ -25,13 +25,6 @@ final class SecureOptions {
     boolean enabled;
 
     @Option(
-            names = "--worker-config",
-            paramLabel = "FILE",
-            description = "Your Connect worker's properties, for its group, topics,"
-                    + " providers and login (default: the shipped ones).")
-    private @Nullable Path workerConfig;
-
-    @Option(
             names = "--secrets-dir",
             paramLabel = "DIR",
             description = "The folder with ca.pem and the passwords on each host (default: /opt/kafka/secrets).")
@@ -44,7 +37,7 @@ final class SecureOptions {
     private List<String> consumers = new ArrayList<>();
 
     /** The values go into a shell script, properties and URLs, so only characters that are plain in all three are accepted. */
-    SecuredFiles files(PipelineNames names, Path home) {
+    SecuredFiles files(PipelineNames names, Properties worker) {
         if (!secrets.matches("/[\\w./-]+")) {
             throw new UsageError(
                     "--secrets-dir must be an absolute path of letters, digits, dots, hyphens and underscores.");
@@ -55,20 +48,9 @@ final class SecureOptions {
             throw new UsageError(
                     "--consumer must consist of letters, digits, dots, hyphens and underscores, and differ from the pipeline's own logins.");
         }
-        Path file = workerConfig == null ? home.resolve("connector-configs").resolve(ServerFiles.WORKER) : workerConfig;
-        Properties worker = new Properties();
-        try {
-            worker.load(new StringReader(TextFile.read(file)));
-        } catch (IOException | IllegalArgumentException e) {
-            throw new UsageError("--worker-config: cannot read " + file + ": " + e.getMessage());
-        }
-        worker.replaceAll((key, value) -> value.toString().strip());
-        if (workerConfig == null) {
-            worker.keySet().removeIf(key -> key.toString().startsWith("config.providers"));
-        }
         for (String key : List.of("group.id", "config.storage.topic", "offset.storage.topic", "status.storage.topic")) {
             if (!worker.getProperty(key, "").matches(KAFKA_NAME)) {
-                throw new UsageError("--worker-config: " + file + " needs a literal " + key + ", which the ACLs name.");
+                throw new UsageError("--worker-config: the file needs a literal " + key + ", which the ACLs name.");
             }
         }
         return new SecuredFiles(names.name(), secrets.replaceFirst("/+$", ""), worker, consumers);

@@ -25,10 +25,6 @@ import java.util.stream.Stream;
  * @param worker the existing worker's properties
  */
 record SecuredFiles(String name, String secrets, Properties worker, List<String> consumers) {
-    static final String NEXT_STEP =
-            "\n   Ask your Kafka administrator to create the logins and ACLs, and export OUTBOXCTL_CONFIG=$PWD/outboxctl.properties:"
-                    + "\n     bash kafka-admin.sh BROKER:PORT ADMIN.properties";
-
     private static final String SCRIPT = "kafka-admin.sh";
 
     private static final String FILE_PROVIDER =
@@ -47,7 +43,7 @@ record SecuredFiles(String name, String secrets, Properties worker, List<String>
                 file.setValue(connector.toPrettyString() + "\n");
             }
         }
-        files.computeIfPresent(ServerFiles.WORKER, (file, text) -> worker(text));
+        files.computeIfPresent(WorkerFile.NAME, (file, text) -> text + workerLogin());
         files.computeIfPresent(
                 PipelineFiles.MONITOR,
                 (file, text) ->
@@ -121,25 +117,10 @@ record SecuredFiles(String name, String secrets, Properties worker, List<String>
                 .collect(Collectors.joining("", "\n# " + comment + "\nlogin " + login + "\n", ""));
     }
 
-    /** The last of two equal keys counts, so the providers include those that the worker already has. */
-    private String worker(String plain) {
-        Set<String> providers = new LinkedHashSet<>(Values.names(worker.getProperty("config.providers", "")));
-        String file = providers.contains("file")
-                ? "# The worker's file provider must be allowed to read " + secrets + ".\n"
-                : fileProvider(secrets);
-        String text = providers.contains("env") ? plain.replaceAll("(?m)^config\\.providers\\.env\\..*\n", "") : plain;
-        providers.addAll(List.of("env", "file"));
-        return text.replace("config.providers=env\n", "config.providers=" + String.join(",", providers) + "\n" + file)
-                + (workerHasLogin()
-                        ? ""
-                        : "\n# The worker's login. Each other connector needs one too.\n"
-                                + text("", login(name + "-worker")));
-    }
-
-    /** The settings that let a worker read secrets from this folder only. */
-    static String fileProvider(String folder) {
-        return "# The folder must exist, or the worker does not start.\n" + FILE_PROVIDER
-                + "config.providers.file.param.allowed.paths=" + folder + "\n";
+    private String workerLogin() {
+        return workerHasLogin()
+                ? ""
+                : "\n# The worker's login. Each other connector needs one too.\n" + text("", login(name + "-worker"));
     }
 
     private boolean workerHasLogin() {

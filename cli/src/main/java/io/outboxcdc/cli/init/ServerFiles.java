@@ -16,43 +16,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The settings that a pipeline needs on existing Connect workers and on the PostgreSQL server. */
+/** The settings that a pipeline needs on the PostgreSQL server. */
 final class ServerFiles {
 
-    static final String WORKER = "connect-worker.properties";
     static final String POSTGRES = "postgresql.conf";
     static final String DBA = "dba.sql";
 
     private ServerFiles() {}
-
-    /** Takes the values from the shipped worker file, and omits what identifies a cluster. */
-    static String worker(Path home, boolean atLeastOnce) throws IOException {
-        List<String> shipped =
-                Files.readAllLines(home.resolve("connector-configs").resolve(WORKER));
-        String exactlyOnce = """
-
-                # Affects every source connector. A running cluster needs two rolling restarts: "preparing", then "enabled".
-                exactly.once.source.support=enabled
-                """;
-        return """
-
-                # Add these settings to each Connect worker. See docs/reference/connector-settings.md.
-
-                # Resolves the variables in the connector's configuration. Keep any providers and patterns that you already have.
-                config.providers=env
-                %s
-
-                # The slot advances only when offsets are committed, which is once a minute by default.
-                %s
-
-                # Reassigns a failed worker's tasks within seconds instead of five minutes.
-                %s
-                %s""".formatted(
-                        lines(shipped, "config\\.providers\\.env\\."),
-                        lines(shipped, "offset\\.flush\\."),
-                        lines(shipped, "scheduled\\.rebalance\\.|rebalance\\.|task\\.shutdown\\."),
-                        atLeastOnce ? "" : exactlyOnce);
-    }
 
     static String postgres(int slots) {
         return """
@@ -65,9 +35,9 @@ final class ServerFiles {
                 # Lets verify, replay and slot recovery use the commit order. Changing it needs a restart.
                 track_commit_timestamp = on
 
-                # Without a limit, a stopped connector can fill the disk. A slot that exceeds the limit is lost and must be
-                # recovered. This value is an example, and applies to all slots: choose one below the WAL volume's free space.
-                max_slot_wal_keep_size = 10GB
+                # Without a limit, a stopped connector can fill the disk. The limit applies to every slot of the server, and
+                # invalidates any that exceeds it. Choose it with their owners: docs/how-to/go-to-production.md#4-limit-the-wal
+                #max_slot_wal_keep_size = 10GB
 
                 # The pipeline uses %d of each. Allow twice that for repairs, plus your standbys and other slots.
                 #max_replication_slots = %2$d
@@ -99,11 +69,5 @@ final class ServerFiles {
                     .matcher(new String(script.readAllBytes(), StandardCharsets.UTF_8))
                     .replaceAll(key -> Matcher.quoteReplacement(Objects.requireNonNull(values.get(key.group(1)))));
         }
-    }
-
-    private static String lines(List<String> shipped, String prefixes) {
-        return shipped.stream()
-                .filter(line -> line.matches("(" + prefixes + ").*"))
-                .collect(Collectors.joining("\n"));
     }
 }

@@ -76,7 +76,7 @@ public final class LocalMonitor {
                 database.local.jdbc.url=jdbc:postgresql://%s:%d/%s
                 database.local.user=%s
                 database.local.password=${env:%s}
-                database.local.slots=outbox
+                database.local.slots=outbox,*
                 database.local.slot.outbox.connector=local/%s
                 connect.clusters=local
                 connect.local.url=%s
