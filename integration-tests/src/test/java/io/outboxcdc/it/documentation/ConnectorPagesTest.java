@@ -7,7 +7,9 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 import static io.outboxcdc.it.fixture.ConnectorVariant.ROUTER;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,6 +39,22 @@ class ConnectorPagesTest {
         settings("outbox-connector.json").keySet().stream()
                 .filter(name -> name.startsWith(ROUTER) && !name.endsWith(".type"))
                 .forEach(name -> assertThat(page).contains("`" + name.substring(ROUTER.length()) + "`"));
+    }
+
+    @Test
+    void productionTakesAtMostFifteenCommandsAndNineVariables() throws IOException {
+        String readme = Files.readString(HOME.resolve("README.md"));
+        String pages = readme.substring(readme.indexOf("## Install the plugin"))
+                + Files.readString(HOME.resolve("docs/how-to/go-to-production.md"));
+        Map<Boolean, List<String>> lines = DocumentedBlocks.in(pages, "sh").stream()
+                .flatMap(block -> block.replace("\\\n", "").lines())
+                .collect(Collectors.partitioningBy(line -> line.startsWith("export ")));
+
+        // The README's INSERT is the fifteenth.
+        assertThat(lines.get(false)).hasSizeLessThanOrEqualTo(14);
+        assertThat(String.join(" ", lines.get(true)).split(" "))
+                .filteredOn(word -> word.contains("="))
+                .hasSizeLessThanOrEqualTo(9);
     }
 
     private static Map<String, String> settings(String file) throws IOException {

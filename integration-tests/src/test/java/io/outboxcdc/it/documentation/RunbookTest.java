@@ -29,13 +29,8 @@ class RunbookTest {
         }
     }
 
-    /** The minimal pipeline continues the README, which creates the connector with one PUT on purpose. */
-    static Stream<Path> pagesThatUseOutboxctl() throws IOException {
-        return runbooks().stream().filter(page -> !page.endsWith("minimal-pipeline.md"));
-    }
-
     @ParameterizedTest
-    @MethodSource("pagesThatUseOutboxctl")
+    @MethodSource("runbooks")
     void noRunbookCallsConnectDirectly(Path page) {
         assertThat(page).content().as("%s: use outboxctl", page).doesNotContainPattern(CONNECT_CALL);
     }

@@ -2,7 +2,6 @@ package io.outboxcdc.it.guides;
 
 import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.InstalledArchive;
 import io.outboxcdc.it.fixture.LoggedProcess;
 import io.outboxcdc.it.fixture.OutboxTable;
@@ -38,7 +37,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
-/** Runs the production page's steps for a new pipeline from the archive, on a worker with Kafka's defaults, PostgreSQL 15 with TLS and without a superuser, and Kafka with SASL and ACLs. */
+/** Runs the steps for the files of {@code init} from the archive, on a worker with Kafka's defaults, PostgreSQL 15 with TLS and without a superuser, and Kafka with SASL and ACLs. */
 @Tag("full")
 @RequiresProgram({"tar", "psql", "openssl", "setsid"})
 class ProductionPageIT {
@@ -66,10 +65,10 @@ class ProductionPageIT {
             prepareSite(stack, certificate);
             LifecyclePages lifecycle = new LifecyclePages(folder, terminal, stack);
 
+            followTheLinksOfTheIntroduction();
             terminal.type(steps.next("outboxctl init").strip()
-                    + " --secure --worker-config \"$WORKER_CONFIG\" --consumer shipping --secrets-dir /opt/kafka/secrets\n"
+                    + " --secure --consumer shipping --secrets-dir /opt/kafka/secrets\n"
                     + "export PGSSLMODE=verify-full PGSSLROOTCERT=/opt/kafka/secrets/ca.pem");
-            followTheLinksOfStepTwo();
             runAdministratorsScripts(stack, certificate);
             runNext("connect-worker.properties");
             Files.writeString(
@@ -110,14 +109,19 @@ class ProductionPageIT {
         }
     }
 
-    private void followTheLinksOfStepTwo() throws Exception {
+    private void followTheLinksOfTheIntroduction() throws Exception {
         terminal.type(ReadmeIT.block("export JDBC_URL")
                 .replaceFirst("\\./outboxctl .*", "")
                 .replace("PGUSER=postgres", "PGUSER=shop_admin")
                 .replaceAll("change-me(-\\d)?|\\.\\.\\.", "secret"));
         terminal.type("export PATH=\"$PWD/bin:$PATH\"; sh plugin/install-plugin.sh /opt/kafka/plugins");
-        terminal.type(
-                DocumentedBlocks.of("docs/how-to/minimal-pipeline.md", "sh").get(1));
+        PageSteps production = new PageSteps("docs/how-to/go-to-production.md");
+        terminal.type(production.next("database.password"));
+        production.next("deploy");
+        terminal.type(production
+                .next("export OUTBOX_MONITOR_PASSWORD")
+                .replaceFirst("\\./outboxctl .*", "")
+                .replaceAll("change-me-\\d", "secret"));
     }
 
     /** The DBA's script, the owner's installation and the Kafka administrator's script. */
@@ -133,9 +137,14 @@ class ProductionPageIT {
 
         Files.writeString(
                 folder.resolve("admin.properties"), SecuredPipeline.text(SecuredPipeline.administrator(certificate)));
+        assertThat(terminal.type(steps.next("doctor --exactly-once").strip() + " --kafka-config admin.properties"))
+                .contains("Errors: 0.");
         String[] lines = steps.next("kafka-admin.sh").split("\n", 2);
         terminal.typeKafkaTools(lines[0]);
         terminal.type(lines[1]);
+        assertThat(shell("outboxctl doctor --exactly-once").awaitExit(4))
+                .as("with the operator's login")
+                .contains("NOT_CHECKED");
     }
 
     private void recoverUnattended(String command) throws Exception {
