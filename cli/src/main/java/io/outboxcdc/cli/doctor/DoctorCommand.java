@@ -2,7 +2,6 @@ package io.outboxcdc.cli.doctor;
 
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
-import io.outboxcdc.admin.internal.kafka.TransactionSupport;
 import io.outboxcdc.cli.arguments.ConnectorArgument;
 import io.outboxcdc.cli.arguments.FailoverArguments;
 import io.outboxcdc.cli.arguments.PipelineArguments;
@@ -16,6 +15,7 @@ import io.outboxcdc.health.internal.verdict.StatusObserver;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.deploy.Probe;
 import io.outboxcdc.operations.doctor.Diagnosis;
+import io.outboxcdc.operations.internal.brokers.TransactionSupport;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -139,12 +139,15 @@ public final class DoctorCommand extends PipelineCommand {
         output.put("connector", target.name());
         report(findings);
         return verdict(
-                findings, Probe.NOT_SENT, target.database().isPresent() && target.kafka().isPresent());
+                findings,
+                Probe.NOT_SENT,
+                target.database().isPresent() && target.kafka().isPresent());
     }
 
     private void report(List<Finding> findings) {
-        List<Finding> sorted =
-                findings.stream().sorted(Comparator.comparing(Finding::severity)).toList();
+        List<Finding> sorted = findings.stream()
+                .sorted(Comparator.comparing(Finding::severity))
+                .toList();
         sorted.forEach(finding -> output.say(finding.severity() + " " + finding));
         output.put("findings", sorted);
     }

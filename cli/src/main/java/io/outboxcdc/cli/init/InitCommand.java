@@ -105,8 +105,9 @@ public final class InitCommand implements Callable<Integer> {
     @Option(
             names = "--worker-config",
             paramLabel = "FILE",
-            description = "Your Connect worker's properties. The generated settings then keep its config providers, tuning and"
-                    + " login, and the ACLs name its group and topics (default: WORKER_CONFIG, if that file exists).")
+            description =
+                    "Your Connect worker's properties. The generated settings then keep its config providers, tuning and"
+                            + " login, and the ACLs name its group and topics (default: WORKER_CONFIG, if that file exists).")
     private @Nullable Path workerConfig;
 
     @Option(
@@ -173,7 +174,11 @@ public final class InitCommand implements Callable<Integer> {
             command.commandLine().getOut().print(new DebeziumServerFiles(pipeline.names(), broker).nextSteps(folder));
         } else if (manifests == null) {
             NextSteps steps = new NextSteps(
-                    folder, pipeline, passwordFile(), secure != null, workerConfig().isPresent());
+                    folder,
+                    pipeline,
+                    passwordFile(),
+                    secure != null,
+                    workerConfig().isPresent());
             command.commandLine().getOut().print(steps.text());
             command.commandLine().getOut().flush();
         } else {
@@ -202,8 +207,10 @@ public final class InitCommand implements Callable<Integer> {
         Path home = Invocation.home();
         Optional<Properties> worker = workerConfig().map(WorkerFile::read);
         Optional<SecuredFiles> secured = Optional.ofNullable(secure)
-                .map(options -> options.files(pipeline.names(), worker.orElseGet(() -> WorkerFile.read(WorkerFile.shipped(home)))));
-        Optional<String> secrets = secured.map(SecuredFiles::secrets).or(() -> passwordFile().map(PasswordFile::folder));
+                .map(options -> options.files(
+                        pipeline.names(), worker.orElseGet(() -> WorkerFile.read(WorkerFile.shipped(home)))));
+        Optional<String> secrets =
+                secured.map(SecuredFiles::secrets).or(() -> passwordFile().map(PasswordFile::folder));
         files.put(WorkerFile.NAME, new WorkerFile(worker, secrets, atLeastOnce).text(home));
         if (secured.isPresent()) {
             requireInFolder(secured.get().secrets());
@@ -221,8 +228,14 @@ public final class InitCommand implements Callable<Integer> {
     }
 
     private void rejectKafkaOptions() {
-        for (String option :
-                List.of("--strict-order", "--shards", "--compression", "--kubernetes", "--secure", "--password-file", "--worker-config")) {
+        for (String option : List.of(
+                "--strict-order",
+                "--shards",
+                "--compression",
+                "--kubernetes",
+                "--secure",
+                "--password-file",
+                "--worker-config")) {
             if (broker != Broker.KAFKA && command.commandLine().getParseResult().hasMatchedOption(option)) {
                 throw new UsageError(option + " needs Kafka Connect. Omit it with --broker " + broker + ".");
             }

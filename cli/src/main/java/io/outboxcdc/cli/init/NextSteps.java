@@ -55,19 +55,24 @@ record NextSteps(
                          bash %s "$KAFKA_BOOTSTRAP_SERVERS" admin.properties
                          export OUTBOXCTL_CONFIG="%s"
                     """.formatted(
-                            folder.resolve("kafka-admin.sh"), Path.of("$PWD").resolve(folder).resolve("outboxctl.properties")));
+                            folder.resolve("kafka-admin.sh"),
+                            Path.of("$PWD").resolve(folder).resolve("outboxctl.properties")));
         }
-        passwordFile.ifPresent(file ->
-                step.append("   On each worker, write the line password=$%sDB_PASSWORD to %s.\n".formatted(prefix, file.path())));
+        passwordFile.ifPresent(file -> step.append(
+                "   On each worker, write the line password=$%sDB_PASSWORD to %s.\n".formatted(prefix, file.path())));
         if (!workerKnown) {
-            step.append("   The config providers are commented out in %s. To add them, rerun init with --worker-config FILE --force.\n"
-                    .formatted(WorkerFile.NAME));
+            step.append(
+                    "   The config providers are commented out in %s. To add them, rerun init with --worker-config FILE --force.\n"
+                            .formatted(WorkerFile.NAME));
         }
-        return step + """
+        return step
+                + """
                    Append the settings, and restart each worker with the plugin and with %sDB_HOST, _PORT%s.
                      cat %s >> "$WORKER_CONFIG"
                 """.formatted(
-                        prefix, passwordFile.isPresent() ? " and _NAME" : ", _NAME and _PASSWORD", folder.resolve(WorkerFile.NAME));
+                                prefix,
+                                passwordFile.isPresent() ? " and _NAME" : ", _NAME and _PASSWORD",
+                                folder.resolve(WorkerFile.NAME));
     }
 
     private String services() {

@@ -1,14 +1,9 @@
 package io.outboxcdc.cli.init;
 
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.service.TextFile;
 import io.outboxcdc.sql.PipelineNames;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-import java.io.IOException;
-import java.io.StringReader;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;

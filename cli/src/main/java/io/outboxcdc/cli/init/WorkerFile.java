@@ -95,7 +95,8 @@ record WorkerFile(Optional<Properties> existing, Optional<String> secrets, boole
     private List<Provider> providers() {
         List<Provider> providers = new ArrayList<>();
         providers.add(new Provider("env", "EnvVarConfigProvider", "allowlist.pattern", "OUTBOX_.*", "|"));
-        secrets.ifPresent(folder -> providers.add(new Provider("file", "FileConfigProvider", "allowed.paths", folder, ",")));
+        secrets.ifPresent(
+                folder -> providers.add(new Provider("file", "FileConfigProvider", "allowed.paths", folder, ",")));
         return providers;
     }
 

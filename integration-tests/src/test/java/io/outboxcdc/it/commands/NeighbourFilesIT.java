@@ -110,7 +110,9 @@ class NeighbourFilesIT {
         List<String> shown = DocumentedBlocks.of(PAGE, "sh").stream()
                 .skip(1)
                 .flatMap(String::lines)
-                .map(command -> command.replaceAll("\\./|\\$PWD/", "").replace("50GB", "SIZE").replaceFirst(" &$", ""))
+                .map(command -> command.replaceAll("\\./|\\$PWD/", "")
+                        .replace("50GB", "SIZE")
+                        .replaceFirst(" &$", ""))
                 .toList();
         assertThat(matches("(?m)^ {5}(\\S.*)", printed)).isEqualTo(shown);
     }

@@ -30,7 +30,9 @@ record Neighbours(SharedServers site) {
     static Neighbours start(SharedServers site) throws Exception {
         String debezium = "debezium-connector-postgres";
         FileUtils.copyDirectory(
-                TestHome.path().resolve("dev/local-stack/target/runtime/plugins/" + debezium).toFile(),
+                TestHome.path()
+                        .resolve("dev/local-stack/target/runtime/plugins/" + debezium)
+                        .toFile(),
                 Path.of(site.terminal.asTyped("/opt/kafka/plugins"), debezium).toFile(),
                 file -> !file.getName().startsWith("smt-outbox-router"));
         Path secret = Files.writeString(site.folder.resolve("crm.properties"), "password=crm");
@@ -50,7 +52,10 @@ record Neighbours(SharedServers site) {
             Files.writeString(
                     site.folder.resolve("crm.json"),
                     CONNECTOR.formatted(
-                            site.stack.postgres().port(), site.stack.postgres().database(), each.getValue(), each.getKey()));
+                            site.stack.postgres().port(),
+                            site.stack.postgres().database(),
+                            each.getValue(),
+                            each.getKey()));
             site.terminal.type("curl -fsS -X PUT -H 'Content-Type: application/json' -d @crm.json "
                     + site.terminal.connect() + "/connectors/" + each.getKey() + "/config");
         }

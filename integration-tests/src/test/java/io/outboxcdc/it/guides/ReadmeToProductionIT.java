@@ -105,7 +105,7 @@ class ReadmeToProductionIT extends SharedServers {
         assertThat(warnings(deployed)).containsOnly(WAL_LIMIT);
 
         step(steps.next("schema apply --set-passwords"));
-        String[] services = steps.next("./slot-monitor").split(" > \\w+\\.log 2>&1 &\n");
+        String[] services = steps.next("./slot-monitor").split(" > \\w+\\.log 2>&1 &\n", -1);
         recovery = keep(terminal.service(services[1]));
         restartMonitor(services[0]);
         recovery.awaitOutput("outbox STREAMING");
@@ -191,7 +191,8 @@ class ReadmeToProductionIT extends SharedServers {
 
     /** Puts lines of JSON into the connector's file. */
     private void edit(String lines) throws IOException {
-        connector.putAll(ConnectorVariant.settings("{" + terminal.asTyped(lines).strip().replaceFirst(",$", "") + "}"));
+        connector.putAll(
+                ConnectorVariant.settings("{" + terminal.asTyped(lines).strip().replaceFirst(",$", "") + "}"));
         Files.writeString(folder.resolve(CONNECTOR_FILE), ConnectorVariant.json(connector));
     }
 

@@ -69,7 +69,8 @@ class ReleasedPagesIT extends SharedServers {
         terminal.type(block(THIRD, "connect-worker.properties"));
         restartWorker();
 
-        Map<String, String> first = ConnectorVariant.settings(blocks(README, "json").get(0));
+        Map<String, String> first =
+                ConnectorVariant.settings(blocks(README, "json").get(0));
         first.put("database.port", String.valueOf(stack.postgres().port()));
         Files.writeString(folder.resolve(CONNECTOR_FILE), ConnectorVariant.json(first));
         assertThat(terminal.type(block(README, "outboxctl deploy"))).endsWith(DELIVERS);

@@ -27,8 +27,11 @@ class ManagedServiceIT extends EachPostgresVersion {
                 .get(1);
         String login = "postgresql://localhost:5432/shop PGUSER=postgres";
         assertThat(step).contains(login);
+        String services = DocumentedBlocks.in(
+                        "docs/how-to/go-to-production.md", "3. Start the monitor and recovery", "sh")
+                .get(0);
 
-        Shell.run(step.replace(login, "\"$ADMIN_URL\""), Map.of("ADMIN_URL", database.url("admin")));
+        Shell.run(step.replace(login, "\"$ADMIN_URL\"") + services, Map.of("ADMIN_URL", database.url("admin")));
 
         database.runAs("shop_app", Events.INSERT);
         database.runAs("outbox_maintenance", "CALL outbox_maintain()");

@@ -1,6 +1,7 @@
-package io.outboxcdc.admin.internal.kafka;
+package io.outboxcdc.operations.internal.brokers;
 
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.kafka.KafkaCluster;
 import io.outboxcdc.admin.kafka.KafkaClusterReader;
 import io.outboxcdc.admin.model.ConnectorSettings;
@@ -89,7 +90,8 @@ public record TransactionSupport(KafkaCluster kafka, Optional<Log> log) {
             findings.add(Finding.error(
                     "KAFKA_20734",
                     BROKERS,
-                    "the brokers run Kafka " + MarkerDefect.minorVersion(kafka.metadataLevel()) + ": " + MarkerDefect.EFFECT,
+                    "the brokers run Kafka " + MarkerDefect.minorVersion(kafka.metadataLevel()) + ": "
+                            + MarkerDefect.EFFECT,
                     "Keep at-least-once. If all brokers run a release with the fix, pass --accept KAFKA_20734,"
                             + " and set the connector's " + MarkerDefect.OPTION + " to that release."));
         }

@@ -1,9 +1,9 @@
-package io.outboxcdc.admin.internal.kafka;
+package io.outboxcdc.operations.internal.brokers;
 
 import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.kafka.TransactionSupport.Log;
 import io.outboxcdc.admin.kafka.KafkaCluster;
 import io.outboxcdc.admin.model.ConnectorSettings;
+import io.outboxcdc.operations.internal.brokers.TransactionSupport.Log;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,7 +44,8 @@ class TransactionSupportTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 0, ''", "29, 2, WARNING TRANSACTION_VERSION", "30, 1, ERROR KAFKA_20734", "33, 1, ERROR KAFKA_20734"})
+    @CsvSource({"0, 0, ''", "29, 2, WARNING TRANSACTION_VERSION", "30, 1, ERROR KAFKA_20734", "33, 1, ERROR KAFKA_20734"
+    })
     void knownDefectsAreNamed(int metadataLevel, int transactionVersion, String expected) {
         KafkaCluster kafka = cluster(3, metadataLevel, transactionVersion, settings(3, 2, 900_000));
 
@@ -71,6 +72,8 @@ class TransactionSupportTest {
         List<Finding> findings = new TransactionSupport(kafka, log).findings();
         return String.join(
                 ", ",
-                findings.stream().map(found -> found.severity() + " " + found.code()).toList());
+                findings.stream()
+                        .map(found -> found.severity() + " " + found.code())
+                        .toList());
     }
 }
