@@ -184,7 +184,13 @@ final class SlotRecoverCommand extends PipelineCommand {
                     return report.incomplete(earlier);
                 }
             }
+            if (!confirmation.isDryRun()) {
+                new SlotRecovery(planner, output::say).recordComparison();
+            }
             return planner.undecided().map(report::undecidedPlan).orElseGet(() -> output.finish("nothing-to-do", 0));
+        }
+        if (planner.needsStopToDecide()) {
+            output.say("  It is stopped first, to check that the slot holds the events that Kafka lacks.");
         }
         if (confirmation.isDryRun()) {
             return output.finishDryRun(0);
@@ -193,6 +199,14 @@ final class SlotRecoverCommand extends PipelineCommand {
         confirmation.require();
 
         SlotRecovery recovery = new SlotRecovery(planner, output::say);
+        if (planner.needsStopToDecide()) {
+            recovery.stopToDecide();
+            RecoveryPlan decided = planner.plan(false).plan();
+            if (decided.action().replays() || !decided.blockers().isEmpty()) {
+                output.say("Resuming is not enough. The connector stays stopped until the next plan is applied.");
+                return recover(connection, planner);
+            }
+        }
         Optional<SlotReplay.Result> replay = recovery.apply(planned);
         report.deleted(recovery.deleted());
         plan.losses()

@@ -29,9 +29,8 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
             out.critical(
                     "PUBLICATION_MISSING",
                     label() + " does not exist",
-                    "Apply sql/30_publication.sql before sql/40_slot.sql, or correct publication.name."
-                            + creation(catalog)
-                            + " If it existed before, follow docs/how-to/recover-a-slot.md#after-a-dropped-publication.");
+                    "Correct publication.name, or create the publication. For the shipped outbox, run outboxctl schema apply."
+                            + creation(catalog));
             return;
         }
         Publication publication = catalog.publication().get();
@@ -153,7 +152,8 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
             out.critical(
                     "PUBLICATION_NOT_VIA_ROOT",
                     label() + found + ": rows of " + table.id() + " carry partition names, which the connector skips",
-                    alter("SET (publish_via_partition_root = true)") + add);
+                    alter("SET (publish_via_partition_root = true)") + add
+                            + " That also renames the changes of any other partitioned table in the publication.");
         }
     }
 

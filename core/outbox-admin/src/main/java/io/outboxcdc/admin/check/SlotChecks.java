@@ -42,12 +42,12 @@ final class SlotChecks {
                                 ? "publish the rows that are still in the table"
                                 : "miss every row committed before"),
                 "If the slot existed before, run outboxctl slot recover; see " + RECOVER
-                        + " Otherwise apply sql/40_slot.sql, or correct slot.name. For a table of your own, after the publication:"
+                        + " Otherwise correct slot.name, or run outboxctl schema apply. For a table of your own, after the publication:"
                         + " SELECT pg_create_logical_replication_slot('"
                         + pipeline.slot().orElseThrow().replace("'", "''")
                         + "', 'pgoutput');");
         if (server.usedSlots() >= server.maxSlots()) {
-            String fix = ServerChecks.restartWith("max_replication_slots", server.usedSlots() + 2);
+            String fix = ServerChecks.restartWith("max_replication_slots", Math.max(2 * server.usedSlots(), 2));
             out.on("server").error("NO_FREE_SLOT", "all " + server.maxSlots() + " replication slots are in use", fix);
         }
     }
@@ -56,7 +56,10 @@ final class SlotChecks {
         String plugin = pipeline.settings().keyword("plugin.name", "decoderbufs");
         if (!slot.plugin().equals(plugin) && !pipeline.settings().isReference("plugin.name")) {
             String found = slot.logical() ? " uses " + slot.plugin() : " is physical";
-            out.error("SLOT_PLUGIN", out.object() + found + ", but plugin.name is " + plugin, RENAME);
+            out.error(
+                    "SLOT_PLUGIN",
+                    out.object() + found + ", but plugin.name is " + plugin,
+                    slot.plugin().equals("pgoutput") ? "Set plugin.name=pgoutput." : RENAME);
         }
         if (slot.logical() && !slot.database().equals(database)) {
             out.error("SLOT_DATABASE", out.object() + " belongs to database " + slot.database(), RENAME);

@@ -9,6 +9,7 @@ import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.connect.ReportedState;
 import io.outboxcdc.admin.internal.health.CommandHints;
+import io.outboxcdc.admin.internal.health.ExclusionSteps;
 import io.outboxcdc.admin.internal.read.ConnectReader;
 import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.admin.internal.read.InactiveSlots;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The findings of {@code deploy} for an unchanged configuration, plus the connector's state. */
@@ -36,6 +38,9 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
 
     /** The timeout is long, because a Connect cluster responds slowly during a rebalance. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Set<String> NOT_READING =
+            Set.of("CONNECTOR_STOPPED", "CONNECTOR_PAUSED", "SLOT_INACTIVE", "TASK_FAILED");
 
     /** Diagnoses a configuration file. It is assumed to be deployed, so an active slot is expected. */
     public static Diagnosis ofFile(DeploymentRequest target) throws InterruptedException {
@@ -93,7 +98,7 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
             Diagnosis diagnosis = obstacle.isPresent()
                     ? ofSettings(deployed).with(state(found)).with(obstacle)
                     : ofDeployed(cluster, found, deployed, awaitProgress, status);
-            diagnoses.add(diagnosis.withAuditAndRecovery(deployed));
+            diagnoses.add(diagnosis.withReplaySteps(deployed).withAuditAndRecovery(deployed));
         }
         return diagnoses;
     }
@@ -117,6 +122,28 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
                         Stream.of(AuditCheck.run(target), findings, RecoveryCheck.run(target))
                                 .flatMap(List::stream)
                                 .toList());
+    }
+
+    /** Makes the fixes for excluded rows end with their replay, and keeps other findings from advising a resume before it. */
+    private Diagnosis withReplaySteps(DeploymentRequest deployed) {
+        Predicate<Finding> excludes = finding -> finding.severity() == Finding.Level.CRITICAL
+                && !finding.code().equals("TABLE_MISSING")
+                && !deployed.accepted().contains(finding.code());
+        if (findings.stream().noneMatch(excludes)) {
+            return this;
+        }
+        CommandHints hints = CommandHints.ofConnector(deployed.name());
+        List<Finding> completed = new ArrayList<>();
+        for (Finding finding : findings) {
+            if (excludes.test(finding)) {
+                completed.add(finding.withFix(hints.complete(ExclusionSteps.of(List.of(finding)))));
+            } else if (NOT_READING.contains(finding.code())) {
+                completed.add(finding.withFix("Follow the steps of the critical findings, which end by resuming it."));
+            } else {
+                completed.add(finding);
+            }
+        }
+        return new Diagnosis(pipeline, completed);
     }
 
     private Diagnosis with(Optional<Finding> finding) {
@@ -216,7 +243,7 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
                     "CONNECTOR_" + connector.state(),
                     object,
                     object + " is " + connector.state(),
-                    last + hints.complete("run outboxctl resume.")));
+                    last + hints.complete("run outboxctl resume. " + ExclusionSteps.UNLESS_EXCLUDED)));
         }
         if (!connector.failedTasks().isEmpty()) {
             String cause = connector.firstFailure().map(TaskFailure::cause).orElse("no cause given");

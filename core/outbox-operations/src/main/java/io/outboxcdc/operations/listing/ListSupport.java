@@ -29,7 +29,9 @@ public record ListSupport(Connection connection, OutboxTables captured) {
 
     private static final String OF_OUTBOX = """
             SELECT CASE
-                WHEN NOT EXISTS (SELECT FROM pg_publication_tables WHERE (pubname, schemaname, tablename) = (?, nspname, c.relname))
+                WHEN (SELECT bool_and(relid <> c.oid) FROM pg_partition_tree(c.oid)
+                        JOIN pg_class part ON part.oid = relid JOIN pg_namespace space ON space.oid = part.relnamespace
+                        JOIN pg_publication_tables ON (pubname, schemaname, tablename) = (?, space.nspname, part.relname))
                     THEN 'is published under the names of its partitions'
                 WHEN EXISTS (SELECT FROM pg_proc WHERE (pronamespace, proname) = (n.oid, (c.relname || '_slots_behind')::name)
                         AND strpos(prosrc, 'listed_at') = 0)

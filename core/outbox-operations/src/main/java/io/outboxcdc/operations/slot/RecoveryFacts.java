@@ -102,6 +102,11 @@ public record RecoveryFacts(
                 && !mayHavePassedGap;
     }
 
+    /** Whether a recovery can read the slot without getting in the way of a task, which may be starting. */
+    boolean isSlotFree() {
+        return slot == SlotStatus.IDLE && connector != ConnectorStatus.RUNNING;
+    }
+
     RecoveryFacts withSlot(SlotStatus status) {
         return new RecoveryFacts(status, offset, connector, replayPending, failure, formerDelivery);
     }

@@ -65,6 +65,11 @@ public record RecoveryPlan(
         return new RecoveryPlan(next, options, blockers, concat(losses, rejected), Optional.of(result));
     }
 
+    /** Whether applying it would start the connector without a replay. */
+    boolean onlyResumes() {
+        return blockers.isEmpty() && (action == Action.RESUME || action == Action.RESTART);
+    }
+
     /** Whether the connector reads the rows from a list, so that none is reinserted. */
     public boolean lists() {
         return rehearsal.filter(each -> each.reinsertion().isEmpty()).isPresent();

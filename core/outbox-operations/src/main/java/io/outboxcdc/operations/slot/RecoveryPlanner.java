@@ -69,6 +69,7 @@ public final class RecoveryPlanner {
     private final ProgressLog progress;
     private @Nullable Selection selection;
     private Optional<VerifyResult> undecided = Optional.empty();
+    private SlotCoverage coverage = SlotCoverage.UNCHECKED;
 
     public RecoveryPlanner(
             Connection connection, RecoveryTarget target, RecoveryOptions options, ProgressLog progress) {
@@ -102,6 +103,16 @@ public final class RecoveryPlanner {
     /** The plan's comparison, if it found no loss but absent rows that may be one, and no option decides about them. */
     public Optional<VerifyResult> undecided() {
         return undecided;
+    }
+
+    /** Whether the latest plan can tell only after the connector has stopped whether resuming it is enough. */
+    public boolean needsStopToDecide() {
+        return coverage == SlotCoverage.IN_USE;
+    }
+
+    /** Whether the latest plan has found every row in Kafka or in the slot. */
+    boolean foundAllRows() {
+        return coverage == SlotCoverage.COMPLETE;
     }
 
     /** {@code stoppedByRecovery} says whether a stopped connector is the work of an unattended recovery. */
@@ -155,6 +166,7 @@ public final class RecoveryPlanner {
     private Planned plan(boolean stoppedByRecovery, Optional<Planned> confirmed)
             throws SQLException, InterruptedException {
         boolean mustReplay = confirmed.isPresent();
+        coverage = SlotCoverage.UNCHECKED;
         SlotConnector connector = target.connector();
         SlotConnector.Status status = connector.status();
         SlotContext.Connector reader = connector.read();
@@ -171,6 +183,17 @@ public final class RecoveryPlanner {
         }
         if (blockers.isEmpty() && isUndecodable(found, facts)) {
             facts = facts.withSlot(SlotStatus.UNDECODABLE);
+        }
+        if (blockers.isEmpty()
+                && !options.unattended()
+                && RecoveryPlan.of(facts, options).onlyResumes()) {
+            blockers.addAll(publicationBlockers(action));
+            // The rows of an unfinished list are in neither Kafka nor the slot.
+            if (blockers.isEmpty()
+                    && target.database(connection).unfinishedList().isEmpty()) {
+                coverage = new ReplayPlanner(connection, target, options, selection(), progress).coverage(found, facts);
+                facts = coverage == SlotCoverage.INCOMPLETE ? facts.withReplayPending() : facts;
+            }
         }
         RecoveryPlan plan = RecoveryPlan.of(facts, options).withRisks(blockers, List.of());
         if (!mustReplay && plan.action().replays() && plan.blockers().isEmpty()) {
@@ -190,18 +213,23 @@ public final class RecoveryPlanner {
 
     /** Whether the server fails to decode the slot. The test occupies the slot, so it is skipped while a task may be starting. */
     private boolean isUndecodable(SlotContext found, RecoveryFacts facts) throws SQLException {
-        return facts.slot() == SlotStatus.IDLE
-                && facts.connector() != ConnectorStatus.RUNNING
+        return facts.isSlotFree()
                 && RecoveryPlan.of(facts, options).blockers().isEmpty()
                 && RecoveryRisks.unavailableStandbys(connection, target.slot()).isEmpty()
                 && new LossEstimator(connection, target.slot()).isUndecodable(found);
+    }
+
+    private List<String> publicationBlockers(RecoveryPlan.Action action) throws SQLException {
+        return new RecoveryRisks(connection, target.scope().tables().pipeline())
+                .blockers(target.slot(), tables(), action != RecoveryPlan.Action.RECREATE);
     }
 
     private Planned planReplay(SlotContext found, RecoveryFacts facts, Optional<Planned> confirmed)
             throws SQLException, InterruptedException {
         OutboxTables tables = target.scope().tables();
         RecoveryRisks risks = new RecoveryRisks(connection, tables.pipeline());
-        List<String> blockers = risks.blockers(target.slot(), tables.selected(connection));
+        List<String> blockers =
+                publicationBlockers(RecoveryPlan.of(facts, options).action());
         RecoveryPlan plan = RecoveryPlan.of(facts, options)
                 .withRisks(blockers, risks.possibleLosses(target.slot(), tables.selected(connection)));
         if (!(options.unattended() ? plan.refusals() : plan.blockers()).isEmpty()) {
@@ -245,6 +273,7 @@ public final class RecoveryPlanner {
                 && !new ReplayPlanner(connection, target, options, selection(), progress)
                         .provesDelivery(tally.count(Kind.NOT_RETAINED));
         undecided = asks ? Optional.of(result) : Optional.empty();
+        coverage = asks ? SlotCoverage.UNCHECKED : SlotCoverage.COMPLETE;
         return doubtful && options.removed().equals(Optional.of(RecoveryOptions.Removed.REPLAY));
     }
 }

@@ -5,6 +5,7 @@ import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Facts;
+import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.SynchronizedStandbys;
@@ -37,9 +38,10 @@ record RecoveryRisks(Connection connection, Pipeline pipeline) {
 
     /**
      * The problems that prevent a recovery. A replay that is not published would release the rows to retention without delivering
-     * them.
+     * them. A column list or a filter of the connector blocks only if the slot is usable: the operator may have accepted it, and
+     * a lost slot delivers nothing at all.
      */
-    List<String> blockers(String slot, List<MappedTable> tables) throws SQLException {
+    List<String> blockers(String slot, List<MappedTable> tables, boolean slotIsUsable) throws SQLException {
         Catalog catalog = new CatalogReader(connection).read(pipeline);
         boolean inserts = catalog.publication()
                 .filter(found -> found.operations().contains("insert"))
@@ -63,11 +65,17 @@ record RecoveryRisks(Connection connection, Pipeline pipeline) {
                         + table.id() + ". Fix that first; outboxctl doctor names the statement.");
             }
         }
+        boolean checksFilters = slotIsUsable && blockers.isEmpty();
         Checks.run(pipeline, Facts.none("").with(catalog)).stream()
-                .filter(found -> found.blocksDeployment() && SHARD_BLOCKERS.contains(found.code()))
+                .filter(found -> (found.blocksDeployment() && SHARD_BLOCKERS.contains(found.code()))
+                        || (checksFilters && excludesEvents(found)))
                 .forEach(found -> blockers.add(found.toString()));
-
         return blockers;
+    }
+
+    /** The rows that a row filter excludes are not events. */
+    private static boolean excludesEvents(Finding finding) {
+        return finding.severity() == Finding.Level.CRITICAL && !finding.code().equals("PUBLICATION_ROW_FILTER");
     }
 
     /** Why the tables may lack an undelivered change; empty if only our retention deletes rows, which waits for the slot. */

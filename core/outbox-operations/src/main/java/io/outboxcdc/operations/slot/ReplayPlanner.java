@@ -70,6 +70,21 @@ record ReplayPlanner(
                 found, facts, plan.withRehearsal(result), Optional.of(compared), Optional.of(replay), obstacle);
     }
 
+    /** Compares the outbox with Kafka and the slot, before a connector is resumed. */
+    SlotCoverage coverage(SlotContext found, RecoveryFacts facts) throws SQLException, InterruptedException {
+        boolean intact = kafkaKeepsAcknowledged();
+        MissingEvents missing = selection
+                .compare(intact ? passed(facts) : Optional.empty())
+                .missingEvents(absencePolicy(found, facts, intact));
+        if (new SlotListing(missing, progress).rehearse().rehearsal().events() == 0) {
+            return SlotCoverage.COMPLETE;
+        }
+        return facts.isSlotFree()
+                ? SlotCoverage.read(
+                        missing, target.address(), found.publication().orElseThrow())
+                : SlotCoverage.IN_USE;
+    }
+
     /** Whether the offset proves that the connector delivered all {@code absent} rows, whose records Kafka has removed. */
     boolean provesDelivery(long absent) throws SQLException, InterruptedException {
         Optional<PassedEvidence> passed = options.trustsPast()

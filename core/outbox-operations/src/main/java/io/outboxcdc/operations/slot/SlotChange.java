@@ -111,6 +111,7 @@ public record SlotChange(
             SlotReplay.Result result =
                     replay.get().replay().perform(replay.get().since(), publication, address, progress);
             database.register(publication);
+            database.markCompared(progress);
             progress.accept(result.summary());
         } catch (SQLException e) {
             throw incomplete(slot, e, connector);

@@ -3,6 +3,8 @@ package io.outboxcdc.operations.slot;
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.ReplicationSlot;
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.jdbc.SqlErrors;
+import io.outboxcdc.admin.internal.read.ComparisonMark;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.model.TableId;
@@ -16,6 +18,7 @@ import java.sql.SQLException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Reads and changes a slot. The login needs REPLICATION, and to recreate the slot or skip events, the outbox owner's privileges. */
 public final class SlotDatabase {
@@ -186,6 +189,18 @@ public final class SlotDatabase {
     public void register(String publication) throws SQLException {
         UnfinishedList.discard(connection, outboxes, name);
         registry.register(publication);
+    }
+
+    /** Ends the pending replay that a monitor may remember. A failure must not interrupt the recovery. */
+    void markCompared(Consumer<String> progress) {
+        for (TableId outbox : outboxes) {
+            try {
+                new ComparisonMark(connection, name).write(outbox);
+            } catch (SQLException e) {
+                progress.accept("The recovery of " + outbox + " is not recorded: " + SqlErrors.firstLine(e)
+                        + ". If OutboxEventsOwed keeps firing, rerun the command as the table's owner.");
+            }
+        }
     }
 
     /** Like {@link #register}, but retention waits until the task has published the slot's list. */

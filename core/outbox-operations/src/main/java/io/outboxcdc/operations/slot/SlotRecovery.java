@@ -72,11 +72,27 @@ public final class SlotRecovery {
             // Unlike a restart, stopping and resuming clears the old failure, so the next one is known to be new.
             connector.client().stop(connector.name());
         }
+        if (plan.action().replays() || planner.foundAllRows()) {
+            database.markCompared(progress);
+        }
         progress.accept("Resuming connector " + connector.name() + ".");
         connector.client().resume(connector.name());
         database.clearUnattendedStop();
         plan.omission().ifPresent(warning -> progress.accept("warning: " + warning));
         return result;
+    }
+
+    /** Stops the connector, so that a new plan can read its slot. */
+    public void stopToDecide() throws SQLException, InterruptedException {
+        connector.confirmation().run();
+        stopConnector();
+    }
+
+    /** Records that a plan with nothing to do has found every event. */
+    public void recordComparison() {
+        if (planner.foundAllRows()) {
+            database.markCompared(progress);
+        }
     }
 
     /** The missing events that {@link #apply} found deleted. The task counts those that are deleted from a new list. */

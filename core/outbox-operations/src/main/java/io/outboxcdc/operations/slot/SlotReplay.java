@@ -164,7 +164,8 @@ public final class SlotReplay {
         }
         Result result;
         try (Connection control = RecoverySession.open(address, CONTROL_TIMEOUT);
-                SlotStream stream = SlotStream.open(address, control, slot, publication, outbox.pipeline())) {
+                SlotStream stream = SlotStream.open(
+                        address, control, slot, publication, !outbox.pipeline().usesOutboxConnector())) {
             // Disable the timeout, because a large backlog can take arbitrarily long. The watchdog of WritePause
             // detects a hung server.
             RecoverySession.setTimeout(connection, Duration.ZERO);

@@ -3,7 +3,6 @@ package io.outboxcdc.operations.slot;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.sql.internal.task.ReplicationMessage;
 import io.outboxcdc.sql.internal.task.ReplicationMessage.Kind;
@@ -55,7 +54,7 @@ final class SlotStream implements AutoCloseable {
     }
 
     static SlotStream open(
-            DatabaseAddress address, Connection control, String slot, String publication, Pipeline reader)
+            DatabaseAddress address, Connection control, String slot, String publication, boolean marksWithMessage)
             throws SQLException {
         Connection replication = RecoverySession.openReplication(address, SILENCE);
         try {
@@ -64,7 +63,7 @@ final class SlotStream implements AutoCloseable {
                     replication,
                     control,
                     replication.unwrap(PGConnection.class).getCopyAPI().copyDual(start),
-                    !reader.usesOutboxConnector());
+                    marksWithMessage);
         } catch (SQLException e) {
             replication.close();
             throw e;

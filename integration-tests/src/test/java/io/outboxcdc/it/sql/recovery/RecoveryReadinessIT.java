@@ -91,6 +91,34 @@ public class RecoveryReadinessIT extends EachPostgresVersion {
         assertThat(findings(ROWS_KEPT)).extracting(Finding::code).containsExactly("RECOVERY_NEEDS_OPERATOR");
     }
 
+    @Test
+    void onlyATableWhosePartitionsArePublishedIsReinsertedForThat() throws SQLException {
+        database.apply();
+        database.run(LOGIN);
+
+        database.run("ALTER PUBLICATION outbox DROP TABLE outbox");
+        assertThat(findings(Map.of())).extracting(Finding::code).doesNotContain("RECOVERY_REINSERTS");
+
+        database.run("CREATE TABLE plain (LIKE outbox, PRIMARY KEY (id))");
+        assertThat(findingsOf("public.plain"))
+                .extracting(Finding::code)
+                .contains("RECOVERY_NEEDS_OPERATOR")
+                .doesNotContain("RECOVERY_REINSERTS");
+
+        database.run("""
+                CREATE TABLE parted (LIKE outbox, PRIMARY KEY (id)) PARTITION BY HASH (id);
+                CREATE TABLE part PARTITION OF parted FOR VALUES WITH (MODULUS 1, REMAINDER 0)""");
+        assertThat(findingsOf("public.parted")).extracting(Finding::code).doesNotContain("RECOVERY_REINSERTS");
+        database.run("ALTER PUBLICATION outbox ADD TABLE parted");
+        assertThat(findingsOf("public.parted")).extracting(Finding::code).doesNotContain("RECOVERY_REINSERTS");
+        database.run("ALTER PUBLICATION outbox SET (publish_via_partition_root = false)");
+        assertThat(findingsOf("public.parted")).extracting(Finding::code).contains("RECOVERY_REINSERTS");
+    }
+
+    private List<Finding> findingsOf(String table) throws SQLException {
+        return findings(Map.of("table.include.list", table, "transforms.outbox.table.include.list", table));
+    }
+
     private void applyLoginFix() throws SQLException {
         List<Finding> findings = findings(Map.of());
         assertThat(findings).extracting(Finding::code).containsExactly("RECOVERY_LOGIN");

@@ -5,6 +5,7 @@ import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.table.Transactions;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -108,6 +109,15 @@ public final class SlotRows {
     public boolean exceed(ReplayQueue queue, boolean exceptArrived) throws SQLException {
         return Sql.isTrue(
                 connection, UNQUEUED.formatted(queue.table()) + (exceptArrived && uniqueIds ? UNDELIVERED : ""));
+    }
+
+    /**
+     * Whether a row is older than the publication's present form. The server decodes it with the former one, which may omit columns
+     * or name a partition.
+     */
+    public boolean precedePublication(SelectionScope scope) throws SQLException {
+        String since = Transactions.since("xact", PassedRange.firstPublished(scope));
+        return Sql.isTrue(connection, "EXISTS (SELECT FROM pg_temp.slot_row WHERE NOT " + since + ")");
     }
 
     /** Makes these rows evidence. They count as delivered if the slot keeps its position, and otherwise need a record. */

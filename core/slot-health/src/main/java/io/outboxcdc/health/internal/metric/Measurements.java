@@ -7,7 +7,6 @@ import io.outboxcdc.admin.internal.state.AuditFacts.Progress;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.GroupLag;
 import io.outboxcdc.admin.internal.state.Reading;
-import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.HealthSample.ClusterStatus;
@@ -110,11 +109,7 @@ public final class Measurements {
         add(Metric.OFFSET_GAP_BYTES, measures.offsetGapBytes());
         add(Metric.OFFSET_AHEAD_BYTES, measures.offsetAheadBytes());
         add(Metric.SKIPPED_BYTES, sample.mismatch().skipped().map(Skipped::bytes));
-        flag(
-                Metric.OWES_EVENTS,
-                server.map(known -> known.registered().get(name))
-                        .filter(SlotRegistration::replayPending)
-                        .isPresent());
+        flag(Metric.OWES_EVENTS, sample.isReplayPending());
         flag(Metric.SERVER_CHANGED, sample.serverChange().isPresent());
         // Independent of the state, which shows only the worst fault.
         flag(

@@ -4,6 +4,7 @@ import io.outboxcdc.admin.catalog.Catalog;
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.read.ComparisonMark;
 import io.outboxcdc.admin.internal.read.SlotRegistrations;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
@@ -48,8 +49,10 @@ final class Publications {
         if (isAnotherPipelinesDefault(connection, slot, pipeline, catalog) || isTableFree(pipeline, catalog)) {
             catalog = reader.read(pipeline);
         }
+        String mark = new ComparisonMark(connection, slot.slot())
+                .read(catalog.tables().stream().map(CatalogTable::id).toList());
         PublicationFacts found =
-                new PublicationFacts(pipeline, catalog, slot.accepted(), writes(connection, pipeline, catalog));
+                new PublicationFacts(pipeline, catalog, slot.accepted(), writes(connection, pipeline, catalog), mark);
         latest.put(slot, found);
         return found;
     }

@@ -17,6 +17,9 @@ public final class DebeziumServerAdvice {
                 finding.with(new Remedy(sample.serverChange().isPresent() ? finding.next() + " " + RECOVER : RECOVER));
             case INACTIVE, STALLED_DOWNSTREAM, BACKPRESSURE ->
                 sample.beingDecoded() ? finding : finding.with(new Remedy(check));
+            case PUBLICATION_BROKEN ->
+                finding.with(new Remedy("Stop Debezium Server. "
+                        + sample.publication().map(PublicationFacts::fixes).orElse("") + " " + RECOVER));
             default -> finding;
         };
     }

@@ -109,6 +109,15 @@ public record Observation(
                 .map(facts -> facts.registered().get(expected.slot()));
     }
 
+    /** Whether events may have been skipped and not replayed, as {@code outbox_slot} or the slot's memory records. */
+    public boolean isReplayPending() {
+        return memory.excluded().flatMap(ExcludedRows::fault).isPresent()
+                || server.value()
+                        .map(facts -> facts.registered().get(expected.slot()))
+                        .filter(SlotRegistration::replayPending)
+                        .isPresent();
+    }
+
     /** Empty unless a recovery service watches the slot. */
     public Optional<ServiceReport> recoveryService() {
         return registration().flatMap(SlotRegistration::service);

@@ -80,7 +80,7 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
             return Optional.of(new StateFinding(
                     SlotState.STALLED_DOWNSTREAM,
                     why,
-                    ConnectorCauses.recoverFirst(sample).orElse(RESUME),
+                    PendingReplay.adviceBeforeResume(sample).orElse(RESUME),
                     why));
         }
         if (unconfirmed == 0 || !sample.isStalledFor(thresholds.stalledAfter())) {
@@ -107,7 +107,9 @@ record ProgressStates(Observation sample, ServerFacts server, SlotFacts slot, Th
             return StateFinding.of(
                     SlotState.BACKPRESSURE,
                     ConnectorCauses.whyInactive(sample).describe(),
-                    sample.reported().isHalted() ? RESUME : "It reconnects by itself. If this persists, read its log.");
+                    sample.reported().isHalted()
+                            ? PendingReplay.adviceBeforeResume(sample).orElse(RESUME)
+                            : "It reconnects by itself. If this persists, read its log.");
         }
         long unsent = slot.walsender().map(Walsender::unsentBytes).orElse(0L);
         if (sample.memory().writeWaits() < 2 || unsent < thresholds.unsentBytes()) {

@@ -5,6 +5,8 @@ import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Facts;
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.health.ExclusionSteps;
+import io.outboxcdc.admin.internal.read.ComparisonMark;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
@@ -19,13 +21,23 @@ import java.util.stream.Stream;
 /**
  * A slot's pipeline, what the catalogs say about its objects, and the finding codes that the operator accepts.
  * {@code writes} is read only if the pipeline may lack heartbeats.
+ *
+ * @param comparisonMark see {@link ComparisonMark#read}
  */
 public record PublicationFacts(
-        Pipeline pipeline, Catalog catalog, Set<String> accepted, Optional<OutboxWrites> writes) {
+        Pipeline pipeline,
+        Catalog catalog,
+        Set<String> accepted,
+        Optional<OutboxWrites> writes,
+        String comparisonMark) {
 
     static final String ROW_FILTER = "PUBLICATION_ROW_FILTER";
 
     private static final int SHOWN = 5;
+
+    public PublicationFacts(Pipeline pipeline, Catalog catalog, Set<String> accepted, Optional<OutboxWrites> writes) {
+        this(pipeline, catalog, accepted, writes, "");
+    }
 
     /** The publication's name. */
     public String name() {
@@ -57,27 +69,45 @@ public record PublicationFacts(
 
     /** Whether rows of the slot's first outbox are being skipped. A fault of another table does not count. */
     boolean skips(ExpectedSlot slot) {
-        TableId table = tables(slot).get(0);
-        return catalog.tables().stream().anyMatch(found -> found.id().equals(table))
-                && critical()
-                        .map(Finding::object)
-                        .anyMatch(object -> !object.startsWith("table ") || object.equals("table " + table));
+        return excludedTables().contains(tables(slot).get(0));
+    }
+
+    /** The existing outboxes whose rows are being skipped. */
+    List<TableId> excludedTables() {
+        List<String> objects = critical().map(Finding::object).toList();
+        return catalog.tables().stream()
+                .map(CatalogTable::id)
+                .filter(table -> objects.stream()
+                        .anyMatch(object -> !object.startsWith("table ") || object.equals("table " + table)))
+                .toList();
+    }
+
+    /** All that excludes rows, whether or not it is accepted. */
+    String exclusions() {
+        return criticalOrAccepted().map(Finding::problem).collect(Collectors.joining("; "));
     }
 
     String remedy() {
+        List<Finding> findings = critical().limit(SHOWN).toList();
+        if (catalog.tables().isEmpty()) {
+            return fixes();
+        }
         boolean filtered = critical().anyMatch(finding -> finding.code().equals(ROW_FILTER));
-        return (filtered ? AcceptedFilter.advice(this) : "")
-                + "Stop the connector, so that new events do not overtake the skipped ones. "
-                + critical().limit(SHOWN).map(Finding::fix).distinct().collect(Collectors.joining(" "))
-                + " If the shipped scripts created the publication, reapply 30_publication.sql."
-                + " If outboxctl verify reports missing events, follow docs/how-to/recover-a-slot.md#after-a-dropped-publication."
-                + " Then start the connector."
+        return (filtered ? AcceptedFilter.advice(this) : "") + ExclusionSteps.of(findings)
                 + " Never drop a publication that a slot reads.";
     }
 
+    String fixes() {
+        return critical().limit(SHOWN).map(Finding::fix).distinct().collect(Collectors.joining(" "));
+    }
+
     private Stream<Finding> critical() {
-        return Checks.run(pipeline, Facts.none("").with(catalog)).stream()
-                .filter(finding -> finding.severity() == Finding.Level.CRITICAL)
+        return criticalOrAccepted()
                 .filter(finding -> !(finding.code().equals(ROW_FILTER) && accepted.contains(ROW_FILTER)));
+    }
+
+    private Stream<Finding> criticalOrAccepted() {
+        return Checks.run(pipeline, Facts.none("").with(catalog)).stream()
+                .filter(finding -> finding.severity() == Finding.Level.CRITICAL);
     }
 }

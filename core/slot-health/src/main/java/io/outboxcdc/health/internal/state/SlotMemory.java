@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  * @param unread the position of the inactive slot
  * @param written the end of the WAL when the slot became inactive
  * @param gone whether the slot existed, but not in the last sample
+ * @param excluded empty until the slot was seen with its publication, and in older state files
  */
 public record SlotMemory(
         boolean seen,
@@ -38,7 +39,8 @@ public record SlotMemory(
         Optional<Mismatch> mismatch,
         Optional<Reader> reader,
         boolean gone,
-        Optional<SlotIdentity> identity) {
+        Optional<SlotIdentity> identity,
+        Optional<ExcludedRows> excluded) {
 
     /** The name of the wait event in {@code pg_stat_activity}, PostgreSQL 17 and newer. */
     static final String WAITS_FOR_STANDBY = "WaitForStandbyConfirmation";
@@ -74,6 +76,7 @@ public record SlotMemory(
                 Optional.empty(),
                 Optional.empty(),
                 false,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -110,7 +113,8 @@ public record SlotMemory(
                     mismatch,
                     Optional.empty(),
                     seen,
-                    identity);
+                    identity,
+                    excluded);
         }
         SlotFacts slot = found.get();
         boolean moved = !slot.confirmed().equals(confirmed) || !newOffset.equals(offset);
@@ -149,7 +153,19 @@ public record SlotMemory(
                                         && !before.since().isAfter(now))
                                 .orElse(new Reader(sender.pid(), now))),
                 false,
-                slot.decoding().map(SlotFacts.Decoding::identity).or(() -> identity));
+                slot.decoding().map(SlotFacts.Decoding::identity).or(() -> identity),
+                excludedAfter(server, slot, newOffset.isPresent(), madeAnew));
+    }
+
+    private Optional<ExcludedRows> excludedAfter(
+            ServerFacts server, SlotFacts slot, boolean hasStreamed, boolean recreated) {
+        boolean recorded = Optional.ofNullable(server.registered().get(slot.name()))
+                .filter(SlotRegistration::replayPending)
+                .isPresent();
+        return Optional.ofNullable(server.publications().get(slot.name()))
+                .map(facts -> excluded.orElse(ExcludedRows.NONE).after(facts, hasStreamed, recreated))
+                .or(() -> excluded)
+                .map(rows -> recorded ? rows.recorded() : rows);
     }
 
     /** Whether a task has started and stopped since the previous sample. */
@@ -201,7 +217,8 @@ public record SlotMemory(
                 mismatch,
                 reader,
                 gone,
-                identity);
+                identity,
+                excluded);
     }
 
     /** Whether the position is in this server's history. */

@@ -124,7 +124,7 @@ public record StateDecision(Thresholds thresholds) {
                                         .orElse(sample.expected().publication())
                                 + " was dropped and recreated, and the slot has not passed position " + position
                                 + " yet: earlier rows are stuck or skipped",
-                        "Run outboxctl verify and replay the missing events."));
+                        "Run outboxctl slot recover, which replays the missing events."));
     }
 
     private static Optional<StateFinding> isUnreserved(Observation sample, ServerFacts server, SlotFacts slot) {
@@ -149,7 +149,7 @@ public record StateDecision(Thresholds thresholds) {
         ConnectorCauses.Inactivity cause = ConnectorCauses.whyInactive(sample);
         String next = sample.otherSlot().isPresent()
                 ? ConnectorCauses.slotNameAdvice(sample)
-                : ConnectorCauses.recoverFirst(sample).orElseGet(() -> ConnectorCauses.howToStart(sample));
+                : PendingReplay.adviceBeforeResume(sample).orElseGet(() -> ConnectorCauses.howToStart(sample));
         return Optional.of(new StateFinding(
                 SlotState.INACTIVE, cause.describe(), cause.why(), new Remedy(next), cause.describe()));
     }

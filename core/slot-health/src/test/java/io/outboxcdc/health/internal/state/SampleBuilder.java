@@ -741,6 +741,7 @@ public final class SampleBuilder {
                 before,
                 Optional.empty(),
                 false,
+                Optional.empty(),
                 Optional.empty());
         return observation(Reading.known(server()), memory);
     }

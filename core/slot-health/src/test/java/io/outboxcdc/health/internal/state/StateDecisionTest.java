@@ -251,7 +251,7 @@ class StateDecisionTest {
                 .isEqualTo(
                         "[PUBLICATION_MISSING] publication outbox does not exist; and the slot is inactive: connector main/outbox is STOPPED");
         assertThat(unread.next())
-                .containsSubsequence("Stop the connector", "30_publication.sql", "start the connector")
+                .containsSubsequence("outboxctl stop", "CREATE PUBLICATION outbox", "outboxctl slot recover")
                 .contains("After that: Get the connector running");
         assertThat(ending.cause()).contains("the next checkpoint may drop it", "connector main/outbox is STOPPED");
         assertThat(ending.next())
@@ -295,10 +295,9 @@ class StateDecisionTest {
     void aRowFilterIsToBeRemovedWhileTheConnectorIsStopped() {
         assertThat(DECISION.of(healthy().rowFilter("(id > 5)").build()).next())
                 .containsSubsequence(
-                        "Stop the connector",
+                        "outboxctl stop",
                         "DROP TABLE public.outbox; ALTER PUBLICATION outbox ADD TABLE public.outbox;",
-                        "30_publication.sql",
-                        "start the connector");
+                        "outboxctl slot recover");
     }
 
     static Stream<Arguments> lookAlikes() {
