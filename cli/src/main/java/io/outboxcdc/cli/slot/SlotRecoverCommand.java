@@ -30,6 +30,7 @@ import io.outboxcdc.operations.slot.SlotRecovery;
 import io.outboxcdc.operations.slot.SlotReplay;
 import io.outboxcdc.operations.slot.SlotWatcher;
 import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.verify.AddressCheck;
 import io.outboxcdc.operations.verify.CannotVerifyException;
 import io.outboxcdc.operations.verify.VerifyOptions;
 import io.outboxcdc.operations.verify.VerifyResult;
@@ -152,6 +153,7 @@ final class SlotRecoverCommand extends PipelineCommand {
         }
         RecoveryTarget target = target(address, client, connector.slotReader());
         try (Connection connection = RecoverySession.open(address, Duration.ZERO)) {
+            AddressCheck.refuse(target.misdirection(connection));
             target.lock().acquire(connection);
             return recover(
                     connection, new RecoveryPlanner(connection, target, options, new ProgressLog(output.text())));

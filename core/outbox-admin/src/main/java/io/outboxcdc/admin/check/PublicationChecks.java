@@ -152,8 +152,8 @@ record PublicationChecks(Pipeline pipeline, Facts facts, String name) {
             out.critical(
                     "PUBLICATION_NOT_VIA_ROOT",
                     label() + found + ": rows of " + table.id() + " carry partition names, which the connector skips",
-                    alter("SET (publish_via_partition_root = true)") + add
-                            + " That also renames the changes of any other partitioned table in the publication.");
+                    "If the publication has no other partitioned table, whose changes this would rename too: "
+                            + alter("SET (publish_via_partition_root = true)") + add);
         }
     }
 

@@ -45,7 +45,8 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
     /** Diagnoses a configuration file. It is assumed to be deployed, so an active slot is expected. */
     public static Diagnosis ofFile(DeploymentRequest target) throws InterruptedException {
         PostgresOnly.require(Pipeline.of(target.settings()));
-        Optional<Finding> outage = kafkaOutage(target);
+        Optional<Finding> outage =
+                kafkaOutage(target).or(() -> IdentityCheck.ofKafka(Pipeline.of(target.settings()), target));
         return ofSettings(available(target, outage))
                 .withAuditAndRecovery(target)
                 .with(outage);
@@ -89,6 +90,10 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
             return List.of(new Diagnosis(Pipeline.of(Map.of()), findings).with(outage));
         }
         PostgresOnly.require(Pipeline.of(shards.get(0).config()));
+        Optional<Finding> misdirection = IdentityCheck.ofDeployed(cluster, shards.get(0), target);
+        if (misdirection.isPresent()) {
+            return List.of(new Diagnosis(shards.get(0).pipeline(), List.of(misdirection.get())).with(outage));
+        }
         Optional<Finding> obstacle = outage.or(() -> workerOutage(
                 client(cluster, timeout), shards.get(0).name(), target.kafka().isPresent()));
         List<Diagnosis> diagnoses = new ArrayList<>();
