@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.deploy;
 
+import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.connect.ConnectorFile;
 import io.outboxcdc.admin.connect.Poll;
 import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
@@ -10,6 +11,7 @@ import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.health.internal.binding.ConnectorSearch;
+import io.outboxcdc.operations.deploy.AddressReview;
 import io.outboxcdc.operations.deploy.Deployment;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.deploy.Rollout;
@@ -25,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -100,7 +103,7 @@ public final class DeployCommand extends PipelineCommand {
         failover.validate(all.get(0).database());
         Rollout rollout = new Rollout(
                 request -> new Deployment(connect.client(), connect.reader(request.name()), request),
-                (request, known) -> failover.findings(request.database(), Pipeline.of(request.settings()), known),
+                this::furtherFindings,
                 keepExisting,
                 dryRun,
                 new DeployReport(output, connect, moreFiles.isEmpty() && dryRun));
@@ -116,6 +119,13 @@ public final class DeployCommand extends PipelineCommand {
         }
         output.put("connectors", all.stream().map(DeploymentRequest::name).toList());
         return output.finish(dryRun ? "dry-run" : "deployed", 0);
+    }
+
+    private List<Finding> furtherFindings(DeploymentRequest request, List<Finding> known) {
+        return Stream.concat(
+                        new AddressReview(connect.target(Set.of(), Map.of())).findings(request, known).stream(),
+                        failover.findings(request.database(), Pipeline.of(request.settings()), known).stream())
+                .toList();
     }
 
     private DeploymentRequest request(ConnectorFile read) {

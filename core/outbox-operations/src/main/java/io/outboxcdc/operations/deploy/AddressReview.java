@@ -1,0 +1,51 @@
+package io.outboxcdc.operations.deploy;
+
+import io.outboxcdc.admin.check.Checks;
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.internal.connect.ReportedState;
+import io.outboxcdc.admin.internal.identity.Misdirection;
+import io.outboxcdc.admin.internal.read.ConnectTarget;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.verify.AddressCheck;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Refuses to deploy to another environment's Connect cluster. Another Kafka cluster is only a warning, because a move starts so. */
+public record AddressReview(ConnectTarget cluster) {
+
+    private static final Set<String> COVERING =
+            Set.of(Checks.NAME_TAKEN, Checks.OTHER_DATABASE, "DATABASE", "KAFKA_CONNECT");
+
+    public List<Finding> findings(DeploymentRequest request, List<Finding> known) {
+        if (request.database().isEmpty() || known.stream().anyMatch(finding -> COVERING.contains(finding.code()))) {
+            return List.of();
+        }
+        AddressCheck check = new AddressCheck(request.database().get());
+        ConnectClient client = cluster.client(ConnectClient.CHANGE_TIMEOUT);
+        String name = request.name();
+        // A connector that does not run may be pointed at a new server.
+        Optional<Misdirection> connector = client.status(name)
+                .filter(status -> ReportedState.of(status).taskRuns())
+                .flatMap(running -> client.config(name))
+                .filter(deployed -> !deployed.equals(request.settings()))
+                .flatMap(deployed -> check.ofConnector(cluster, name, deployed))
+                .or(() -> check.ofConnector(cluster, name, request.settings()));
+
+        Pipeline pipeline = Pipeline.of(request.settings());
+        Optional<Finding> kafka = request.kafka()
+                .filter(any ->
+                        known.stream().noneMatch(finding -> finding.code().equals("KAFKA")))
+                .flatMap(brokers -> check.ofKafka(
+                        OutboxTables.of(Optional.of(pipeline)),
+                        pipeline.slot().stream().toList(),
+                        brokers))
+                .map(wrong -> Finding.warning("KAFKA", "brokers", wrong.problem(), wrong.fix()));
+        return Stream.concat(connector.map(Misdirection::finding).stream(), kafka.stream())
+                .toList();
+    }
+}
