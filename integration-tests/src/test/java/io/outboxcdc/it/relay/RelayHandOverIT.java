@@ -8,6 +8,7 @@ import io.outboxcdc.devcli.demo.EventReader;
 import io.outboxcdc.devcli.demo.OrderWriters;
 import io.outboxcdc.it.fixture.DocumentedSql;
 import io.outboxcdc.it.fixture.OutboxTable;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RelayProcess;
 import io.outboxcdc.it.fixture.RelayStack;
 import io.outboxcdc.it.fixture.SharedPipeline;
@@ -42,6 +43,7 @@ class RelayHandOverIT {
     private static final String PAGE = "how-to/run-the-polling-relay.md";
     private static final Duration LATER = Duration.ofMinutes(5);
     private static final int RATE = 200;
+    private static final String MAY_DELETE = "SELECT has_table_privilege('outbox_relay', 'outbox', 'DELETE')";
 
     @TempDir
     private Path folder;
@@ -87,6 +89,8 @@ class RelayHandOverIT {
                 await().atMost(LATER)
                         .until(() -> new OutboxTable(pipeline.stack().postgres()).slotIsFree());
                 execute(dropSlot);
+                assertThat(text("SELECT count(kafka_cluster) FROM outbox_shard"))
+                        .isEqualTo("4");
                 try (RelayProcess relay = RelayProcess.start(
                         folder,
                         "relay",
@@ -103,7 +107,11 @@ class RelayHandOverIT {
                     await().atMost(LATER).until(() -> text(isDrained).equals("t"));
                     relay.stop();
                 }
-                scripts("30_publication.sql", "50_grants.sql");
+                assertThat(text(MAY_DELETE)).isEqualTo("t");
+                Outboxctl.startWith(
+                                Map.of("JDBC_URL", pipeline.stack().postgres().jdbcUrl()), "schema", "apply")
+                        .expect(0, LATER);
+                assertThat(text(MAY_DELETE)).isEqualTo("f");
                 long before = ledger.outstanding();
                 pipeline.deployConnector();
 

@@ -26,10 +26,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Reads and marks the events of one shard. It keeps no position, but always reads the unpublished rows with the lowest
+ * Reads and marks the events of one shard. It keeps no position, but reads the unpublished rows with the lowest
  * {@code seq}, so it also finds those of a transaction that commits late. Not thread-safe.
  */
 public final class ShardRows {
+
+    /** Precedes the {@code seq} of every event. */
+    public static final long START = Long.MIN_VALUE;
 
     /** Bounds the time that a takeover spends on a large backlog. */
     private static final int MAX_SEARCHED_ROWS = 100_000;
@@ -54,19 +57,25 @@ public final class ShardRows {
     /**
      * Reads the next unpublished events, in order.
      *
+     * @param after only events with a higher {@code seq} are read
      * @param blocked aggregates whose events are omitted
      * @param blockedTypes aggregate types whose events are omitted
      * @param mostBytes the limit on their uncompressed size; at least one event is read
      * @param fetchLimit values with more bytes stay on the server; see {@link EventRow#unfetched}
      */
     public List<EventRow> read(
-            Set<AggregateKey> blocked, Set<String> blockedTypes, int mostRows, long mostBytes, long fetchLimit)
+            long after,
+            Set<AggregateKey> blocked,
+            Set<String> blockedTypes,
+            int mostRows,
+            long mostBytes,
+            long fetchLimit)
             throws SQLException {
         boolean all = blocked.isEmpty() && blockedTypes.isEmpty();
         String candidates = "SELECT ctid FROM %s WHERE %s AND %s ORDER BY seq LIMIT ?"
                 .formatted(
                         table.sql(),
-                        ofShard,
+                        after == START ? ofShard : ofShard + " AND seq > " + after,
                         all ? "true" : BatchQuery.TYPE_NOT_BLOCKED + " AND " + BatchQuery.NOT_BLOCKED);
         return all
                 ? query(candidates, fetchLimit, shard, mostRows, mostBytes)
@@ -177,6 +186,12 @@ public final class ShardRows {
         String query = "SELECT created_at FROM %s WHERE %s ORDER BY seq LIMIT 1".formatted(table.sql(), ofShard);
         return Jdbc.first(
                 connection, query, row -> row.getObject(1, OffsetDateTime.class).toInstant(), shard);
+    }
+
+    /** The highest {@code seq} of the unpublished events; {@link #START} when all are published. */
+    long newest() throws SQLException {
+        String query = "SELECT seq FROM %s WHERE %s ORDER BY seq DESC LIMIT 1".formatted(table.sql(), ofShard);
+        return Jdbc.first(connection, query, row -> row.getLong(1), shard).orElse(START);
     }
 
     /**

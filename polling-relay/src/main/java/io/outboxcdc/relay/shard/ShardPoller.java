@@ -4,6 +4,7 @@ import io.outboxcdc.relay.config.Configuration;
 import io.outboxcdc.relay.core.AggregateKey;
 import io.outboxcdc.relay.core.BatchNote;
 import io.outboxcdc.relay.core.EventRow;
+import io.outboxcdc.relay.database.BacklogReader;
 import io.outboxcdc.relay.database.ShardRows;
 import io.outboxcdc.relay.hold.Holds;
 import io.outboxcdc.relay.shard.BlockedAggregates.Retry;
@@ -33,6 +34,7 @@ final class ShardPoller {
     private static final int PAUSE_FACTOR = 4;
 
     private final ShardRows rows;
+    private final BacklogReader backlog;
     private final Holds holds;
     private final BlockedAggregates blocked;
     private final ReadAhead readAhead;
@@ -42,6 +44,7 @@ final class ShardPoller {
 
     ShardPoller(
             ShardRows rows,
+            BacklogReader backlog,
             Holds holds,
             BlockedAggregates blocked,
             boolean holding,
@@ -49,6 +52,7 @@ final class ShardPoller {
             long fetchLimit,
             Sink sink) {
         this.rows = rows;
+        this.backlog = backlog;
         this.holds = holds;
         this.blocked = blocked;
         this.readAhead = ReadAhead.of(blocked, limit.mostRows(), holding);
@@ -65,14 +69,22 @@ final class ShardPoller {
 
     /** Returns the number of events read, including those that could not be published. */
     int poll() throws SQLException {
-        List<EventRow> next =
-                rows.read(blocked.all(), blocked.types(), readAhead.rows(), limit.mostBytes(), fetchLimit);
+        List<EventRow> next = backlog.read(
+                blocked.all(),
+                blocked.types(),
+                seq -> rows.read(seq, blocked.all(), blocked.types(), readAhead.rows(), limit.mostBytes(), fetchLimit));
         List<EventRow> free = holds.admit(next);
         List<EventRow> released = holds.release(
                 blocked.all(), limit.mostRows(), ids -> rows.readByIds(ids, limit.mostBytes(), fetchLimit));
+        if (!released.isEmpty()) {
+            backlog.reset();
+        }
         // Followers are blocked one aggregate at a time, because only the retry of an aggregate resumes its queue.
         sink.publish(fitting(released), false);
-        readAhead.publish(free, batch -> sink.publish(batch, true));
+        readAhead.publish(free, batch -> {
+            backlog.sending(batch);
+            sink.publish(batch, true);
+        });
         int retried = retry();
         return Math.max(next.size() + released.size() + retried, holds.isReleasing() ? 1 : 0);
     }

@@ -4,6 +4,7 @@ import io.outboxcdc.relay.config.Configuration;
 import io.outboxcdc.relay.core.AggregateKey;
 import io.outboxcdc.relay.core.BatchNote;
 import io.outboxcdc.relay.core.EventRow;
+import io.outboxcdc.relay.database.BacklogReader;
 import io.outboxcdc.relay.database.IdleLock;
 import io.outboxcdc.relay.database.Lease;
 import io.outboxcdc.relay.database.OutboxLayout;
@@ -90,7 +91,14 @@ final class ShardSession implements AutoCloseable {
                 new KnownRefusals(configuration.kafka()),
                 configuration.pauses().longestRetry());
         this.poller = new ShardPoller(
-                rows, holds, blocked, holding, configuration.batches(), records.fetchLimit(), this::publish);
+                rows,
+                new BacklogReader(sql, rows, System::nanoTime),
+                holds,
+                blocked,
+                holding,
+                configuration.batches(),
+                records.fetchLimit(),
+                this::publish);
         // A process that froze while it locked the shard's row would keep other instances from acquiring the shard.
         sql.run("SET idle_in_transaction_session_timeout = "
                 + context.configuration().lease().toMillis());

@@ -173,7 +173,8 @@ class RelayQueuesIT extends EachPostgresVersion {
     }
 
     private List<EventRow> poll(Set<AggregateKey> blocked) throws SQLException {
-        List<EventRow> next = new ArrayList<>(holds.admit(rows.read(blocked, Set.of(), 10, 1_000, 1_000)));
+        List<EventRow> next =
+                new ArrayList<>(holds.admit(rows.read(ShardRows.START, blocked, Set.of(), 10, 1_000, 1_000)));
         next.addAll(holds.release(blocked, 2, ids -> rows.readByIds(ids, 1_000, 1_000)));
         return next;
     }

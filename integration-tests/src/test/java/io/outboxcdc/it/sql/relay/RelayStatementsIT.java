@@ -48,10 +48,10 @@ class RelayStatementsIT extends EachPostgresVersion {
             OutboxLayout layout = OutboxLayout.read(connection, TABLE, List.of(column), new ArrayList<>())
                     .orElseThrow();
             ShardRows rows = new ShardRows(connection, Integer.parseInt(shard), layout);
-            BatchNote note = BatchNote.of(1, rows.read(Set.of(), Set.of(), 10, 1_000, 1_000));
+            BatchNote note = BatchNote.of(1, rows.read(ShardRows.START, Set.of(), Set.of(), 10, 1_000, 1_000));
             rows.countAttempt(note.seqs());
 
-            assertThat(rows.read(Set.of(), Set.of(), 10, 1_000, 1_000))
+            assertThat(rows.read(ShardRows.START, Set.of(), Set.of(), 10, 1_000, 1_000))
                     .singleElement()
                     .satisfies(row -> {
                         assertThat(row.values()).containsExactly("x");
@@ -97,7 +97,7 @@ class RelayStatementsIT extends EachPostgresVersion {
                     .orElseThrow();
 
             assertThat(new ShardRows(connection, Integer.parseInt(shard), layout)
-                            .read(Set.of(), Set.of(), 40, 100_000, 1_000_000))
+                            .read(ShardRows.START, Set.of(), Set.of(), 40, 100_000, 1_000_000))
                     .extracting(EventRow::seq)
                     .isEqualTo(LongStream.rangeClosed(1, expected).boxed().toList());
         }
@@ -124,10 +124,10 @@ class RelayStatementsIT extends EachPostgresVersion {
             assertThat(rows.readBySeqs(List.of(4L, 1L, 2L), 1_000, 1_000))
                     .extracting(EventRow::seq)
                     .containsExactly(4L, 2L);
-            assertThat(rows.read(Set.of(a, b), Set.of(), 10, 1_000, 1_000))
+            assertThat(rows.read(ShardRows.START, Set.of(a, b), Set.of(), 10, 1_000, 1_000))
                     .extracting(EventRow::seq)
                     .containsExactly(5L, 6L);
-            assertThat(rows.read(Set.of(b), Set.of("a", "d"), 10, 1_000, 1_000))
+            assertThat(rows.read(ShardRows.START, Set.of(b), Set.of("a", "d"), 10, 1_000, 1_000))
                     .extracting(EventRow::seq)
                     .containsExactly(5L);
         }
