@@ -89,7 +89,12 @@ class RowSecuritySessionsIT extends EachPostgresVersion {
         }
     }
 
+    /** Switches to the relay first, because it deletes nothing beside a connector. */
     private int deleteAsRelay() throws SQLException {
+        database.run(
+                "ALTER TABLE outbox ALTER published_at DROP DEFAULT",
+                "GRANT DELETE ON outbox TO outbox_relay",
+                "DELETE FROM outbox_slot");
         Database relay = new Database(database.url("outbox_relay"), "outbox_relay", "", TableName.OUTBOX);
         return new CleanUp(relay, Duration.ZERO, 10, 1_000_000).run();
     }
