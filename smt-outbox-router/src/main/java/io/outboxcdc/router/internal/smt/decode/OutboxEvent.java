@@ -78,10 +78,6 @@ public record OutboxEvent(OutboxTable table, Struct row, Envelope envelope, Stru
         return (String) table.aggregateType().of(row);
     }
 
-    public @Nullable Object payload() {
-        return table.payload().of(row);
-    }
-
     public @Nullable Object headers() {
         Column column = table.headers().orElse(null);
         return column == null ? null : column.of(row);
