@@ -122,7 +122,7 @@ class DifferencesFromDebeziumTest {
                 "PAYLOAD_MISSING");
         Schema defaulted = SchemaBuilder.string().optional().defaultValue("{}").build();
         differ(
-                "NULL key or payload in a column with a default",
+                "NULL key, payload, id, header or envelope field in a column with a default",
                 "route.tombstone.on.empty.payload=true",
                 row().with("payload", defaulted, null),
                 VALUE,
@@ -214,6 +214,30 @@ class DifferencesFromDebeziumTest {
                 1.0,
                 record -> ((Struct) record.value()).get("a"),
                 new BigDecimal("1.00000000000000000001"));
+        differ(
+                "White space before the document",
+                EXPAND,
+                document(" {\"a\": 1}"),
+                VALUE,
+                " {\"a\": 1}",
+                VALUE,
+                "Struct{a=1}");
+        differ(
+                "Array of only nulls, `{\"a\":[null]}`",
+                EXPAND,
+                document("{\"a\":[null]}"),
+                VALUE,
+                "{\"a\":[null]}",
+                VALUE,
+                "Struct{a=[null]}");
+        differ(
+                "Array of only empty arrays, `{\"a\":[[]]}`",
+                EXPAND,
+                document("{\"a\":[[]]}"),
+                VALUE,
+                "{\"a\":[[]]}",
+                VALUE,
+                "Struct{a=[[]]}");
         differ(
                 "Array of different number types",
                 EXPAND,

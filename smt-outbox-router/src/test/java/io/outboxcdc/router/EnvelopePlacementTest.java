@@ -136,7 +136,7 @@ class EnvelopePlacementTest {
         PayloadEnvelope envelope = new PayloadEnvelope(null, List.of(), Optional.empty());
         Struct row = new Struct(SchemaBuilder.struct().build());
 
-        Struct value = envelope.wrap(Schema.STRING_SCHEMA, "x", row, "Order");
+        Struct value = envelope.wrap(Schema.STRING_SCHEMA, "x", column -> column.of(row), row, "Order");
 
         assertThat(value.schema().name()).isEqualTo("Order");
     }

@@ -47,12 +47,20 @@ class StockCompatibleTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"aggregateid", "payload"})
+    @ValueSource(strings = {"aggregateid", "payload", "id", "type"})
     void nullInAColumnWithADefaultBecomesTheDefault(String column) {
         Schema defaulted =
                 SchemaBuilder.string().optional().defaultValue("none").build();
 
-        assertStockRecord(aStockRow().with(column, defaulted, null));
+        assertStockRecord(aStockRow().with(column, defaulted, null), PLACEMENT, "type:header");
+        assertStockRecord(aStockRow().with(column, defaulted, null), PLACEMENT, "type:envelope");
+    }
+
+    @Test
+    void nullInAPartitionColumnWithADefaultSelectsNoPartition() {
+        Schema defaulted = SchemaBuilder.int32().optional().defaultValue(2).build();
+
+        assertStockRecord(aStockRow().with("part", defaulted, null), PLACEMENT, "part:partition");
     }
 
     @ParameterizedTest
@@ -161,6 +169,7 @@ class StockCompatibleTest {
     private static List<@Nullable Object> parts(SourceRecord record) {
         return Arrays.asList(
                 record.topic(),
+                record.kafkaPartition(),
                 record.keySchema(),
                 record.key(),
                 record.valueSchema(),

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Wraps the payload and the placed columns of one table schema in the stock router's envelope. Thread-safe. */
 public final class PayloadEnvelope {
@@ -35,14 +36,14 @@ public final class PayloadEnvelope {
         this.version = version;
     }
 
-    public Struct wrap(Schema payloadSchema, @Nullable Object payload, Struct row, String aggregateType) {
+    public Struct wrap(Schema payloadSchema, @Nullable Object payload, Function<Column, @Nullable Object> columns, Struct row, String aggregateType) {
         Number number = (Number) version.map(column -> column.of(row)).orElse(null);
         Key key = new Key(aggregateType, number == null ? null : (Integer) number.intValue(), payloadSchema);
         Schema schema = schemas.get(key, this::schema);
         Struct value = new Struct(schema);
         put(value, schema.field(Placement.PAYLOAD), payload);
         for (OutboxTable.PlacedColumn one : placed) {
-            put(value, schema.field(one.name()), one.column().of(row));
+            put(value, schema.field(one.name()), columns.apply(one.column()));
         }
         return value;
     }

@@ -163,22 +163,25 @@ final class EventRules {
                 rowHeaders.invalidTrace());
     }
 
-    /** The stock router reads a NULL key or payload as the column's default. */
     private @Nullable Object value(OutboxEvent event, Column column) {
-        Object value = column.of(event.row());
-        return value == null && settings.stockCompatible() ? column.schema().defaultValue() : value;
+        return orDefault(column.of(event.row()), column.schema());
+    }
+
+    /** The stock router reads NULL as the column's default, except for the aggregate type, time and partition. */
+    private @Nullable Object orDefault(@Nullable Object value, Schema schema) {
+        return value == null && settings.stockCompatible() ? schema.defaultValue() : value;
     }
 
     /** The stock router publishes a payload that it cannot expand as text. */
     private StructuredValue structured(OutboxEvent event, @Nullable Object payload, String type)
             throws NotExpressibleException {
         try {
-            return StructuredValue.of(event, payload, type, expansion);
+            return StructuredValue.of(event, payload, type, expansion, column -> value(event, column));
         } catch (NotExpressibleException e) {
             if (!settings.stockCompatible()) {
                 throw e;
             }
-            return StructuredValue.of(event, payload, type, null);
+            return StructuredValue.of(event, payload, type, null, column -> value(event, column));
         }
     }
 
@@ -202,10 +205,11 @@ final class EventRules {
     /** The headers that the options add. Their names are unique, because validation rejects duplicates. */
     private Headers headers(OutboxEvent event, @Nullable Object id) {
         OutboxTable table = event.table();
-        Headers headers = new ConnectHeaders().add(HeaderNames.ID, id, event.headerSchema(table.id()));
+        Schema idSchema = event.headerSchema(table.id());
+        Headers headers = new ConnectHeaders().add(HeaderNames.ID, orDefault(id, idSchema), idSchema);
         for (OutboxTable.PlacedColumn placed : table.placedHeaders()) {
-            Column column = placed.column();
-            headers.add(placed.name(), event.headerValue(column), event.headerSchema(column));
+            Schema schema = event.headerSchema(placed.column());
+            headers.add(placed.name(), orDefault(event.headerValue(placed.column()), schema), schema);
         }
         String typeHeader = settings.eventTypeHeader().orElse(null);
         Column typeColumn = table.eventType().orElse(null);
