@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.FutureTask;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -92,6 +93,15 @@ class TaskWaitsIT extends OperatedPipeline {
                         .untilAsserted(() -> standby.run("SELECT pg_drop_replication_slot('outbox')"));
                 connect.resume("plain");
                 assertThat(failure("plain")).contains("SERVER_READ_ONLY:");
+
+                primary.run("SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
+                UUID waiting = new OutboxTable(primary.address()).insert(OutboxRow.of("primary"));
+                connect.put(
+                        "holding",
+                        reader.with(ConnectorVariant.ROUTER + "on.invalid.event", "hold")
+                                .with("database.port", String.valueOf(primary.port()))
+                                .json());
+                topics.await("outbox.event.primary", waiting, SOON);
             }
         }
     }
@@ -110,6 +120,10 @@ class TaskWaitsIT extends OperatedPipeline {
         } finally {
             outbox.execute("ALTER ROLE outbox_cdc LOGIN");
         }
+        UUID waiting = locked.insert("a", "2");
+        connect().restart("locked");
+        topics.await(locked.events(), waiting, SOON);
+        assertThat(topics.idsOf(locked.events())).hasSize(2);
     }
 
     /** A standby's new slot waits for the primary to log its running transactions. */

@@ -1,0 +1,91 @@
+package io.outboxcdc.it.delivery;
+
+import io.outboxcdc.it.fixture.ConvertedOutbox;
+import io.outboxcdc.it.fixture.FailedTask;
+import io.outboxcdc.it.fixture.OperatedPipeline;
+import io.outboxcdc.it.fixture.StackReset;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.postgresql.PGConnection;
+
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** After the change that a failed task asks for, a restart delivers every event once and in order. */
+@Tag("full")
+class TaskRemediesIT extends OperatedPipeline {
+
+    private static final String BRIEF_WAITS = "server.wait.timeout.ms=3000";
+
+    private final List<UUID> written = new ArrayList<>();
+
+    @AfterEach
+    void removeConnectors() {
+        StackReset.removeConnectors(connect());
+    }
+
+    /** A later transform gives the record its topic, whose limits the router therefore does not check. */
+    @ParameterizedTest
+    @CsvSource({
+        "RECORD_REFUSED, message.timestamp.before.max.ms, 0, 86400000"
+    })
+    void relaxingTheTopicsLimit(String code, String setting, String strict, String relaxed) throws Exception {
+        String name = code.toLowerCase(Locale.ROOT);
+        kafka().createTopics(List.of(new NewTopic(name, 1, (short) 1).configs(Map.of(setting, strict))));
+        ConvertedOutbox own = start(name, """
+                transforms=outbox,rename transforms.rename.type=org.apache.kafka.connect.transforms.RegexRouter
+                transforms.rename.regex=outbox.event.(.*) transforms.rename.replacement=$1""");
+        write(own);
+        assertThat(FailedTask.awaitCause(connect(), name)).startsWith(code + ":");
+
+        kafka().configure(name, setting, relaxed);
+
+        assertARestartDelivers(own, name);
+    }
+
+    @Test
+    void stoppingTheSlotsOtherClient() throws Exception {
+        ConvertedOutbox own = start("taken", BRIEF_WAITS);
+        stop("taken", "taken");
+        write(own);
+        try (Connection other = DriverManager.getConnection(pipeline.stack().postgres().jdbcUrl()
+                + "&replication=database&assumeMinServerVersion=14&preferQueryMode=simple")) {
+            other.unwrap(PGConnection.class)
+                    .getCopyAPI()
+                    .copyDual("START_REPLICATION SLOT taken LOGICAL 0/0 (proto_version '1', publication_names 'taken')");
+            connect().resume("taken");
+
+            assertThat(FailedTask.awaitCause(connect(), "taken")).startsWith("SLOT_IN_USE:");
+        }
+
+        assertARestartDelivers(own, own.events());
+    }
+
+    private static ConvertedOutbox start(String name, String settings) throws SQLException {
+        return new ConvertedOutbox(pipeline.stack(), topics, name).start("jsonb", settings);
+    }
+
+    private void write(ConvertedOutbox own) throws SQLException {
+        written.add(own.insert("a", "1"));
+    }
+
+    private void assertARestartDelivers(ConvertedOutbox own, String topic) throws Exception {
+        write(own);
+        connect().restart(own.name());
+
+        topics.await(topic, written.get(written.size() - 1), SOON);
+        assertThat(topics.idsOf(topic)).isEqualTo(written);
+    }
+}
