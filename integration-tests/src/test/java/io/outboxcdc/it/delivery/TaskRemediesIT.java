@@ -38,9 +38,7 @@ class TaskRemediesIT extends OperatedPipeline {
 
     /** A later transform gives the record its topic, whose limits the router therefore does not check. */
     @ParameterizedTest
-    @CsvSource({
-        "RECORD_REFUSED, message.timestamp.before.max.ms, 0, 86400000"
-    })
+    @CsvSource({"RECORD_REFUSED, message.timestamp.before.max.ms, 0, 86400000"})
     void relaxingTheTopicsLimit(String code, String setting, String strict, String relaxed) throws Exception {
         String name = code.toLowerCase(Locale.ROOT);
         kafka().createTopics(List.of(new NewTopic(name, 1, (short) 1).configs(Map.of(setting, strict))));
@@ -60,11 +58,13 @@ class TaskRemediesIT extends OperatedPipeline {
         ConvertedOutbox own = start("taken", BRIEF_WAITS);
         stop("taken", "taken");
         write(own);
-        try (Connection other = DriverManager.getConnection(pipeline.stack().postgres().jdbcUrl()
-                + "&replication=database&assumeMinServerVersion=14&preferQueryMode=simple")) {
+        try (Connection other =
+                DriverManager.getConnection(pipeline.stack().postgres().jdbcUrl()
+                        + "&replication=database&assumeMinServerVersion=14&preferQueryMode=simple")) {
             other.unwrap(PGConnection.class)
                     .getCopyAPI()
-                    .copyDual("START_REPLICATION SLOT taken LOGICAL 0/0 (proto_version '1', publication_names 'taken')");
+                    .copyDual(
+                            "START_REPLICATION SLOT taken LOGICAL 0/0 (proto_version '1', publication_names 'taken')");
             connect().resume("taken");
 
             assertThat(FailedTask.awaitCause(connect(), "taken")).startsWith("SLOT_IN_USE:");

@@ -2,6 +2,7 @@ package io.outboxcdc.it.twin;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.FailedTask;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.stack.StackProcess;
@@ -136,6 +137,78 @@ enum Disturbance {
             twins.database.execute("SELECT pg_drop_replication_slot('second')");
         }
     },
+    /** Without a reader, the installed slot makes a further connector of the outbox create its own first, as its error says. */
+    SECOND_CONNECTOR_BESIDE_AN_IDLE_SLOT {
+        @Override
+        void apply(Twins twins) throws Exception {
+            twins.stop(NAME);
+            twins.events.write(100);
+            Map<String, String> settings = twins.pipeline.settings();
+            settings.putAll(Map.of(
+                    "slot.name", "third",
+                    "topic.prefix", "third",
+                    "transforms.outbox.route.topic.replacement", "third.${routedByValue}"));
+            twins.stack.connect().put("third", ConnectorVariant.json(settings));
+            String error = FailedTask.awaitCause(twins.stack.connect(), "third");
+            assertThat(error).contains("slot " + NAME);
+
+            twins.database.execute(error.substring(error.indexOf("SELECT")));
+            twins.stack.connect().restart("third");
+            twins.stack.connect().resume(NAME);
+
+            twins.pipeline.topics.await("third.marker", twins.pipeline.awaitDelivery(), SOON);
+            twins.stop("third");
+            twins.stack.connect().delete("third");
+            twins.database.execute("SELECT pg_drop_replication_slot('third')");
+        }
+    },
+    /** The installed slot has no reader, but this connector is for another table. */
+    OWN_TABLE_BESIDE_AN_IDLE_SLOT {
+        @Override
+        void apply(Twins twins) throws Exception {
+            twins.stop(NAME);
+            twins.events.write(100);
+            twins.database.execute("CREATE TABLE own (LIKE outbox); CREATE PUBLICATION own FOR TABLE own");
+            Map<String, String> settings = twins.pipeline.settings();
+            List.of("slot.name", "topic.prefix", "publication.name").forEach(name -> settings.put(name, "own"));
+            settings.put("table.include.list", "public.own");
+            twins.stack.connect().put("own", ConnectorVariant.json(settings));
+
+            await().atMost(SOON)
+                    .until(() -> twins.stack.connect().offsets("own").isPresent());
+            twins.stack.connect().resume(NAME);
+            twins.stop("own");
+            twins.stack.connect().delete("own");
+            twins.database.execute("SELECT pg_drop_replication_slot('own')");
+        }
+    },
+    /** Stock Debezium would skip the events between the two slots, so only our connector gets the later one. */
+    LATER_SLOT_AFTER_EVENTS {
+        @Override
+        void apply(Twins twins) throws Exception {
+            twins.stop(NAME);
+            twins.events.write(100);
+            twins.database.execute("SELECT pg_create_logical_replication_slot('later', 'pgoutput')");
+
+            twins.reconfigure(name -> name.equals(NAME) ? Map.of("slot.name", "later") : Map.of());
+
+            assertThat(FailedTask.awaitCause(twins.stack.connect(), NAME)).contains("slot.name to " + NAME);
+            twins.reconfigure(name -> Map.of());
+            twins.database.execute("SELECT pg_drop_replication_slot('later')");
+        }
+    },
+    LATER_SLOT_ON_A_QUIET_OUTBOX {
+        @Override
+        void apply(Twins twins) throws Exception {
+            twins.database.awaitConfirmed(SOON);
+            for (String slot : Twins.BOTH) {
+                twins.stop(slot);
+                twins.database.execute("INSERT INTO business VALUES ('')");
+                twins.database.execute("SELECT pg_create_logical_replication_slot('" + slot + "_later', 'pgoutput')");
+            }
+            deliverThroughOtherSlots(twins, "_later");
+        }
+    },
     /** Neither the filters nor the publication are the installed ones, but they capture the outbox. */
     OTHER_FILTERS_AND_PUBLICATION {
         @Override
@@ -159,14 +232,7 @@ enum Disturbance {
                 twins.stop(slot);
                 twins.database.execute("SELECT pg_copy_logical_replication_slot('%s', '%1$s_copy')".formatted(slot));
             }
-            twins.reconfigure(name -> Map.of("slot.name", name + "_copy"));
-            twins.pipeline.topics.await("stock.event.marker", twins.pipeline.awaitDelivery(), SOON);
-            twins.reconfigure(name -> Map.of());
-            twins.events.write(100);
-            for (String slot : Twins.BOTH) {
-                await().atMost(SOON).until(() -> !twins.database.slotIsRead(slot + "_copy"));
-                twins.database.execute("SELECT pg_drop_replication_slot('" + slot + "_copy')");
-            }
+            deliverThroughOtherSlots(twins, "_copy");
         }
     },
     MANY_PARTITIONS {
@@ -210,6 +276,18 @@ enum Disturbance {
         }
         // PostgreSQL logs them every 15 s, and its background writer can sleep for 10 s.
         Thread.sleep(26_000);
+    }
+
+    /** Switches both connectors to the slots with this suffix and back, and drops those. */
+    private static void deliverThroughOtherSlots(Twins twins, String suffix) throws SQLException {
+        twins.reconfigure(name -> Map.of("slot.name", name + suffix));
+        twins.pipeline.topics.await("stock.event.marker", twins.pipeline.awaitDelivery(), SOON);
+        twins.reconfigure(name -> Map.of());
+        twins.events.write(100);
+        for (String slot : Twins.BOTH) {
+            await().atMost(SOON).until(() -> !twins.database.slotIsRead(slot + suffix));
+            twins.database.execute("SELECT pg_drop_replication_slot('" + slot + suffix + "')");
+        }
     }
 
     private static void writeFor(Twins twins, int seconds) throws SQLException, InterruptedException {

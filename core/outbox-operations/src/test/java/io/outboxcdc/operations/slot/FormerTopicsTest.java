@@ -48,7 +48,8 @@ class FormerTopicsTest {
                 .map(topic -> "\"" + topic + "\": \"id 0:1\"")
                 .collect(Collectors.joining(",", "{\"topics\": {", "}}"));
 
-        assertThat(FormerTopics.foreign(new Receipt("outbox", "A", 1, false, "", json), Pipeline.of(settings), hasOffset))
+        assertThat(FormerTopics.foreign(
+                        new Receipt("outbox", "A", 1, false, "", json), Pipeline.of(settings), hasOffset))
                 .isEqualTo(Optional.ofNullable(foreign));
     }
 }

@@ -33,7 +33,8 @@ class HoldRemediesIT extends EachPostgresVersion {
     }
 
     @ParameterizedTest
-    @CsvSource({"heartbeat.interval.ms, 0, 1000", "errors.tolerance, all, none", "transaction.boundary, interval, poll"})
+    @CsvSource({"heartbeat.interval.ms, 0, 1000", "errors.tolerance, all, none", "transaction.boundary, interval, poll"
+    })
     void correctingTheNamedSetting(String setting, String wrong, String right) throws Exception {
         database.apply();
         try (SimulatedWorker worker = new SimulatedWorker(database, "outbox", true)) {

@@ -151,6 +151,28 @@ class GapRuleIT extends EachPostgresVersion {
     }
 
     @Test
+    void aWorkerOfAnotherKafkaClusterNamesBothAndLeavesTheSlotToItsOwnConnector() throws Exception {
+        database.apply();
+        database.run(Events.INSERT);
+        new Upkeep(database).confirmAll();
+        Lsn slot = Lsn.parse(
+                database.one("SELECT confirmed_flush_lsn FROM pg_replication_slots WHERE slot_name = 'outbox'"));
+        record(slot, "outbox", true);
+        database.run(Events.INSERT);
+        Configuration config = Configuration.from(settings());
+        ContinuityGuard staging = new ContinuityGuard();
+        staging.deliverTo(Optional.of(new LossDetector(new Cluster("B", 10))), Optional.empty(), true);
+
+        assertThatThrownBy(() -> staging.start(
+                        config, new PostgresConnectorConfig(config), new NoDataSnapshotter(), Map::of, Map.of()))
+                .hasMessageContainingAll("cluster A", "cluster B", "database.hostname", "bootstrap.servers");
+
+        assertThat(database.insertsInSlot()).isEqualTo(1);
+        assertThat(taskFails(settings(), Map.of("lsn_commit", slot.position()), new Cluster("A", 10)))
+                .isFalse();
+    }
+
+    @Test
     void aLockedRegistryDelaysTheFailureUntilRetentionIsSuspended() throws Exception {
         database.apply();
         database.run("SELECT pg_drop_replication_slot('outbox')");

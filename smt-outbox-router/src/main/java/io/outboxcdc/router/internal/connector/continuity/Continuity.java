@@ -68,6 +68,11 @@ record Continuity(
         return new Continuity(connector, slotName, offset, Long.MAX_VALUE, server, kafka, slotMayLead, contents);
     }
 
+    /** The same offset against another slot. */
+    Continuity onSlot(String name, ServerSnapshot its, SlotOutline outline) {
+        return new Continuity(connector, name, stored, deliveredUpTo, its, kafka, slotMayLead, Optional.of(outline));
+    }
+
     static Fail lostByKafka(String loss) {
         return new Fail(
                 TaskCode.OFFSET_GAP,
@@ -142,8 +147,7 @@ record Continuity(
 
     private Decision withOffset(long slot, StoredPosition offset, Optional<Long> fork) throws SQLException {
         long shared = Math.min(offset.commit(), fork.orElse(server.end()));
-        boolean mayLead = (slotMayLead || new OffsetLabels(stored).slotMayLead()) && shared == offset.commit();
-        GapRule rule = rule(slot, shared, mayLead);
+        GapRule rule = rule(slot, shared, shared == offset.commit() && mayLeadOffset());
         if (rule.kafka() == GapRule.Kafka.LOST) {
             return gap(rule);
         }
@@ -176,6 +180,13 @@ record Continuity(
                 "does not contain the stored offset " + text(offset.commit())
                         + ", as after a restore, and nothing shows that the events before its position " + text(slot)
                         + " were delivered");
+    }
+
+    /** The settings explain only why a slot has passed its own offset, not why another slot begins later. */
+    private boolean mayLeadOffset() {
+        OffsetLabels labels = new OffsetLabels(stored);
+        return (slotMayLead || labels.slotMayLead())
+                && labels.slotOtherThan(slotName).isEmpty();
     }
 
     /** Whether the slot's contents up to the offset are what the task read before it stored that offset. */

@@ -17,16 +17,17 @@ import java.util.Optional;
  */
 record InstallationCheck(Session session, StreamSettings settings, CaptureSettings capture, RegistryTables registry) {
 
+    static final String MOVE_PAGE = "docs/how-to/move-to-a-new-slot.md";
+
     private static final String PLUGIN = "SELECT plugin FROM pg_replication_slots WHERE slot_name = ?";
 
     private static final String OTHER_DATABASE =
             "SELECT database FROM pg_replication_slots WHERE slot_name = ? AND database <> current_database()";
 
-    /** A shard's own slot comes first. Older scripts lack {@code delivered_lsn}. */
-    private static final String UNREAD = """
-            SELECT slot_name FROM %s r JOIN pg_replication_slots s USING (slot_name)
-            WHERE database = current_database() AND NOT active AND wal_status <> 'lost'
-                AND confirmed_flush_lsn <= registered_lsn AND to_jsonb(r) ->> 'delivered_lsn' IS NULL
+    /** A shard's own slot comes first. A copy of a database on the same server lists its original's slots, which are not its own. */
+    private static final String INSTALLED = """
+            SELECT slot_name FROM %s r LEFT JOIN pg_replication_slots s USING (slot_name)
+            WHERE s.slot_name IS NULL OR database = current_database()
             ORDER BY publication_name <> ?, 1""";
 
     private static final String PUBLISHED = "SELECT schemaname, tablename FROM pg_publication_tables WHERE pubname = ?";
@@ -62,8 +63,8 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
         }
     }
 
-    /** For a slot that Debezium is about to create. The new slot would lack the events that wait in the installed one. */
-    void beforeCreating() throws SQLException {
+    /** For a slot that Debezium is about to create. It would lack the events that wait in an installed slot without a reader. */
+    void beforeCreating(boolean standby, String kafkaCluster) throws SQLException {
         List<String> elsewhere = session.list(OTHER_DATABASE, row -> row.getString(1), settings.slot());
         if (!elsewhere.isEmpty()) {
             throw new ConfigException(
@@ -71,14 +72,15 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
                             .formatted(settings.slot(), elsewhere.get(0)));
         }
         for (Names outbox : registry.outboxes()) {
-            List<String> unread =
-                    session.list(UNREAD.formatted(outbox.slots()), row -> row.getString(1), settings.publication());
-            if (!unread.isEmpty() && captures(outbox.table())) {
-                throw new ConfigException(
-                        ("slot.name is %s, which does not exist, while the events of %s wait in the installed"
-                                        + " slot %s. Set slot.name to %3$s. For a second slot, create it first:"
-                                        + " SELECT pg_create_logical_replication_slot('%1$s', '%s')")
-                                .formatted(settings.slot(), outbox.table(), unread.get(0), capture.plugin()));
+            if (!captures(outbox.table())) {
+                continue;
+            }
+            for (String slot : session.list(
+                    INSTALLED.formatted(outbox.slots()), row -> row.getString(1), settings.publication())) {
+                // A standby's copy of a slot is never active.
+                if (wasLastReader(slot, kafkaCluster) || (!standby && isInactive(slot))) {
+                    throw beside(slot, outbox.table());
+                }
             }
         }
     }
@@ -86,9 +88,32 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
     /** For a slot that is neither present nor registered, while the offset is from the slot {@code former}. */
     ConfigException renamed(String former) {
         return new ConfigException(
-                ("slot.name is %s, which does not exist, but the stored offset is from slot %s. Set slot.name"
-                                + " to %2$s. To move to a new slot instead, see docs/how-to/recover-a-slot.md.")
-                        .formatted(settings.slot(), former));
+                "slot.name is %s, which does not exist, but the stored offset is from slot %s. Set slot.name to %2$s, or see %s."
+                        .formatted(settings.slot(), former, MOVE_PAGE));
+    }
+
+    private ConfigException beside(String installed, TableId outbox) {
+        return new ConfigException(
+                ("slot.name is %s, which does not exist and would skip the undelivered events of %s. Set slot.name to the installed"
+                                + " slot %s, or see %s. For a second connector, create its slot first:"
+                                + " SELECT pg_create_logical_replication_slot('%1$s', '%s')")
+                        .formatted(settings.slot(), outbox, installed, MOVE_PAGE, capture.plugin()));
+    }
+
+    /** If so, the slot has no other reader, even while the WAL sender of this connector's last task still holds it. */
+    private boolean wasLastReader(String slot, String kafkaCluster) throws SQLException {
+        return registry.read(session, slot)
+                .flatMap(SlotRow::receipt)
+                .filter(receipt -> receipt.connector().equals(settings.connector()))
+                .filter(receipt -> receipt.cluster().equals(kafkaCluster))
+                .isPresent();
+    }
+
+    private boolean isInactive(String slot) throws SQLException {
+        return new ServerReader(session)
+                .releasedSlot(slot)
+                .filter(found -> !found.active())
+                .isPresent();
     }
 
     /**

@@ -26,6 +26,9 @@ public record KafkaEvidence(String cluster, Kafka kafka, String loss, boolean an
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaEvidence.class);
 
+    /** Begins a loss that can also be a wrong address. The receipt stores a loss as text, so only this tells it from others. */
+    static final String OTHER_CLUSTER = "they went to cluster ";
+
     private static final String ENTRY_LOST = "the entry " + AcksEntry.PARTITION_KEY
             + " in Connect's offsets is missing or older than the stored offset requires, so events can be missing too";
 
@@ -62,7 +65,7 @@ public record KafkaEvidence(String cluster, Kafka kafka, String loss, boolean an
             return ofOffset(cluster, detector.get(), acks);
         }
         if (!receipt.cluster().equals(cluster)) {
-            return lost(cluster, "they went to cluster " + receipt.cluster() + ", and this is cluster " + cluster);
+            return lost(cluster, OTHER_CLUSTER + receipt.cluster() + ", and this is cluster " + cluster);
         }
         LossDetector kafka = detector.get();
         kafka.adopt(AcksLabel.merge(ReceiptJson.of(receipt).marks(), acks));

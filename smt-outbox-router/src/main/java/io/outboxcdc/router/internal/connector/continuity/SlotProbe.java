@@ -26,15 +26,17 @@ final class SlotProbe implements SlotOutline {
     private static final Duration MIN_SILENCE = Duration.ofSeconds(60);
 
     private final Session session;
-    private final StreamSettings settings;
+    private final String slot;
+    private final String publication;
     private @Nullable CopyDual stream;
     private long silenceNanos;
     private long pingedNanos;
     private long decoded;
 
-    SlotProbe(Session session, StreamSettings settings) {
+    SlotProbe(Session session, String slot, String publication) {
         this.session = session;
-        this.settings = settings;
+        this.slot = slot;
+        this.publication = publication;
     }
 
     boolean wasUsed() {
@@ -60,6 +62,32 @@ final class SlotProbe implements SlotOutline {
         return Optional.empty();
     }
 
+    /**
+     * Whether a slot at {@code from} has a change that one at {@code to} lacks. Transactions alone do not tell, because PostgreSQL 14
+     * also sends empty ones.
+     */
+    boolean hasChange(long from, long to, boolean countsMessages) throws SQLException {
+        long commitStart = 0;
+        while (decoded < to && commitStart < to) {
+            ReplicationMessage message = read();
+            Kind kind = message.kind();
+            if (kind == Kind.KEEPALIVE) {
+                decoded = message.position();
+            } else if (kind == Kind.BEGIN) {
+                commitStart = message.begin().commitStart();
+            } else if (kind == Kind.LOGICAL_MESSAGE) {
+                // The position of a message outside a transaction is where it ends.
+                long position = message.logicalMessage().transactional() ? commitStart : message.position() - 1;
+                if (countsMessages && position >= from && position < to) {
+                    return true;
+                }
+            } else if (kind != Kind.COMMIT && commitStart >= from) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private ReplicationMessage read() throws SQLException {
         CopyDual copy = stream == null ? open() : stream;
         long since = System.nanoTime();
@@ -75,7 +103,7 @@ final class SlotProbe implements SlotOutline {
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
-        throw new SQLException("The server stopped streaming slot " + settings.slot(), "08006");
+        throw new SQLException("The server stopped streaming slot " + slot, "08006");
     }
 
     /** A status update without positions, which asks how far the server has decoded. */
@@ -99,8 +127,7 @@ final class SlotProbe implements SlotOutline {
         boolean hasMessages = session.jdbc().getMetaData().getDatabaseMajorVersion() >= 14;
         pingedNanos = System.nanoTime();
         stream = postgres.getCopyAPI()
-                .copyDual(ReplicationMessage.startCommand(
-                        postgres.escapeIdentifier(settings.slot()), settings.publication(), hasMessages));
+                .copyDual(ReplicationMessage.startCommand(postgres.escapeIdentifier(slot), publication, hasMessages));
         return stream;
     }
 }

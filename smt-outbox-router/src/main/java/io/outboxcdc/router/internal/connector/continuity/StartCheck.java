@@ -46,7 +46,7 @@ record StartCheck(
             // Once the probe has read the slot, the session runs no further query.
             boolean awaitsList = registry.awaitsList(session, settings.slot())
                     || (stored.isEmpty() && StoredLists.anyOfSlot(session, settings));
-            SlotProbe probe = new SlotProbe(session, settings);
+            SlotProbe probe = new SlotProbe(session, settings.slot(), settings.publication());
             Continuity continuity = new Continuity(
                     settings.connector(),
                     settings.slot(),
@@ -66,6 +66,12 @@ record StartCheck(
                             .map(StoredPosition::commit)
                             .orElse(0L));
             Decision decision = cutover.isPresent() ? cutover.get() : continuity.decide();
+            Optional<String> former = new OffsetLabels(stored).slotOtherThan(settings.slot());
+            if (former.isPresent() && isFailure(decision, TaskCode.OFFSET_GAP)) {
+                decision = new SlotChange(former.get(), settings, capture, registry)
+                        .reconsider(continuity)
+                        .orElse(decision);
+            }
             // The snapshot mode, or a setting that trusts the slot, can ask Debezium to discard an unusable offset. Do
             // that only for an unregistered slot; the operator must recover a registered one.
             if (cutover.isEmpty()
@@ -75,11 +81,9 @@ record StartCheck(
                 continuity = continuity.with(Map.of());
                 decision = continuity.decide();
             }
-            Optional<String> former = new OffsetLabels(stored).slotOtherThan(settings.slot());
             if (decision instanceof Decision.CreateSlot) {
-                installation.beforeCreating();
-            } else if (decision instanceof Fail fail
-                    && fail.code() == TaskCode.SLOT_MISSING
+                installation.beforeCreating(server.standby(), kafka.cluster());
+            } else if (isFailure(decision, TaskCode.SLOT_MISSING)
                     && server.registration().isEmpty()
                     && former.isPresent()) {
                 throw installation.renamed(former.get());
@@ -107,6 +111,10 @@ record StartCheck(
             }
         }
         return check;
+    }
+
+    private static boolean isFailure(Decision decision, TaskCode code) {
+        return decision instanceof Fail fail && fail.code() == code;
     }
 
     private void throwUnlessReadable(StreamSettings settings, String shortfalls) throws SQLException {
@@ -167,7 +175,11 @@ record StartCheck(
             case OFFSET_OF_ANOTHER_SERVER -> "Check database.hostname. If this is the right server, run: " + recover;
             case SHARD_CUTOVER_GAP ->
                 "Run outboxctl slot recreate --replay-since for each new slot: see docs/how-to/scale-out.md";
-            default -> "Run: " + recover;
+            default ->
+                fail.problem().contains(KafkaEvidence.OTHER_CLUSTER)
+                        ? "Check database.hostname and the worker's bootstrap.servers. If both are right, run: "
+                                + recover
+                        : "Run: " + recover;
         };
         return new ConnectException(fail.code() + ": Slot " + settings.slot() + " " + fail.problem() + ". " + repair);
     }

@@ -36,7 +36,12 @@ public final class PayloadEnvelope {
         this.version = version;
     }
 
-    public Struct wrap(Schema payloadSchema, @Nullable Object payload, Function<Column, @Nullable Object> columns, Struct row, String aggregateType) {
+    public Struct wrap(
+            Schema payloadSchema,
+            @Nullable Object payload,
+            Function<Column, @Nullable Object> columns,
+            Struct row,
+            String aggregateType) {
         Number number = (Number) version.map(column -> column.of(row)).orElse(null);
         Key key = new Key(aggregateType, number == null ? null : (Integer) number.intValue(), payloadSchema);
         Schema schema = schemas.get(key, this::schema);

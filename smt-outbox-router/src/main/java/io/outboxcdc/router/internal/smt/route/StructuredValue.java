@@ -26,7 +26,11 @@ record StructuredValue(Schema schema, @Nullable Object value, long besidePayload
      * @throws NotExpressibleException if the payload is to be expanded and cannot be
      */
     static StructuredValue of(
-            OutboxEvent event, @Nullable Object payload, String aggregateType, @Nullable JsonExpansion expansion, Function<Column, @Nullable Object> columns)
+            OutboxEvent event,
+            @Nullable Object payload,
+            String aggregateType,
+            @Nullable JsonExpansion expansion,
+            Function<Column, @Nullable Object> columns)
             throws NotExpressibleException {
         StructuredValue value = new StructuredValue(event.table().payload().schema(), payload, 0);
         if (expansion != null && payload instanceof String text) {
