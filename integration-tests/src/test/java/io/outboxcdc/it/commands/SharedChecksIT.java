@@ -86,13 +86,15 @@ class SharedChecksIT extends OnSharedPipeline {
         String[] finding =
                 line(deploy(1, "tenants", TENANTS, "--dry-run"), code).split("\\. To do: ", 2);
 
+        String statements = finding[1].substring(finding[1].indexOf("ALTER"));
         assertThat(finding[0]).contains(object);
+        assertThat(finding[1]).contains("recover-a-slot.md#after-a-dropped-publication");
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(TestMonitors.detail(monitor.url())
                                 .at("/slots/0")
                                 .toString())
-                        .contains("PUBLICATION_BROKEN", finding[0], finding[1]));
-        outbox.execute(finding[1].substring(finding[1].indexOf("ALTER")));
+                        .contains("PUBLICATION_BROKEN", finding[0], statements));
+        outbox.execute(statements);
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(TestMonitors.detail(monitor.url())
                                 .at("/slots/0/state")

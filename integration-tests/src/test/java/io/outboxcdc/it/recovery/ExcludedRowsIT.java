@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -209,6 +210,24 @@ class ExcludedRowsIT extends OperatedPipeline {
         awaitHealthy();
         List<UUID> replayed = written.subList(1, written.size());
         assertThat(arrived()).containsAll(written).endsWith(replayed.toArray(UUID[]::new));
+    }
+
+    @Test
+    void acceptingTheLossEndsTheFaultWithoutAReplay() throws Exception {
+        deliver(OWN);
+        outbox.execute("ALTER PUBLICATION own DROP TABLE own");
+        write(OWN);
+        awaitBroken(OWN);
+        run(0, "stop --connector own");
+        outbox.execute("ALTER PUBLICATION own ADD TABLE own");
+        assertPendingAfterRestart(OWN);
+
+        command("slot recover --connector own --yes --accept-loss --since " + Instant.now())
+                .expect(0, 3);
+
+        awaitHealthy();
+        deliver(OWN);
+        assertThat(arrived()).containsExactly(written.get(0), written.get(4));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.admin.check.Checks;
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.health.ExclusionSteps;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.deploy.Deployment.Plan;
 
@@ -112,6 +113,7 @@ public record Rollout(
     private static List<Finding> findings(Plan plan) {
         return plan.problems().stream()
                 .map(found -> found.code().equals(Checks.SHARD_WITHOUT_CONNECTOR) ? found.accepted() : found)
+                .map(found -> plan.existing().isPresent() ? ExclusionSteps.withLink(found) : found)
                 .toList();
     }
 

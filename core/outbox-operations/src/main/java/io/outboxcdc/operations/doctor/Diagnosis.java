@@ -48,6 +48,7 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
         Optional<Finding> outage =
                 kafkaOutage(target).or(() -> IdentityCheck.ofKafka(Pipeline.of(target.settings()), target));
         return ofSettings(available(target, outage))
+                .withReplayLinks()
                 .withAuditAndRecovery(target)
                 .with(outage);
     }
@@ -85,7 +86,7 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
         if (shards.isEmpty()) {
             List<Finding> findings = new ArrayList<>(List.of(missing(target.name(), all)));
             if (all.value().isEmpty()) {
-                findings.addAll(WithoutConnect.check(target));
+                WithoutConnect.check(target).forEach(finding -> findings.add(ExclusionSteps.withLink(finding)));
             }
             return List.of(new Diagnosis(Pipeline.of(Map.of()), findings).with(outage));
         }
@@ -129,11 +130,15 @@ public record Diagnosis(Pipeline pipeline, List<Finding> findings) {
                                 .toList());
     }
 
+    private Diagnosis withReplayLinks() {
+        return new Diagnosis(
+                pipeline, findings.stream().map(ExclusionSteps::withLink).toList());
+    }
+
     /** Makes the fixes for excluded rows end with their replay, and keeps other findings from advising a resume before it. */
     private Diagnosis withReplaySteps(DeploymentRequest deployed) {
-        Predicate<Finding> excludes = finding -> finding.severity() == Finding.Level.CRITICAL
-                && !finding.code().equals("TABLE_MISSING")
-                && !deployed.accepted().contains(finding.code());
+        Predicate<Finding> excludes = finding ->
+                ExclusionSteps.excludesRows(finding) && !deployed.accepted().contains(finding.code());
         if (findings.stream().noneMatch(excludes)) {
             return this;
         }

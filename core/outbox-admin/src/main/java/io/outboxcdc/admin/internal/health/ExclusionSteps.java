@@ -14,11 +14,29 @@ public final class ExclusionSteps {
 
     private ExclusionSteps() {}
 
+    /** Whether the finding shows that rows exist and are not delivered. */
+    public static boolean excludesRows(Finding finding) {
+        return finding.severity() == Finding.Level.CRITICAL && !finding.code().equals("TABLE_MISSING");
+    }
+
+    /** For the check of a file, whose settings may never have run. Only a fault in the database can have excluded rows. */
+    public static Finding withLink(Finding finding) {
+        return excludesRows(finding) && !isOfSetting(finding)
+                ? finding.withFix("If the connector has run, apply this fix as part of"
+                        + " docs/how-to/recover-a-slot.md#after-a-dropped-publication, which replays the excluded rows. "
+                        + finding.fix())
+                : finding;
+    }
+
     public static String of(List<Finding> findings) {
-        boolean ofSetting = findings.stream().anyMatch(finding -> finding.code().contains("."));
+        boolean ofSetting = findings.stream().anyMatch(ExclusionSteps::isOfSetting);
         return "Run outboxctl stop, so that new events do not overtake the excluded ones. "
                 + findings.stream().map(Finding::fix).distinct().collect(joining(" "))
                 + (ofSetting ? " Use Kafka Connect's PUT request for that, because deploy resumes the connector." : "")
                 + " Then run outboxctl slot recover, which replays the excluded rows and resumes the connector.";
+    }
+
+    private static boolean isOfSetting(Finding finding) {
+        return finding.code().contains(".");
     }
 }
