@@ -27,7 +27,10 @@ record ClusterDetails(ClusterStatus cluster, Map<String, String> labels, Optiona
                 cluster.kafkaFailure().isPresent() && !cluster.connectReadsKafka()
                         ? kafka()
                         : Causes.connect(cluster.reading().reason());
-            default -> slot.map(SlotDetails::explained).orElse(Diagnosis.NONE).quoting(failure());
+            default ->
+                slot.map(SlotDetails::explained)
+                        .orElse(Diagnosis.NONE)
+                        .quoting(failure().map(this::quotable));
         };
         if (!over) {
             return found;
@@ -41,6 +44,13 @@ record ClusterDetails(ClusterStatus cluster, Map<String, String> labels, Optiona
         return Optional.ofNullable(cluster.lastKnown().get(labels.getOrDefault("connector", "")))
                 .flatMap(ConnectorFacts::firstFailure)
                 .map(TaskFailure::cause);
+    }
+
+    /** The task cannot know of a recovery service, and ends its error with the manual command. */
+    private String quotable(String failure) {
+        boolean attended =
+                slot.flatMap(status -> status.observation().recoveryService()).isPresent();
+        return attended ? failure.replaceFirst(" Run: outboxctl slot recover .*", "") : failure;
     }
 
     private Diagnosis kafka() {

@@ -124,7 +124,9 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
     }
 
     private static Optional<String> whyServiceWaits(SlotStatus slot) {
-        return slot.observation().recoveryService().filter(ServiceReport::waits).map(ServiceReport::reason);
+        return RecoveryAdvice.service(slot.observation())
+                .filter(ServiceReport::waits)
+                .map(ServiceReport::reason);
     }
 
     private static String remedy(TaskFailure failure) {
@@ -195,7 +197,8 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
             case HEARTBEAT_OLD, HEARTBEAT_DEAD -> "The next heartbeat is " + Words.duration(figure) + " late.";
             case LAG_HIGH, LAG_VERY_HIGH -> "The lag is " + Words.duration(figure) + ".";
             case SPILL_STORM -> Words.bytes(value) + " in the last ten minutes, for large transactions.";
-            case EVENTS_OWED -> "The slot may have skipped events, and retention is suspended.";
+            case EVENTS_OWED ->
+                "Events may have been skipped. The shipped retention waits for their replay, but your own cleanup job does not.";
             case OFFSET_AHEAD ->
                 slot.finding().state() == SlotState.OFFSET_AHEAD
                         ? ""

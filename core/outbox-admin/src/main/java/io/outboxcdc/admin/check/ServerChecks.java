@@ -9,6 +9,8 @@ import java.util.Set;
 /** Server settings that prevent replication or make an outage worse. */
 final class ServerChecks {
 
+    private static final String WAL_SENDERS = "max_wal_senders";
+    private static final int DEFAULT_LIMIT = 10;
     private static final double CROWDED = 0.8;
     private static final long DAY_SECONDS = 86_400;
 
@@ -31,7 +33,7 @@ final class ServerChecks {
         }
         boolean streaming = catalog.slot().flatMap(ReplicationSlot::activePid).isPresent();
         if (!streaming && server.usedWalSenders() >= server.maxWalSenders()) {
-            String fix = restartWith("max_wal_senders", server.usedWalSenders() + 2);
+            String fix = restartWith(WAL_SENDERS, roomFor(server.usedWalSenders()));
             out.error("NO_FREE_WAL_SENDER", "all " + server.maxWalSenders() + " WAL senders are in use", fix);
         }
     }
@@ -43,7 +45,10 @@ final class ServerChecks {
         }
         if (server.maxSlotWalKeepBytes().isEmpty()) {
             String key = "max_slot_wal_keep_size";
-            out.warn(key, key + " is -1: an inactive slot can fill the disk", "Set a limit that fits the WAL volume.");
+            out.warn(
+                    key,
+                    key + " is -1: an inactive slot can fill the disk",
+                    "Set a limit that fits the WAL volume. Any slot that retains more is then lost; see docs/how-to/go-to-production.md#4-limit-the-wal.");
         }
         long idle = server.idleSlotTimeoutSeconds();
         if (idle > 0 && idle < DAY_SECONDS) {
@@ -54,17 +59,24 @@ final class ServerChecks {
             out.warn("wal_sender_timeout", "wal_sender_timeout is 0: a hung client keeps its slot", "Set it to 60s.");
         }
         crowded("max_replication_slots", server.usedSlots(), server.maxSlots(), out);
-        crowded("max_wal_senders", server.usedWalSenders(), server.maxWalSenders(), out);
+        crowded(WAL_SENDERS, server.usedWalSenders(), server.maxWalSenders(), out);
     }
 
     static String restartWith(String setting, Object value) {
-        return "ALTER SYSTEM SET " + setting + " = " + value
+        String order = setting.equals(WAL_SENDERS)
+                ? "Do this on each standby before the primary, because a standby with a lower value stops replaying: "
+                : "";
+        return order + "ALTER SYSTEM SET " + setting + " = " + value
                 + "; then restart the server. Without a superuser, use your provider's parameter settings.";
+    }
+
+    private static int roomFor(int used) {
+        return Math.max(DEFAULT_LIMIT, 2 * used);
     }
 
     private static void crowded(String key, int used, int limit, Findings out) {
         if (used > CROWDED * limit) {
-            out.warn(key, used + " of " + key + " = " + limit + " are in use", restartWith(key, 2 * used));
+            out.warn(key, used + " of " + key + " = " + limit + " are in use", restartWith(key, roomFor(used)));
         }
     }
 }

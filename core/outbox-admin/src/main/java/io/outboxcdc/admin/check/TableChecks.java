@@ -20,7 +20,7 @@ final class TableChecks {
     private TableChecks() {}
 
     static void run(Pipeline pipeline, Catalog catalog, Findings out) {
-        String fix = "Apply sql/20_outbox.sql, or correct table.include.list.";
+        String fix = "Correct table.include.list. For a new outbox, run outboxctl schema apply.";
         for (TableId table : catalog.missingTables()) {
             Finding.Level severity = catalog.tables().isEmpty() ? Finding.Level.CRITICAL : Finding.Level.WARNING;
             String problem = "table " + table + " does not exist in database " + catalog.database();
@@ -59,14 +59,22 @@ final class TableChecks {
                 .map(role -> role.equals("PUBLIC") ? role : Findings.sql(role))
                 .toList();
         if (!others.isEmpty()) {
-            boolean unexpected =
-                    others.contains("PUBLIC") || table.grantees().stream().anyMatch(OUR_ROLE);
+            boolean shipped = table.grantees().stream().anyMatch(OUR_ROLE);
+            boolean unexpected = shipped || others.contains("PUBLIC");
             String roles = String.join(", ", others);
             out.add(
                     unexpected ? Finding.Level.WARNING : Finding.Level.INFO,
                     "TABLE_GRANTEES",
                     roles + " can read or write events in " + out.object(),
-                    "If that is unintended, REVOKE ALL ON " + Findings.sql(table.id()) + " FROM " + roles + ";");
+                    unexpected ? revoke(table, shipped, roles) : "Nothing, unless one of these grants is unintended.");
         }
+    }
+
+    /** On an own table, one of the named roles is the application's. */
+    private static String revoke(CatalogTable table, boolean shipped, String roles) {
+        return "First make sure that the application has "
+                + (shipped ? "the outbox's writer role" : "a grant of its own")
+                + ". Then, if the access is unintended: REVOKE ALL ON " + Findings.sql(table.id()) + " FROM "
+                + (shipped ? roles : "PUBLIC") + ";";
     }
 }

@@ -54,11 +54,15 @@ public record TaskFailure(String cause, boolean retriable) {
                     "Let the connector's role log in: check its LOGIN attribute and pg_hba.conf."),
             Map.entry(
                     "password authentication failed|role .* (does not exist|is not)",
-                    "Correct database.user and database.password in the connector's configuration, or correct the role (sql/10_roles.sql)."),
+                    "Correct database.user and database.password, or the password file or variable that they refer to;"
+                            + " see docs/how-to/rotate-passwords.md."),
             Map.entry(
                     "(?i)publication .*(does not exist|disabled)",
-                    "Apply sql/30_publication.sql, or correct publication.name."),
-            Map.entry("slot .* is active", "Another connector reads this slot. Give this connector its own slot.name."),
+                    "Correct publication.name. If the publication was dropped, follow docs/how-to/recover-a-slot.md#after-a-dropped-publication."),
+            Map.entry(
+                    "slot .* is active",
+                    "Another client reads this slot. Stop it, or wait for wal_sender_timeout if it has died."
+                            + " Only a second pipeline needs another slot.name."),
             Map.entry(
                     "no longer available on the server|can no longer|WAL segment .* has already been removed",
                     "The slot no longer has the WAL that the connector needs. See outboxctl slot --help."),

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.postgresql.PGConnection;
 import org.postgresql.replication.LogSequenceNumber;
@@ -63,6 +64,37 @@ class DelayedCommitsIT {
             require(incident, "db2", "async");
             assertThat(ServerDoctor.findings(incident.url("dba"))).doesNotContainKey(SETTING);
             assertThat(protectsFailover(incident)).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            *               | sync   | true  | FIRST 1 ("db2")
+            ANY 2 (db3, *)  | quorum | true  | ANY 1 ("db3", "db2")
+            *               | sync   | false | ''
+            """)
+    void thePrintedStatementsReleaseTheCommits(String setting, String state, boolean standby, String expected)
+            throws Exception {
+        try (WalIncident incident = new WalIncident(folder, PostgresVersion.PG18)) {
+            connectSlowClient(incident, DEBEZIUM);
+            if (standby) {
+                connectStandby(incident);
+            }
+            require(incident, setting, state);
+            incident.inBackground("INSERT INTO events VALUES (1)");
+            incident.awaitRow(WAITING);
+            incident.watch();
+            String advice = incident.awaitAlert(ALERT, SETTING);
+
+            incident.runStatementsOf(advice);
+
+            incident.awaitRow("events");
+            awaitNoAlert(incident);
+            assertThat(incident.primary.one("SHOW " + SETTING)).isEqualTo(expected);
+            assertThat(protectsFailover(incident)).isEqualTo(standby);
+            assertThat(advice.contains("can then lose"))
+                    .as("names the cost of fewer standbys")
+                    .isEqualTo(!expected.startsWith("FIRST"));
         }
     }
 

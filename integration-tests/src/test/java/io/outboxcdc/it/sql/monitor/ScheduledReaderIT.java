@@ -1,6 +1,7 @@
 package io.outboxcdc.it.sql.monitor;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.it.fixture.PrintedAdvice;
 import io.outboxcdc.it.fixture.TestWebhook;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -59,6 +60,21 @@ class ScheduledReaderIT extends WatchedDatabase {
                             detail().path("alerts").findValuesAsText("subject").contains("main/batch"));
             assertThat(slot("batch").path("cause").asText()).contains("missed a run");
         }
+    }
+
+    @Test
+    void theOptionThatTheAlertNamesSilencesAScheduledReader() throws Exception {
+        createSlot("batch");
+        watch("dba", "alert.OutboxSlotInactive.for=0s");
+        await().atMost(SOON).until(() -> alerts().contains("OutboxSlotInactive"));
+        String option = new PrintedAdvice("", detail().at("/incidents/0/step").asText()).first("set (\\S+) to");
+
+        watch("dba", "alert.OutboxSlotInactive.for=0s", option + "=3m");
+        writeMegabytes(1);
+        drain("get", "batch");
+
+        awaitStates(Map.of("batch", "OK"));
+        await().atMost(SOON).until(() -> !alerts().contains("OutboxSlotInactive"));
     }
 
     @Test

@@ -1,14 +1,17 @@
 package io.outboxcdc.admin.internal.harm;
 
 import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.internal.health.DestructiveStep;
+import io.outboxcdc.admin.internal.health.Evidence;
 import io.outboxcdc.admin.internal.jdbc.StandbyNames;
 import io.outboxcdc.admin.internal.state.Words;
 
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Whom a server's commits wait for. PostgreSQL takes any replication client that {@code synchronous_standby_names} matches for a
@@ -25,6 +28,8 @@ public record SynchronousCommits(
             new SynchronousCommits(StandbyNames.parse(""), false, OptionalDouble.empty(), List.of());
 
     private static final String SETTING = "synchronous_standby_names";
+
+    private static final Set<String> BACKUP_TOOLS = Set.of("pg_basebackup", "pg_receivewal");
 
     /** Far more than a working standby or subscription takes. */
     private static final double SLOW_SECONDS = 5;
@@ -74,7 +79,7 @@ public record SynchronousCommits(
                 .map(sender -> new Delay(
                         "Commits to any table wait for " + who + " of slot " + sender.slot() + ", because " + SETTING
                                 + " matches its application name, " + sender.application() + ".",
-                        nameTheStandbys()));
+                        release(nameTheStandbys())));
     }
 
     /** A stalled connector disconnects, and commits that waited for it then hang. */
@@ -86,7 +91,7 @@ public record SynchronousCommits(
                 "Commits to any table hang, because " + SETTING + " requires "
                         + Words.count(names.required(), "standby") + " and "
                         + candidates().size() + " can confirm.",
-                "Start the missing standby or subscription, or remove it from " + SETTING + " and reload."));
+                release("Start the missing standby or subscription.")));
     }
 
     /** A subscription that only {@code *} matches may be meant to be synchronous, so it counts only if it is slow. */
@@ -115,15 +120,39 @@ public record SynchronousCommits(
         return candidates().stream().filter(sender -> !sender.isConnector()).toList();
     }
 
-    private String nameTheStandbys() {
-        String connected = senders.stream()
-                .filter(sender -> !sender.logical() && !sender.application().equals("pg_basebackup"))
+    /** The clients that are meant to be synchronous: those that the setting names, and the standbys that {@code *} matches. */
+    private List<String> intended() {
+        return standbys().stream()
+                .filter(sender -> names.lists(sender.application())
+                        || (!sender.logical() && !BACKUP_TOOLS.contains(sender.application())))
                 .map(Sender::application)
+                .toList();
+    }
+
+    private String nameTheStandbys() {
+        return intended().size() < names.required()
+                ? "Start the missing standby, then list only the standbys' application names in " + SETTING
+                        + ", without *."
+                : "List only the standbys in " + SETTING + ": " + String.join(", ", intended())
+                        + ", and any that is not connected now. " + statements();
+    }
+
+    /** Only a delay justifies the offer to require fewer standbys. */
+    private String release(String step) {
+        return intended().size() < names.required()
+                ? step + " " + new DestructiveStep(Evidence.commitsWait()).requireFewerStandbys(statements())
+                : step;
+    }
+
+    /** Keeps the names that are listed, so that an absent standby is synchronous again when it returns. */
+    private String statements() {
+        List<String> listed = Stream.concat(names.names().stream(), intended().stream())
+                .filter(name -> !name.equals("*") && !name.equalsIgnoreCase(StandbyNames.CONNECTOR))
                 .distinct()
-                .collect(Collectors.joining(", "));
-        return "List only the standbys' application names in " + SETTING + ", without *, and reload. "
-                + (connected.isEmpty()
-                        ? "No standby is connected, so start one first, or clear the setting if you need none."
-                        : "The connected standbys are: " + connected + ".");
+                .toList();
+        StandbyNames wanted =
+                new StandbyNames(Math.min(names.required(), intended().size()), listed, names.quorum());
+        return "Unless Patroni or your provider manages the setting, run as a superuser:\nALTER SYSTEM SET " + SETTING
+                + " = " + DestructiveStep.literal(wanted.text()) + ";\nSELECT pg_reload_conf();";
     }
 }

@@ -37,6 +37,22 @@ public record DestructiveStep(Evidence evidence) {
                 + drop(slot);
     }
 
+    /** The standby's {@code primary_slot_name} still names the slot, so it cannot stream without one. */
+    public String recreateStandbySlot(String slot, boolean streams) {
+        return evidence
+                + (streams
+                        ? " Stop the standby, because a slot in use cannot be dropped."
+                        : " The standby must fetch the removed WAL with its restore_command, or be rebuilt from a base backup.")
+                + " Recreate the slot with the REPLICATION privilege, then start the standby. If the standby is gone, run only the first statement:\n"
+                + drop(slot) + "\nSELECT pg_create_physical_replication_slot(" + literal(slot) + ", true);";
+    }
+
+    /** {@code statements} make commits wait for fewer standbys. */
+    public String requireFewerStandbys(String statements) {
+        return evidence + " To release them without it, require fewer standbys. A failover can then lose commits. "
+                + statements;
+    }
+
     public String endTemporarySlot(String slot) {
         return evidence
                 + " Ending its session drops the slot, and aborts any backup or copy that uses it. To do so, run "

@@ -47,6 +47,10 @@ public final class Evidence {
         return new Evidence("No checkpoint can finish until the process of slot " + slot + " exits.");
     }
 
+    public static Evidence commitsWait() {
+        return new Evidence("Commits wait until it is back.");
+    }
+
     public static Evidence connectorDeleted() {
         return new Evidence("The slot's connector was deleted.");
     }

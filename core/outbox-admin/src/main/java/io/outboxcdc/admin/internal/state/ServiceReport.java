@@ -63,6 +63,11 @@ public record ServiceReport(Activity activity, String reason) {
         return activity == Activity.WAITING;
     }
 
+    /** Whether it waits only because the task was still running. Services of all versions use these words. */
+    public boolean awaitsFailure() {
+        return waits() && reason.contains("the task has not failed");
+    }
+
     private static ServiceReport in(String statement, String slot) {
         for (String line : statement.lines().toList()) {
             for (Activity activity : Activity.values()) {

@@ -1,6 +1,7 @@
 package io.outboxcdc.health.internal.state;
 
 import io.outboxcdc.admin.internal.connect.ReportedState;
+import io.outboxcdc.admin.internal.health.ExclusionSteps;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
@@ -64,19 +65,12 @@ final class ConnectorCauses {
                 .orElseGet(() -> why(name, found.get())));
     }
 
-    /** The advice for a stopped connector with a replay pending. Resuming first could deliver new events ahead of the missing ones. */
-    static Optional<String> recoverFirst(Observation sample) {
-        return sample.registration()
-                .filter(registration -> registration.replayPending() && sample.isConnectorStopped())
-                .map(pending -> pending.recovering()
-                        ? "Wait for the running recovery, and leave the connector stopped."
-                        : "A replay is pending. Run outboxctl slot recover before you resume the connector.");
-    }
-
     static String howToStart(Observation sample) {
         String start = "Get the connector running; until then the server keeps all WAL for it.";
         if (sample.reported().isHalted()) {
-            return "Get the connector running: find out why it was stopped or paused, then run outboxctl resume.";
+            // Without a registration, the database cannot record that a replay is pending.
+            return "Get the connector running: find out why it was stopped or paused, then run outboxctl resume."
+                    + (sample.registration().isEmpty() ? " " + ExclusionSteps.UNLESS_EXCLUDED : "");
         }
         if (sample.pointsToKafka()) {
             return "Check the Kafka brokers first, then get the connector running; until then the server keeps all WAL for it.";
@@ -134,7 +128,8 @@ final class ConnectorCauses {
                             .offset()
                             .reason()
                             .map(why -> "it cannot read its offset from Kafka (" + why + ")")
-                            .orElse("it has crashed or cannot start");
+                            .orElse("the task cannot start, or its worker has left and Connect waits up to"
+                                    + " scheduled.rebalance.max.delay.ms for it");
         }
         return "connector " + name + " is " + connector.state() + " and has "
                 + (connector.tasks().isEmpty()

@@ -33,7 +33,7 @@ final class LossStates {
     }
 
     static Optional<StateFinding> isLost(Observation sample, ServerFacts server, SlotFacts slot) {
-        if (!slot.isLost()) {
+        if (!slot.isLost() && !isReadDespiteInvalidation(server, slot)) {
             return Optional.empty();
         }
         String why = slot.invalidationReason()
@@ -47,6 +47,14 @@ final class LossStates {
                 SlotState.LOST,
                 "the slot can never be read again: " + why,
                 RecoveryAdvice.or("Recreate the slot and replay the events: " + replayAdvice(sample), sample));
+    }
+
+    /** A standby can return to its invalidated slot. PostgreSQL 16 then calls it unreserved, although it is far from the limit. */
+    private static boolean isReadDespiteInvalidation(ServerFacts server, SlotFacts slot) {
+        long limit = server.settings().maxSlotWalKeepBytes().orElse(Long.MAX_VALUE);
+        return !slot.slot().logical()
+                && slot.walStatus().equals("unreserved")
+                && slot.retainedBytes(server.head()) < limit / 2;
     }
 
     static Optional<StateFinding> isOffsetAhead(Observation sample) {

@@ -2,6 +2,7 @@ package io.outboxcdc.health.internal.state;
 
 import io.outboxcdc.admin.internal.health.DestructiveStep;
 import io.outboxcdc.admin.internal.health.Evidence;
+import io.outboxcdc.admin.internal.state.ExpectedSlot;
 
 import java.util.Optional;
 
@@ -43,16 +44,14 @@ final class PlainStates {
                     case MISSING ->
                         new Remedy(
                                 "Recreate the slot and resynchronize its client, or remove it from the monitor's configuration.");
-                    case LOST ->
-                        new Remedy("For an outbox, run outboxctl slot recover. "
-                                + new DestructiveStep(Evidence.invalidated())
-                                        .dropLostSlot(sample.expected().slot()));
+                    case LOST -> new Remedy(whenLost(sample));
                     case INACTIVE ->
                         new Remedy(
                                 (isOnStandby(sample)
                                                 ? "A copy for failover would advance, so a switchover may have left this slot on the standby. "
                                                 : "")
-                                        + "Start " + client + ", or read its log if it is running.",
+                                        + "Start " + client + ", or read its log if it is running."
+                                        + ifScheduled(sample),
                                 SlotRemoval.offer(sample));
                     case HUNG_CLIENT, STALLED_DOWNSTREAM, BACKPRESSURE ->
                         sample.waitsForDecoding()
@@ -64,6 +63,29 @@ final class PlainStates {
                                 SlotRemoval.offer(sample));
                     default -> finding.remedy();
                 });
+    }
+
+    private static String whenLost(Observation sample) {
+        SlotFacts slot = sample.slot().orElseThrow();
+        DestructiveStep step = new DestructiveStep(Evidence.invalidated());
+        if (!slot.slot().logical()) {
+            return step.recreateStandbySlot(slot.name(), slot.active());
+        }
+        if (slot.slot().synced()) {
+            return "Check the slot on the primary. PostgreSQL replaces this copy once that slot is usable.";
+        }
+        return (isOnStandby(sample) ? "" : "For an outbox, run outboxctl slot recover. ")
+                + step.dropLostSlot(slot.name());
+    }
+
+    private static String ifScheduled(Observation sample) {
+        ExpectedSlot slot = sample.expected();
+        return slot.isReadByConnector()
+                        || isOnStandby(sample)
+                        || !sample.slot().orElseThrow().slot().logical()
+                ? ""
+                : " If it runs on a schedule, set database." + slot.database() + ".slot." + slot.slot()
+                        + ".cadence to its interval.";
     }
 
     private static Optional<String> whereToLook(SlotFacts slot) {

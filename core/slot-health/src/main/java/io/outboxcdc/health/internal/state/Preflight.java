@@ -73,6 +73,17 @@ public final class Preflight {
                 : Optional.empty();
     }
 
+    private static String costOfLimit(ServerFacts server, long limit) {
+        List<String> lost = server.holders().stream()
+                .filter(holder -> holder.isSlot() && holder.retainedBytes() > limit)
+                .map(ServerFacts.Holder::name)
+                .toList();
+        return lost.isEmpty()
+                ? ""
+                : "This limit would invalidate slot " + String.join(" and ", lost)
+                        + ", so let its client catch up first. Then: ";
+    }
+
     /** Only the monitor knows the WAL volume's size, so it can replace the general advice with a number. */
     private static void adviseForDisk(ServerFacts server, long room, List<Finding> findings) {
         long maxWalBytes = server.settings().maxWalBytes();
@@ -87,7 +98,8 @@ public final class Preflight {
             OptionalLong advised = WalAllowance.advised(server);
             String value = limit.isPresent() ? Words.bytes(limit.getAsLong()) : "-1 (unlimited)";
             String fix = advised.isPresent()
-                    ? WalAllowance.statements(advised.getAsLong()).replace('\n', ' ')
+                    ? costOfLimit(server, advised.getAsLong())
+                            + WalAllowance.statements(advised.getAsLong()).replace('\n', ' ')
                     : "Enlarge the disk or lower max_wal_size, then set a limit.";
             findings.removeIf(finding -> finding.code().equals(key));
             findings.add(

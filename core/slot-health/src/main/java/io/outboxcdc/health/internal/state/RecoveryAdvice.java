@@ -1,17 +1,30 @@
 package io.outboxcdc.health.internal.state;
 
+import io.outboxcdc.admin.internal.state.ServiceReport;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
+
+import java.util.Optional;
 
 /** Keeps an operator from starting a recovery that is already under way. */
 public final class RecoveryAdvice {
 
     private RecoveryAdvice() {}
 
+    /** A service that was waiting for the task to fail still says so until its next check. */
+    public static Optional<ServiceReport> service(Observation sample) {
+        return sample.recoveryService()
+                .map(report ->
+                        report.awaitsFailure() && sample.failure().isPresent() ? ServiceReport.WATCHING : report);
+    }
+
     /** The step for a slot that needs a recovery: {@code manual}, unless a service or another operator is attending to it. */
     public static String or(String manual, Observation sample) {
+        if (sample.server().value().filter(ServerFacts::inRecovery).isPresent()) {
+            return "A slot cannot be recovered on a standby. Point the monitor and outboxctl at the primary, and check the slot there.";
+        }
         boolean running =
                 sample.registration().filter(SlotRegistration::recovering).isPresent();
-        return sample.recoveryService()
+        return service(sample)
                 .map(service -> switch (service.activity()) {
                     case RECOVERING -> "Wait for the recovery service, which is recovering the slot.";
                     case WATCHING ->

@@ -17,11 +17,14 @@ final class SlotRemoval {
     /** The last step of the advice; empty text without evidence. */
     static String offer(Observation sample) {
         SlotFacts slot = sample.slot().orElseThrow();
+        boolean connects = slot.active() || sample.isReconnecting();
         return evidence(sample, slot)
                 .map(DestructiveStep::new)
                 .map(step -> slot.temporary()
                         ? step.endTemporarySlot(slot.name())
-                        : step.dropSlot(slot.name(), slot.active() || sample.isReconnecting()))
+                        : slot.slot().logical() || connects
+                                ? step.dropSlot(slot.name(), connects)
+                                : step.dropStandbySlot(slot.name()))
                 .orElse("");
     }
 

@@ -1,0 +1,63 @@
+package io.outboxcdc.monitor;
+
+import io.outboxcdc.admin.internal.state.ServiceReport;
+import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.sample.HealthSample;
+import io.outboxcdc.health.internal.state.SampleBuilder;
+import org.junit.jupiter.api.Test;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+import static io.outboxcdc.admin.internal.state.ServiceReport.Activity.WAITING;
+import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** An alert's whole text, as the log and the page show it, gives no step that is wrong in its situation. */
+class AlertAdviceTest {
+
+    private static final String TASK =
+            "org.apache.kafka.connect.errors.ConnectException: SLOT_LOST: Slot outbox is lost."
+                    + " Run: outboxctl slot recover --connector outbox";
+    private static final Map<String, String> OF_CONNECTOR = Map.of("cluster", "main", "connector", "outbox");
+    private static final Map<String, String> OF_SLOT = Map.of("database", "shop", "slot", "outbox");
+
+    @Test
+    void aFailedTaskLeavesItsRecoveryToTheService() {
+        SampleBuilder lost =
+                healthy().inactive().walStatus("lost").taskTrace(TASK).registered(0);
+        ServiceReport outdated = new ServiceReport(WAITING, "Waiting, because the task has not failed, and more.");
+
+        assertThat(text(AlertRule.TASK_FAILED, OF_CONNECTOR, lost)).contains("slot recover");
+        for (ServiceReport report : Set.of(ServiceReport.WATCHING, outdated)) {
+            assertThat(text(AlertRule.TASK_FAILED, OF_CONNECTOR, lost.recoveryService(Optional.of(report))))
+                    .contains("SLOT_LOST", "Wait for the recovery service")
+                    .doesNotContain("slot recover", "has not failed");
+        }
+    }
+
+    @Test
+    void aRunningTaskWithoutAConnectionMayAwaitARebalance() {
+        assertThat(text(AlertRule.SLOT_INACTIVE, OF_SLOT, healthy().inactive()))
+                .contains("scheduled.rebalance.max.delay.ms");
+    }
+
+    @Test
+    void aRejectedPasswordLeadsToItsFile() {
+        SampleBuilder refused = healthy()
+                .inactive()
+                .taskTrace("org.postgresql.util.PSQLException: FATAL: password authentication failed for user \"cdc\"");
+
+        assertThat(text(AlertRule.TASK_FAILED, OF_CONNECTOR, refused)).contains("file", "rotate-passwords.md");
+    }
+
+    private static String text(AlertRule rule, Map<String, String> labels, SampleBuilder state) {
+        HealthSample sample = TestSamples.of(state);
+        return new AlertDetails(Set.of(), Duration.ofSeconds(60), Map.of(), Map.of())
+                .of(sample, TestSamples.measure(sample), Map.of())
+                .of(rule, labels, false)
+                .text();
+    }
+}
