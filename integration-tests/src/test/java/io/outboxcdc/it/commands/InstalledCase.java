@@ -53,6 +53,8 @@ record InstalledCase(PipelineCase spec, LocalStack stack, Path folder) {
     SlotMonitor startMonitor() throws Exception {
         Path file = folder.resolve("slot-monitor.properties");
         Files.writeString(file, Files.readString(file).replace("state.file=", "state.file=" + folder + "/"));
+        // The cases share a server and stop their connectors on purpose, so each monitor watches only its own slots.
+        Files.writeString(file, Files.readString(file).replace(",*\n", "\n"));
         Files.writeString(file, "\nhttp.port=0\nsample.interval=2s\n", StandardOpenOption.APPEND);
         return TestMonitors.start(file, environment());
     }

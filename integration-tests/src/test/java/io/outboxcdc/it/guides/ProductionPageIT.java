@@ -142,8 +142,10 @@ class ProductionPageIT {
         String[] lines = steps.next("kafka-admin.sh").split("\n", 2);
         terminal.typeKafkaTools(lines[0]);
         terminal.type(lines[1]);
-        assertThat(shell("outboxctl doctor --exactly-once").awaitExit(4))
-                .as("with the operator's login")
+        assertThat(shell(
+                                "outboxctl doctor --exactly-once --kafka-config production/clients/shipping-consumer.properties")
+                        .awaitExit(4))
+                .as("with a login that may not read the brokers' settings")
                 .contains("NOT_CHECKED");
     }
 

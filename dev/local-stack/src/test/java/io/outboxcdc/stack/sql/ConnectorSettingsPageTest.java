@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -14,12 +15,13 @@ import java.util.regex.Pattern;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The reference page would otherwise fall behind the files: each setting has a row with its value, and nothing else has. */
+/** The reference page and its notes would otherwise fall behind the files: each setting has a row with its value, and nothing else has. */
 class ConnectorSettingsPageTest {
     private static final Path HOME =
             Path.of(System.getProperty("basedir", ".")).resolve("../..").normalize();
 
     private static final Path PAGE = HOME.resolve("docs/reference/connector-settings.md");
+    private static final Path NOTES = HOME.resolve("docs/internals/shipped-settings.md");
 
     private static final String CONNECTOR = "outbox-connector.json";
     private static final Pattern ROW =
@@ -67,10 +69,16 @@ class ConnectorSettingsPageTest {
         return rows;
     }
 
+    /** The section of that name in both pages. */
     private static String section(String name) throws IOException {
-        String page = Files.readString(PAGE);
-        int start = page.indexOf("\n## " + name + "\n");
-        assertThat(start).as("section %s of %s", name, PAGE).isNotNegative();
-        return page.substring(start, page.indexOf("\n## ", start + 1));
+        StringBuilder sections = new StringBuilder();
+        for (Path page : List.of(PAGE, NOTES)) {
+            Pattern.compile("(?s)\n## " + Pattern.quote(name) + "\n.*?(?=\n## |\\z)")
+                    .matcher(Files.readString(page))
+                    .results()
+                    .forEach(found -> sections.append(found.group()));
+        }
+        assertThat(sections).as("section %s", name).isNotEmpty();
+        return sections.toString();
     }
 }

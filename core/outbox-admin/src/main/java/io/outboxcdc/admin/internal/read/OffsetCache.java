@@ -35,8 +35,8 @@ final class OffsetCache {
     /** Unless the slot is advancing, the pause after a request is this multiple of its duration. */
     private static final int PAUSE_FACTOR = 10;
 
-    /** The usual names of Kafka's own config providers, whose values never expire. */
-    private static final Set<String> LASTING_PROVIDERS = Set.of("env", "file", "dir", "directory");
+    /** The usual names of Kafka's own config providers, whose values never expire. The manual names a file provider outbox. */
+    private static final Set<String> LASTING_PROVIDERS = Set.of("env", "file", "dir", "directory", "outbox");
 
     /** What was known when the offset was requested. The connector's own {@code offset} is not used. */
     record Context(ConnectorFacts connector, SlotPosition slot) {

@@ -123,7 +123,8 @@ class OffsetCacheTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"change-me, 13", "${env:PASSWORD}, 13", "${vault:db:password}, 2"})
+    @CsvSource({"change-me, 13", "${env:PASSWORD}, 13", "${outbox:/secrets/db:password}, 13", "${vault:db:password}, 2"
+    })
     void aWorkerWithDefaultPropertiesIsAskedAsRarelyAndNotAtAllForAnExpiringSecret(String password, int perHour) {
         config = Map.of("heartbeat.interval.ms", "1000", "database.password", password);
 
