@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.metric.Metric;
 import io.outboxcdc.health.internal.sample.HealthSample.ClusterStatus;
@@ -17,6 +18,7 @@ import io.outboxcdc.health.internal.state.RelayFacts;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.ServerFacts.Holder;
 import io.outboxcdc.health.internal.state.TimeSeries.Point;
+import io.outboxcdc.health.internal.state.SlotState;
 import io.outboxcdc.health.internal.verdict.Stage;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.Causes;
@@ -145,6 +147,13 @@ final class StatusJson {
                             .put(
                                     "quotes_error",
                                     cause.first(Diagnosis.Kind.ERROR).isPresent()));
+            slot.observation()
+                    .recovery()
+                    .filter(any -> slot.finding().state() == SlotState.CATCHING_UP && !json.has("root_cause"))
+                    .ifPresent(progress -> json.put(
+                            "root_cause",
+                            "A slot recovery has published " + progress.published() + " of "
+                                    + Words.count(progress.events(), "event") + "."));
             slot.nextLimit().ifPresent(limit -> json.put("time_left", limit.describe()));
             json.put("serves_outbox", slot.expected().servesOutbox());
             json.put("since", slot.since().toEpochMilli());

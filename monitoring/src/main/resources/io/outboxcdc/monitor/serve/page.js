@@ -12,6 +12,12 @@ const HEALTH = {
 const REFRESH_MS = 2000;
 const STALE_MS = 30000;
 const STATEMENT = /^(SELECT|ALTER|CHECKPOINT|ROLLBACK|UPDATE)\b.*;$/;
+const COMMAND_GROUP = "(?:slot|audit|deadletters|holds|inbox|schema)";
+const VALUE = /(?:'[^']*'(?:\\''[^']*')*|[\w./@-]*[\w/])/.source;
+/** A command within a sentence. It does not match if an unknown option could take the next word as its value. */
+const COMMAND = new RegExp(`(outboxctl (?:slot drop \\w+|${COMMAND_GROUP} [a-z]+|(?!${COMMAND_GROUP})[a-z]+)`
+  + "(?: --(?:connector|connector-config|slot|table|topics|dead-letter-topic) " + VALUE
+  + "| --(?:watch|dry-run|missing|unverified|delete-offset)| --[a-z-]+(?=[.,;]|$))*(?![\\w/@-]|\\.\\w| --))");
 const byId = id => document.getElementById(id);
 const range = byId("range");
 let selected;
@@ -29,16 +35,34 @@ function link(target, text, className) {
   return made;
 }
 
-/** A click selects the whole command. The clipboard is available only on HTTPS and localhost. */
+/** A click selects the whole command, and a line breaks only between its words. */
+function commandText(command) {
+  const code = element("code");
+  code.append(...command.split(/(\s+)/).map((word, index) => index % 2 ? word : element("span", "", word)));
+  return code;
+}
+
+/** Empty without a clipboard, which is available only on HTTPS and localhost. */
+function copyButton(command) {
+  if (!navigator.clipboard) return [];
+  const copy = element("button", "", "Copy");
+  copy.addEventListener("click", () => navigator.clipboard.writeText(command).then(() => copy.textContent = "Copied"));
+  return [copy];
+}
+
 function commandBox(command) {
   const box = element("div", "command");
-  box.append(element("code", "", command));
-  if (navigator.clipboard) {
-    const copy = element("button", "", "Copy");
-    copy.addEventListener("click", () => navigator.clipboard.writeText(command).then(() => copy.textContent = "Copied"));
-    box.append(copy);
-  }
+  box.append(commandText(command), ...copyButton(command));
   return box;
+}
+
+/** Only a step has commands. Other text can quote what a user or another program wrote. */
+function paragraph(text, className) {
+  if (className !== "step" && className !== "next") return element("p", className, text);
+  const parts = text.split(COMMAND);
+  const step = element("p", className);
+  step.append(...parts.map((part, index) => index % 2 ? commandText(part) : part), ...parts.length === 3 ? copyButton(parts[1]) : []);
+  return step;
 }
 
 /** Paragraphs, and one box for each run of SQL statements. */
@@ -49,7 +73,7 @@ function advice(text, className) {
     if (sql && blocks.at(-1)?.sql) blocks.at(-1).text += "\n" + line;
     else blocks.push({ sql, text: line });
   }
-  return blocks.map(block => block.sql ? commandBox(block.text) : element("p", className, block.text));
+  return blocks.map(block => block.sql ? commandBox(block.text) : paragraph(block.text, className));
 }
 
 function time(value) {
@@ -119,9 +143,9 @@ function incidentCard(incident, headlined) {
   names.append(...[...byName.values()].map(alert => runbook(alert.name, alert.clearing ? "quiet" : alert.severity === "page" ? "bad" : "middling")));
   const details = element("details");
   details.dataset.key = incident.id;
-  details.append(element("summary", "quiet", "Details"), ...incident.alerts.flatMap(alert => advice(alert.description)));
+  details.append(element("summary", "quiet", "Details"), names, ...incident.alerts.flatMap(alert => advice(alert.description)));
   if (incident.headline && incident.alerts[0].command) details.append(commandBox(incident.alerts[0].command));
-  card.append(names, details);
+  card.append(details);
   return card;
 }
 
@@ -168,19 +192,28 @@ function showHeadline(detail, rows, alerts) {
   const broken = detail.slots.find(slot => selected.parts.includes(slotKey(slot)) && slot.root_cause);
   if (broken && selected.verdict !== "HEALTHY") return showVerdict(selected.verdict, [broken.root_cause, broken.time_left].filter(Boolean).join(" "));
   const worst = selected.parts.flatMap(part => detail.pipelines[part]).find(stage => stage.health === selected.verdict);
+  const cause = detail.wal.find(slot => selected.parts.includes(slotKey(slot)) && slot.state === worst?.brief)?.cause;
+  if (cause && selected.verdict !== "HEALTHY") return showVerdict(selected.verdict, cause[0].toUpperCase() + cause.slice(1).replace(/\.?$/, "."));
   const reason = worst ? worst.name + " (" + worst.brief + ")" : detail.conditions.find(each => each.health === selected.verdict)?.summary;
   showVerdict(selected.verdict, selected.verdict === "HEALTHY" ? "" : reason);
+}
+
+/** The audit says nothing about the events that still wait. */
+function stageLabel(stage) {
+  if (stage.name !== "Audit" || selected.audit_age_seconds === undefined) return HEALTH[stage.health];
+  if (stage.health === "NOT_MONITORED") return ["quiet", "Inconclusive"];
+  const behind = stage.health === "HEALTHY" && selected.verdict !== "HEALTHY" && selected.waiting !== 0;
+  return behind ? ["quiet", "Earlier events only"] : HEALTH[stage.health];
 }
 
 function showStages(detail) {
   replaceChildren(byId("pipelines"), selected.parts.flatMap(part => {
     const strip = element("ol", "stages");
     for (const stage of detail.pipelines[part]) {
-      const [style, label] = HEALTH[stage.health];
-      const inconclusive = stage.name === "Audit" && stage.health === "NOT_MONITORED" && selected.audit_age_seconds !== undefined;
+      const [style, label] = stageLabel(stage);
       const item = element("li", style);
       item.title = stage.detail;
-      item.append(element("strong", "", stage.name + ": " + (inconclusive ? "Inconclusive" : label)), element("p", "", stage.brief));
+      item.append(element("strong", "", stage.name + ": " + label), element("p", "", stage.brief));
       strip.append(item);
     }
     return selected.parts.length > 1 ? [element("p", "quiet", part), strip] : [strip];
@@ -222,7 +255,7 @@ function show(detail) {
   selected = rows.length === 1 ? rows[0] : rows.find(row => row.pipeline === place().get("pipeline"));
   const narrowed = Boolean(selected) && rows.length > 1;
   byId("all").hidden = !narrowed;
-  showWal(detail.wal.filter(slot => !narrowed || slot.pipeline === selected.pipeline), detail.databases.length > 1, detail.slots);
+  showWal(detail.wal.filter(slot => !narrowed || slot.pipeline === selected.pipeline), detail);
   const own = alert => !selected || alert.pipelines.includes(selected.pipeline);
   const incidents = detail.incidents
     .map(incident => ({ ...incident, alerts: detail.alerts.filter(alert => alert.incident === incident.id && own(alert)) }))

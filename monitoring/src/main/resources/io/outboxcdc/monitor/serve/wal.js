@@ -1,6 +1,7 @@
 "use strict";
 
 const WAL_ROWS_PER_PAGE = 10;
+const WAL_ALERT = /^Outbox(DiskFull|SlotLost(Soon|InHours)|SlotUnreserved|Retained)/;
 let walPage = 0;
 
 function titledCell(title, className, ...content) {
@@ -16,17 +17,27 @@ function walLimit(slot) {
   return Math.min(slot.limit_bytes ?? Infinity, reachable);
 }
 
-function retainedCell(slot) {
+/** The colour of the worst alert about the slot's WAL; empty if there is none. */
+function walTone(slot, alerts) {
+  const about = [slot.database + " " + slot.slot, ...slot.eta_seconds === null ? [] : [slot.database]];
+  const firing = alerts.filter(alert => !alert.clearing && WAL_ALERT.test(alert.name) && about.includes(alert.about));
+  if (firing.length === 0) return "";
+  return firing.some(alert => alert.severity === "page") ? "bad" : "middling";
+}
+
+function retainedCell(slot, tone) {
   if (!slot.type || slot.state.toUpperCase() === "LOST") return titledCell("Retained WAL", "retained", "–");
   const limit = walLimit(slot);
   if (limit === Infinity) return titledCell("Retained WAL", "retained", bytes(slot.retained_bytes) + ", no limit");
-  const meter = Object.assign(element("meter"), { max: limit, low: limit / 3, high: limit * 2 / 3, optimum: 0, value: slot.retained_bytes });
+  const meter = Object.assign(element("meter", tone), { max: limit, value: slot.retained_bytes });
   meter.setAttribute("aria-label", "Share of the limit");
   return titledCell("Retained WAL", "retained", bytes(slot.retained_bytes) + " of " + bytes(limit), meter);
 }
 
-function walRow(slot, qualified, watched) {
-  const label = qualified ? slotKey(slot) : slot.slot;
+function walRow(slot, detail) {
+  const watched = detail.slots.find(each => slotKey(each) === slotKey(slot));
+  const tone = walTone(slot, detail.alerts);
+  const label = detail.databases.length > 1 ? slotKey(slot) : slot.slot;
   const name = element("th");
   name.scope = "row";
   const linked = slot.pipeline && slot.pipeline !== selected?.pipeline;
@@ -34,19 +45,19 @@ function walRow(slot, qualified, watched) {
   const row = element("tr");
   row.append(name,
     element("td", "state " + (slot.state === "OK" ? "good" : HEALTH[slot.health][0]), slot.state),
-    retainedCell(slot),
-    titledCell("Time left", slot.eta_seconds !== null && slot.eta_seconds < 3600 ? "state bad" : "", slot.eta_seconds === null ? "–" : duration(slot.eta_seconds)),
+    retainedCell(slot, tone),
+    titledCell("Time left", slot.eta_seconds !== null && tone ? "state " + tone : "", slot.eta_seconds === null ? "–" : duration(slot.eta_seconds)),
     element("td", "why", watched?.quotes_error ? watched.root_cause : slot.cause));
   return row;
 }
 
 /** Shows a page of the slots, which arrive with the worst first. */
-function showWal(slots, qualified, watched) {
+function showWal(slots, detail) {
   const pages = Math.ceil(slots.length / WAL_ROWS_PER_PAGE);
   walPage = Math.max(0, Math.min(walPage, pages - 1));
   const first = walPage * WAL_ROWS_PER_PAGE;
   byId("wal-section").hidden = slots.length === 0;
-  replaceChildren(document.querySelector("#wal tbody"), slots.slice(first, first + WAL_ROWS_PER_PAGE).map(slot => walRow(slot, qualified, watched.find(each => slotKey(each) === slotKey(slot)))));
+  replaceChildren(document.querySelector("#wal tbody"), slots.slice(first, first + WAL_ROWS_PER_PAGE).map(slot => walRow(slot, detail)));
   showPager(byId("wal-pager"), walPage, walPage + 1 < pages);
 }
 
