@@ -3,7 +3,7 @@ groups:
   - name: slot-monitor
     rules:
       - alert: OutboxDiskFullInMinutes
-        expr: '(outbox_slot_disk_full_eta_seconds < 2700) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxDiskFullInMinutes", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
+        expr: '(outbox_slot_disk_full_eta_seconds < 2700) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxDiskFullInMinutes", alertstate="firing"}) and on (database) outbox_slot_database_up == 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxDiskFullInMinutes", alertstate="firing"}) and on (database) (outbox_slot_disk_full_eta_seconds < 86400 and outbox_slot_disk_free_bytes <= 1.25 * min_over_time(outbox_slot_disk_free_bytes[10m])))'
         for: 5s
         keep_firing_for: 60s
         labels:
@@ -78,7 +78,7 @@ groups:
           summary: The next checkpoint may invalidate the slot (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxslotunreserved
       - alert: OutboxDiskFullInADay
-        expr: '(outbox_slot_disk_full_eta_seconds < 86400) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxDiskFullInADay", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
+        expr: '(outbox_slot_disk_full_eta_seconds < 86400) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxDiskFullInADay", alertstate="firing"}) and on (database) outbox_slot_database_up == 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxDiskFullInADay", alertstate="firing"}) and on (database) (outbox_slot_disk_full_eta_seconds < +Inf and outbox_slot_disk_free_bytes <= 1.25 * min_over_time(outbox_slot_disk_free_bytes[10m])))'
         for: 5s
         keep_firing_for: 60s
         labels:
@@ -87,7 +87,7 @@ groups:
           summary: The WAL disk will be full within a day (database {{ $labels.database }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdiskfullinaday
       - alert: OutboxDiskFullInHours
-        expr: '(outbox_slot_disk_full_eta_seconds < 14400) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxDiskFullInHours", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
+        expr: '(outbox_slot_disk_full_eta_seconds < 14400) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxDiskFullInHours", alertstate="firing"}) and on (database) outbox_slot_database_up == 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxDiskFullInHours", alertstate="firing"}) and on (database) (outbox_slot_disk_full_eta_seconds < 86400 and outbox_slot_disk_free_bytes <= 1.25 * min_over_time(outbox_slot_disk_free_bytes[10m])))'
         for: 5s
         keep_firing_for: 60s
         labels:
@@ -105,7 +105,7 @@ groups:
           summary: The WAL disk has less than 5% free space (database {{ $labels.database }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxdisknearlyfull
       - alert: OutboxSlotLostInHours
-        expr: '(outbox_slot_lost_eta_seconds < 14400) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxSlotLostInHours", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
+        expr: '(outbox_slot_lost_eta_seconds < 14400) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxSlotLostInHours", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxSlotLostInHours", alertstate="firing"}) and on (database, slot) (outbox_slot_lost_eta_seconds < +Inf and outbox_slot_safe_wal_bytes <= 1.25 * min_over_time(outbox_slot_safe_wal_bytes[10m])))'
         for: 5s
         keep_firing_for: 60s
         labels:
@@ -114,7 +114,7 @@ groups:
           summary: The slot will be invalidated within four hours (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxslotlostinhours
       - alert: OutboxSlotLostSoon
-        expr: '(outbox_slot_lost_eta_seconds < 3600) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxSlotLostSoon", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
+        expr: '(outbox_slot_lost_eta_seconds < 3600) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxSlotLostSoon", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxSlotLostSoon", alertstate="firing"}) and on (database, slot) (outbox_slot_lost_eta_seconds < 86400 and outbox_slot_safe_wal_bytes <= 1.25 * min_over_time(outbox_slot_safe_wal_bytes[10m])))'
         for: 5s
         keep_firing_for: 60s
         labels:

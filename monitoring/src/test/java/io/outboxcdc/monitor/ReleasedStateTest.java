@@ -5,6 +5,7 @@ import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.metric.Metric;
 import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.state.Forecast;
+import io.outboxcdc.health.internal.state.SampleBuilder;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
 import io.outboxcdc.monitor.alert.NotificationQueue;
@@ -30,6 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Each fixture was written by a monitor of that release, during a real incident that it had paged for. */
 class ReleasedStateTest {
 
+    private static final long MB = 1 << 20;
     private static final Path FIXTURES = Path.of("src/test/resources/io/outboxcdc/monitor");
 
     @Test
@@ -62,6 +64,45 @@ class ReleasedStateTest {
         });
         assertThat(saved.receivers())
                 .containsEntry("webhook", new NotificationQueue.Saved<>(Map.of(page.key(), page.reason()), List.of()));
+    }
+
+    /** That release kept the disk and the stopped connector in two incidents, and saved no headroom. The job's runs move the forecast. */
+    @Test
+    void aFillingDiskContinuesWithoutAnotherNotification() {
+        StateFile.State state =
+                new StateFile(FIXTURES.resolve("state-0.10.0.json")).read().orElseThrow();
+        List<Incident> incidents = state.incidents().orElseThrow().open();
+        List<Notification> sent = incidents.stream().map(Incident::latest).toList();
+        AlertEngine engine = new AlertEngine(new AlertEngine.Settings(Duration.ofMinutes(1), Map.of(), Set.of()));
+        engine.restore(state.alerts(), Duration.ofMinutes(1));
+        AlertDetails details = new AlertDetails(Set.of(), Duration.ZERO, Map.of(), Map.of());
+        SampleBuilder stopped = healthy()
+                .database("main")
+                .inactive()
+                .connector("STOPPED", "UNASSIGNED")
+                .retained(1440 * MB)
+                .disk(1632 * MB, 1440 * MB);
+        List<Alert> alerts = List.of();
+
+        for (int minute = 1; minute <= 30; minute++) {
+            HealthSample sample = TestSamples.of(
+                    stopped, new Forecast(OptionalDouble.empty(), OptionalDouble.of(minute % 5 == 0 ? 800 : 4000)));
+            List<Measurement> measured = new ArrayList<>(TestSamples.measure(sample));
+            measured.add(new Measurement(Metric.LAG_SECONDS, List.of("main", "outbox"), 700));
+            measured.add(new Measurement(Metric.RETAINED_RATIO, List.of("main", "outbox"), 0.47));
+            Instant now = state.written().orElseThrow().plusSeconds(60L * minute);
+            alerts = engine.evaluate(now, measured, details.of(sample, measured, Map.of()));
+            incidents = Incidents.after(incidents, alerts, SlotDependencies.of(sample), now);
+        }
+
+        assertThat(sent).hasSize(2).allMatch(Notification::pages);
+        assertThat(incidents).extracting(Incident::latest).isEqualTo(sent);
+        assertThat(alerts).hasSize(7).noneMatch(Alert::clearing);
+        assertThat(state.receivers())
+                .containsEntry(
+                        "log",
+                        new NotificationQueue.Saved<>(
+                                alerts.stream().collect(Collectors.toMap(Alert::key, Alert::reason)), List.of()));
     }
 
     /** Two of its warnings have joined since the last notification, and the state's texts are worded differently now. */

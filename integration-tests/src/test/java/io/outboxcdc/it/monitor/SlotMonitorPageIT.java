@@ -112,6 +112,27 @@ class SlotMonitorPageIT {
         }
     }
 
+    @Test
+    void aCommandInAStepIsMarkedWholeOrNotAtAll() {
+        Map<String, List<String>> commands = Map.of(
+                "Fix it, then run outboxctl resume --connector eu.shop-1.",
+                List.of("outboxctl resume --connector eu.shop-1"),
+                "Run outboxctl stop --connector 'it'\\''s mine' --delete-offset, then outboxctl resume.",
+                List.of("outboxctl stop --connector 'it'\\''s mine' --delete-offset", "outboxctl resume"),
+                "Start outboxctl slot recover --watch again; outboxctl slot drop old_1 shows what it loses.",
+                List.of("outboxctl slot recover --watch", "outboxctl slot drop old_1"),
+                "Run outboxctl audit accept --before DATE first.",
+                List.of());
+        try (BrowserContext context = browser.newContext()) {
+            Page page = open(context);
+
+            commands.forEach((step, expected) -> assertThat(page.evaluate(
+                            "text => [...advice(text, 'step')[0].querySelectorAll('code')].map(code => code.textContent)",
+                            step))
+                    .isEqualTo(expected));
+        }
+    }
+
     /** What the only slot's card says beside a name. */
     private static Locator figure(Page page, String name) {
         return page.locator("article dl div")
@@ -131,6 +152,7 @@ class SlotMonitorPageIT {
                 assertThat(page.locator("article .state")).hasText("INACTIVE");
                 assertThat(page.locator("article .cause")).containsText("STOPPED");
                 assertThat(page.locator("article .next")).containsText("Get the connector running");
+                assertThat(page.locator("article .next code")).hasText("outboxctl resume");
                 whatSomebodyIsAtStaysOverARefresh(page);
             } finally {
                 watched.connect().resume(OutboxPipeline.CONNECTOR);
@@ -151,8 +173,12 @@ class SlotMonitorPageIT {
                         .pollInterval(Duration.ofSeconds(1))
                         .untilAsserted(() -> {
                             watched.outbox().writeElsewhere();
-                            assertThat(page.locator("#alerts").innerText()).contains("OutboxDiskFullInMinutes");
+                            assertThat(page.locator("#alerts").textContent()).contains("OutboxDiskFullInMinutes");
                         });
+                assertThat(page.locator("#alerts .names").first()).isHidden();
+                assertThat(page.locator("#alerts .group", new Page.LocatorOptions().setHasText("OutboxDiskFull")))
+                        .containsText("OutboxSlotInactive");
+                assertThat(page.locator("#wal meter")).hasClass("bad");
                 assertThat(page.locator("article dl")).containsText("the disk of the WAL is full in");
                 assertThat(page.locator("#alerts")).containsText("ALTER SYSTEM SET max_slot_wal_keep_size");
                 assertThat((double) watched.slot().path("retained_bytes").asLong())

@@ -2,6 +2,7 @@ package io.outboxcdc.monitor.alert;
 
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.alert.Condition;
+import io.outboxcdc.health.internal.alert.Headroom;
 import io.outboxcdc.health.internal.alert.MeasurementIndex;
 import io.outboxcdc.health.internal.alert.Subject;
 import io.outboxcdc.health.internal.metric.Measurement;
@@ -22,7 +23,7 @@ import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
 
 /**
  * Decides which alerts fire. A condition must hold for its rule's duration before the alert fires, and stay clear for a while
- * before it resolves, so a value that oscillates around a threshold causes one alert. Not thread-safe.
+ * before it resolves, so a value that oscillates around a threshold causes one alert. A forecast also needs more {@link Headroom}. Not thread-safe.
  */
 public final class AlertEngine {
 
@@ -46,6 +47,7 @@ public final class AlertEngine {
      * @param gone when it cleared
      * @param firing whether the alert has fired
      * @param reason its cause
+     * @param leastHeadroom in bytes, while a forecast's alert fires; empty in older state files
      */
     public record Track(
             AlertRule rule,
@@ -54,7 +56,8 @@ public final class AlertEngine {
             Instant holding,
             Optional<Instant> gone,
             boolean firing,
-            Reason reason) {
+            Reason reason,
+            Optional<Double> leastHeadroom) {
 
         private String key() {
             return Alert.key(rule, labels);
@@ -70,7 +73,7 @@ public final class AlertEngine {
         }
 
         private Track withGone(Optional<Instant> since) {
-            return new Track(rule, labels, detail, holding, since, firing, reason);
+            return new Track(rule, labels, detail, holding, since, firing, reason, leastHeadroom);
         }
     }
 
@@ -121,9 +124,13 @@ public final class AlertEngine {
                 continue;
             }
             for (Subject subject : Subject.of(rule, measured)) {
-                if (subject.meets(rule.condition(), measured)) {
-                    Optional<Track> before = Optional.ofNullable(tracks.remove(Alert.key(rule, subject.labels())));
-                    Track track = holding(now, rule, subject, before, details);
+                Optional<Track> before = Optional.ofNullable(tracks.get(Alert.key(rule, subject.labels())));
+                Optional<Double> headroom = Headroom.of(rule).flatMap(room -> subject.value(room.bytes(), measured));
+                if (subject.meets(rule.condition(), measured)
+                        || before.filter(track -> onlyPauses(track, headroom, measured))
+                                .isPresent()) {
+                    Track track = holding(now, rule, subject, before, headroom, details);
+                    tracks.remove(track.key());
                     after.put(track.key(), track);
                 }
             }
@@ -169,6 +176,18 @@ public final class AlertEngine {
                         () -> track.detail().with(FINDING, track.reason().changed() ? "The cause has changed." : ""));
     }
 
+    /** Whether a forecast's alert has more time left only because the writes have slowed. */
+    private static boolean onlyPauses(Track track, Optional<Double> headroom, MeasurementIndex measured) {
+        return track.firing()
+                && headroom.filter(bytes -> !hasGrown(track, bytes)).isPresent()
+                && new Subject(track.labels())
+                        .meets(Headroom.of(track.rule()).orElseThrow().stillForecast(), measured);
+    }
+
+    private static boolean hasGrown(Track track, double headroom) {
+        return headroom > track.leastHeadroom().orElse(headroom) * Headroom.GROWN;
+    }
+
     /** Whether the condition's source is unreadable, in which case the last finding remains in effect. */
     private static boolean isUnknown(Track track, MeasurementIndex measured) {
         // After a restart, discovered slots have no series until their database responds.
@@ -182,7 +201,13 @@ public final class AlertEngine {
                 .orElse(false);
     }
 
-    private Track holding(Instant now, AlertRule rule, Subject subject, Optional<Track> before, Details details) {
+    private Track holding(
+            Instant now,
+            AlertRule rule,
+            Subject subject,
+            Optional<Track> before,
+            Optional<Double> headroom,
+            Details details) {
         // A clock that moved back must not delay the alert.
         Instant since =
                 before.map(Track::holding).filter(time -> !time.isAfter(now)).orElse(now);
@@ -194,6 +219,12 @@ public final class AlertEngine {
                 .map(track -> track.reason().after(found, now))
                 .orElseGet(() -> Reason.of(found, now));
         Diagnosis detail = details.of(rule, subject.labels(), false);
-        return new Track(rule, subject.labels(), detail, since, Optional.empty(), firing, reason);
+        // If the headroom has grown and the condition still holds, the comparison starts again from here.
+        Optional<Double> least = headroom.filter(Double::isFinite)
+                .map(bytes -> before.filter(track -> !hasGrown(track, bytes))
+                        .flatMap(Track::leastHeadroom)
+                        .map(earlier -> Math.min(earlier, bytes))
+                        .orElse(bytes));
+        return new Track(rule, subject.labels(), detail, since, Optional.empty(), firing, reason, least);
     }
 }

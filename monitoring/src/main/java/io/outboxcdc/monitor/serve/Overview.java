@@ -60,6 +60,7 @@ record Overview(View view) {
         boolean paused = slot.filter(found -> Stage.slot(found.finding()).health() != Health.FAILING)
                 .filter(found -> found.observation().reported().isHalted())
                 .isPresent();
+        boolean replayFirst = paused && slot.orElseThrow().observation().isReplayPending();
         boolean needsDiagnosis = slot.filter(Overview::hasDirectRemedy).isEmpty();
         String command = switch (alert.rule()) {
             case DEAD_LETTERS, DEAD_LETTERS_MANY, DEAD_LETTERS_UNRESOLVED -> "outboxctl deadletters list";
@@ -70,7 +71,10 @@ record Overview(View view) {
             case PARTITIONS_SHORT, PARTITIONS_END_SOON, UPKEEP_FAILING ->
                 forEach("outboxctl maintain", concerned(alert.labels()).map(Overview::outbox));
             case SLOT_MISSING, SLOT_LOST, OFFSET_GAP, EVENTS_OWED, EVENTS_MISSING -> RECOVER;
-            default -> needsRecovery ? RECOVER : paused ? "outboxctl resume" : needsDiagnosis ? "outboxctl doctor" : "";
+            default ->
+                needsRecovery || replayFirst
+                        ? RECOVER
+                        : paused ? "outboxctl resume" : needsDiagnosis ? "outboxctl doctor" : "";
         };
         if (command.equals(RECOVER)
                 && slot.flatMap(found -> found.observation().recoveryService())

@@ -1,6 +1,8 @@
 package io.outboxcdc.monitor.alert;
 
 import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.internal.alert.Condition;
+import io.outboxcdc.health.internal.alert.Headroom;
 import io.outboxcdc.health.internal.alert.Severity;
 import io.outboxcdc.health.internal.metric.Metric;
 
@@ -8,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The rules as files for Prometheus 2.42 or newer, which knows {@code keep_firing_for}. */
 final class PrometheusRules {
@@ -43,19 +46,27 @@ final class PrometheusRules {
         return file(AlertRule.class, "slot-monitor", rules, runbook);
     }
 
-    /** As in {@link AlertEngine}: an alert keeps firing, with its labels, while its condition cannot be read. */
+    /** As in {@link AlertEngine}: an alert keeps firing, with its labels, while its condition cannot be read or the writes only pause. */
     private static String expression(AlertRule rule) {
         String condition = Promql.of(rule.condition());
-        return rule.unknown()
-                .filter(unread -> !unread.equals(rule.condition()))
-                .map(unread ->
-                        "(%s) or (max without (alertname, alertstate, severity) (ALERTS{alertname=\"%s\", alertstate=\"firing\"}) and on (%s) %s)"
-                                .formatted(
-                                        condition,
-                                        rule.alertName(),
-                                        String.join(", ", unread.of().labels()),
-                                        Promql.of(unread)))
-                .orElse(condition);
+        Stream<String> unread = rule.unknown().stream()
+                .filter(unknown -> !unknown.equals(rule.condition()))
+                .map(unknown -> firingWhile(rule, unknown, Promql.of(unknown)));
+        Stream<String> paused =
+                Headroom.of(rule).stream().map(headroom -> firingWhile(rule, rule.condition(), pause(headroom)));
+        String kept = Stream.concat(unread, paused).collect(Collectors.joining());
+        return kept.isEmpty() ? condition : "(" + condition + ")" + kept;
+    }
+
+    private static String firingWhile(AlertRule rule, Condition subject, String expression) {
+        return " or (max without (alertname, alertstate, severity) (ALERTS{alertname=\"%s\", alertstate=\"firing\"}) and on (%s) %s)"
+                .formatted(rule.alertName(), String.join(", ", subject.of().labels()), expression);
+    }
+
+    /** Prometheus cannot remember the least headroom since the alert fired, so it takes the least of ten minutes. */
+    private static String pause(Headroom headroom) {
+        return "(%s and %2$s <= %3$s * min_over_time(%2$s[10m]))"
+                .formatted(Promql.of(headroom.stillForecast()), headroom.bytes().queryName(), Headroom.GROWN);
     }
 
     /** The rules on the metrics of Connect workers. */

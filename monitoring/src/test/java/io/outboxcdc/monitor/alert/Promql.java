@@ -45,6 +45,8 @@ final class Promql {
     }
 
     private static String number(double value) {
-        return new BigDecimal(Double.toString(value)).stripTrailingZeros().toPlainString();
+        return Double.isInfinite(value)
+                ? "+Inf"
+                : new BigDecimal(Double.toString(value)).stripTrailingZeros().toPlainString();
     }
 }

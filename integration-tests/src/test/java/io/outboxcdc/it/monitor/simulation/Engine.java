@@ -10,11 +10,13 @@ import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.alert.Severity;
 import io.outboxcdc.health.internal.metric.KafkaHistory;
+import io.outboxcdc.health.internal.metric.Measurement;
 import io.outboxcdc.health.internal.metric.Measurements;
 import io.outboxcdc.health.internal.sample.Evaluator;
 import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.Sampler;
 import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.OpenWriter;
 import io.outboxcdc.health.internal.state.OutboxWrites;
 import io.outboxcdc.health.internal.state.PublicationFacts;
@@ -26,6 +28,10 @@ import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
 import io.outboxcdc.monitor.alert.Diagnosis;
+import io.outboxcdc.monitor.internal.incident.Incident;
+import io.outboxcdc.monitor.internal.incident.Incidents;
+import io.outboxcdc.monitor.internal.incident.Notification;
+import io.outboxcdc.monitor.internal.incident.SlotDependencies;
 import org.postgresql.replication.LogSequenceNumber;
 
 import java.time.Duration;
@@ -44,12 +50,13 @@ final class Engine {
     private static final Pipeline PIPELINE = Pipeline.withoutConnector("outbox", "outbox");
 
     private final Client client;
-    private final OptionalLong limit;
-    private final ServerSettings settings;
     private final List<Evaluator.Input> inputs;
+    private OptionalLong limit;
+    private OptionalLong disk = OptionalLong.empty();
     private Evaluator evaluator = evaluator();
     private AlertEngine alerts = alerts();
 
+    private List<Incident> incidents = List.of();
     private List<AlertRule> firing = List.of();
     private List<Object> situation = List.of();
     private int changedAt;
@@ -65,6 +72,14 @@ final class Engine {
         }
     }
 
+    /** A sample on which every rule has run. {@code notifications} are those that it caused. */
+    record Outcome(
+            int second,
+            double secondsLeft,
+            List<Measurement> measurements,
+            List<Alert> alerts,
+            List<Notification> notifications) {}
+
     Engine(Client client, long limit) {
         this(client, OptionalLong.of(limit));
     }
@@ -72,9 +87,16 @@ final class Engine {
     Engine(Client client, OptionalLong limit) {
         this.client = client;
         this.limit = limit;
-        this.settings = new ServerSettings("logical", limit, Sample.GB, 60_000, 0, 16 * Sample.MB, 10, 1, 10, 1);
         this.inputs =
                 List.of(new Evaluator.Input(client.expected(), Optional.empty(), Optional.empty(), Optional.empty()));
+    }
+
+    void setLimit(long bytes) {
+        limit = OptionalLong.of(bytes);
+    }
+
+    void setDisk(long bytes) {
+        disk = OptionalLong.of(bytes);
     }
 
     /** Keeps only what the state file holds. */
@@ -88,24 +110,48 @@ final class Engine {
     }
 
     Result take(Sample sample) {
+        HealthSample health = evaluate(sample);
+        SlotStatus slot = health.slots().get(0);
+        if (areRulesDue(sample.second(), slot)) {
+            firing = raise(health, measure(health)).stream()
+                    .filter(alert -> alert.resolved().isEmpty())
+                    .map(Alert::rule)
+                    .toList();
+        }
+        return new Result(slot, firing);
+    }
+
+    /** Unlike {@link #take}, this always runs the rules, and groups their alerts into incidents. */
+    Outcome takeWithIncidents(Sample sample) {
+        HealthSample health = evaluate(sample);
+        List<Measurement> measurements = measure(health);
+        List<Alert> raised = raise(health, measurements);
+        incidents = Incidents.after(incidents, raised, SlotDependencies.of(health), health.time());
+        return new Outcome(
+                sample.second(),
+                health.slots().get(0).nextLimit().map(Forecast.Event::seconds).orElse(Double.POSITIVE_INFINITY),
+                measurements,
+                raised,
+                incidents.stream()
+                        .map(Incident::latest)
+                        .filter(notification -> notification.time().equals(health.time()))
+                        .toList());
+    }
+
+    private HealthSample evaluate(Sample sample) {
         Instant now = START.plusSeconds(sample.second());
         Reading<ServerFacts> reading = Reading.known(server(sample));
         List<SlotStatus> slots = evaluator.evaluate(now, "db", reading, Optional.empty(), inputs);
-        SlotStatus slot = slots.get(0);
-        if (!areRulesDue(sample.second(), slot)) {
-            return new Result(slot, firing);
-        }
-        HealthSample healthSample = new HealthSample(
+        return new HealthSample(
                 now, Duration.ZERO, List.of(evaluator.status("db", reading, server -> List.of())), slots, List.of());
-        List<Alert> raised = alerts.evaluate(
-                now,
-                Measurements.of(healthSample, new Measurements.Extras(new KafkaHistory())),
-                (rule, labels, over) -> Diagnosis.NONE);
-        firing = raised.stream()
-                .filter(alert -> alert.resolved().isEmpty())
-                .map(Alert::rule)
-                .toList();
-        return new Result(slot, firing);
+    }
+
+    private static List<Measurement> measure(HealthSample health) {
+        return Measurements.of(health, new Measurements.Extras(new KafkaHistory()));
+    }
+
+    private List<Alert> raise(HealthSample health, List<Measurement> measurements) {
+        return alerts.evaluate(health.time(), measurements, (rule, labels, over) -> Diagnosis.NONE);
     }
 
     /**
@@ -130,7 +176,10 @@ final class Engine {
 
     private ServerFacts server(Sample sample) {
         Lsn head = new Lsn(sample.head());
-        Map<String, SlotFacts> slots = Map.of("outbox", slot(sample));
+        SlotFacts slot = slot(sample);
+        Map<String, SlotFacts> slots = Map.of("outbox", slot);
+        OptionalLong free =
+                disk.stream().map(bytes -> bytes - sample.retained()).findAny();
         return new ServerFacts(
                 18,
                 "1",
@@ -141,12 +190,11 @@ final class Engine {
                 head,
                 head,
                 head,
-                settings,
-                new ServerFacts.Wal(
-                        sample.retained(), 0, false, OptionalLong.empty(), OptionalLong.empty(), WalCleanup.WORKING),
+                settings(),
+                new ServerFacts.Wal(sample.retained(), 0, false, free, disk, WalCleanup.WORKING),
                 slots,
                 slots,
-                List.of(),
+                List.of(ServerFacts.Holder.of(slot, head, 0)),
                 sample.writerSeconds() == 0
                         ? List.of()
                         : List.of(new OpenWriter(
@@ -159,6 +207,10 @@ final class Engine {
                 Map.of(),
                 Optional.empty(),
                 SlotHarms.NONE);
+    }
+
+    private ServerSettings settings() {
+        return new ServerSettings("logical", limit, Sample.GB, 60_000, 0, 16 * Sample.MB, 10, 1, 10, 1);
     }
 
     private SlotFacts slot(Sample sample) {
@@ -199,7 +251,7 @@ final class Engine {
         Catalog catalog = new Catalog(
                 "db",
                 "UTF8",
-                settings,
+                settings(),
                 List.of(),
                 List.of(),
                 Optional.of(new Catalog.Publication(1, List.of("insert"), true, Optional.empty(), false)),

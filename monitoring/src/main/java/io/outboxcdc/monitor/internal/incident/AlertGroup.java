@@ -32,7 +32,7 @@ public record AlertGroup(
         String origin = subject + first.alert().key() + first.alert().since();
         String id =
                 UUID.nameUUIDFromBytes(origin.getBytes(StandardCharsets.UTF_8)).toString();
-        return new AlertGroup(id, subject, first.fault().concern(), now, List.of(), List.of(), Optional.empty());
+        return new AlertGroup(id, subject, first.concern(), now, List.of(), List.of(), Optional.empty());
     }
 
     boolean isAbout(Fault.Concern other, Scope scope) {

@@ -130,6 +130,11 @@ public enum Fault {
         return isSymptom() || this == FAILED_TASK;
     }
 
+    /** Whether it says that the WAL disk fills, whatever holds the WAL. */
+    boolean isFillingDisk() {
+        return this == DISK_EMERGENCY || this == DISK_FORECAST;
+    }
+
     boolean isOutage() {
         return this == DATABASE_OUTAGE || this == KAFKA_OUTAGE || this == CONNECT_OUTAGE;
     }

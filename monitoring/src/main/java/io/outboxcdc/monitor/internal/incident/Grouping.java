@@ -41,18 +41,15 @@ final class Grouping {
     }
 
     private List<AlertGroup> assign(List<Alert> alerts) {
-        // An alert keeps its scope, because an outage can hide which pipeline a slot or a connector belongs to.
         List<Member> firing = alerts.stream()
                 .filter(alert -> alert.resolved().isEmpty())
-                .map(alert -> new Member(
-                        alert, scopes.computeIfAbsent(alert.key(), key -> dependencies.scopeOf(alert.labels()))))
-                .sorted(Comparator.comparing((Member member) -> member.fault().isSecondary())
-                        .thenComparing(Member.CAUSE_FIRST))
+                .map(alert -> new Member(alert, scopeOf(alert)))
+                .sorted(Comparator.comparing(Member::isSecondary).thenComparing(Member.CAUSE_FIRST))
                 .toList();
         Map<String, List<Member>> members = new HashMap<>();
         for (Member member : firing) {
             Scope subject = subjectOf(member);
-            AlertGroup group = find(member.fault().concern(), subject).orElseGet(() -> open(subject, member));
+            AlertGroup group = find(member.concern(), subject).orElseGet(() -> open(subject, member));
             members.computeIfAbsent(group.id(), id -> new ArrayList<>()).add(member);
         }
         return groups.stream()
@@ -64,11 +61,37 @@ final class Grouping {
                 .toList();
     }
 
+    /** An alert keeps its scope, because an outage can hide which pipeline a slot or a connector belongs to. */
+    private Scope scopeOf(Alert alert) {
+        return Fault.of(alert.rule()).isFillingDisk()
+                ? scopeOfDisk(alert)
+                : scopes.computeIfAbsent(alert.key(), key -> dependencies.scopeOf(alert.labels()));
+    }
+
+    /** A disk's alerts belong to the slot that fills it. Once something else does, they move to the database, and stay there. */
+    private Scope scopeOfDisk(Alert alert) {
+        Scope database = Scope.of(alert.labels());
+        List<Scope> filling = dependencies.fillingDiskOf(database.name());
+        Optional<Scope> earlier = Optional.ofNullable(scopes.get(alert.key()))
+                .or(() -> groups.stream()
+                        .flatMap(group -> group.members().stream())
+                        .filter(member -> member.fault().isFillingDisk()
+                                && member.alert().labels().equals(alert.labels()))
+                        .map(Member::scope)
+                        .findFirst());
+        boolean unchanged =
+                alert.clearing() || dependencies.unreadableDatabases().contains(database.name());
+        return earlier.map(scope -> unchanged || filling.contains(scope) ? scope : database)
+                .or(() -> filling.stream().findFirst())
+                .orElse(database);
+    }
+
     /** An outage holds the symptoms that it absorbed only while it can explain them. Any other alert stays in its group. */
     private Scope subjectOf(Member member) {
-        Optional<AlertGroup> owner =
-                Optional.ofNullable(owners.get(member.alert().key()));
-        if (!member.fault().isSecondary() || member.alert().clearing()) {
+        Optional<AlertGroup> owner = Optional.ofNullable(
+                        owners.get(member.alert().key()))
+                .filter(group -> group.concern() == member.concern());
+        if (!member.isSecondary() || member.alert().clearing()) {
             return owner.map(AlertGroup::subject).orElse(member.scope());
         }
         if (dependencies.hasPermanentFailure(member.scope())) {

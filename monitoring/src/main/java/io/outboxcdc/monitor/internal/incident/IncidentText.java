@@ -151,8 +151,10 @@ public record IncidentText(AlertGroup group, SlotDependencies dependencies) {
     private String describe(Safety worst, List<Slot> slots) {
         String names = names(slots, slot -> safetyOf(slot) == worst).orElseThrow();
         String events = slots.stream().anyMatch(slot -> slot.expected().servesOutbox()) ? "events" : "changes";
-        boolean flowing = slots.stream()
-                .allMatch(slot -> slot.flow() == Flow.FLOWING && slot.outage().isEmpty());
+        boolean flowing = group.concern() != Fault.Concern.COMMITS
+                && slots.stream()
+                        .allMatch(slot ->
+                                slot.flow() == Flow.FLOWING && slot.outage().isEmpty());
         return switch (worst) {
             case MAY_BE_MISSING -> "Some " + events + " of " + names + " may be missing.";
             case IN_OUTBOX ->

@@ -12,11 +12,34 @@ public record Member(Alert alert, Scope scope) {
     /** Puts first the alert that best names the incident. */
     static final Comparator<Member> CAUSE_FIRST = Comparator.comparing((Member member) -> member.alert.clearing())
             .thenComparing(Member::severity)
+            .thenComparing(Member::rank)
             .thenComparing(Member::fault)
             .thenComparing(member -> member.alert.rule());
 
+    /** Causes, then the disk that they fill, then their other effects. */
+    private int rank() {
+        if (fault().isFillingDisk()) {
+            return isDiskOfSlot() ? 1 : 0;
+        }
+        return fault().isSymptom() || fault() == Fault.CRITICAL_RETENTION || fault() == Fault.WRAPAROUND ? 2 : 0;
+    }
+
     Fault fault() {
         return Fault.of(alert.rule());
+    }
+
+    /** A disk that a slot fills needs the same remedy as that slot, so it shares its incident. */
+    Fault.Concern concern() {
+        return isDiskOfSlot() ? Fault.Concern.DELIVERY : fault().concern();
+    }
+
+    /** Whether an outage can cause it. */
+    boolean isSecondary() {
+        return fault().isSecondary() || isDiskOfSlot();
+    }
+
+    private boolean isDiskOfSlot() {
+        return fault().isFillingDisk() && scope.type() != Scope.Type.DATABASE;
     }
 
     Severity severity() {

@@ -50,9 +50,23 @@ record News(
         boolean pagedAlertFires = group.active()
                 .anyMatch(other -> other.severity() == Severity.PAGE
                         && postponed.since(other).isEmpty());
+        if ((member.fault() == Fault.CRITICAL_RETENTION || member.fault() == Fault.STALL) && hasToldTimeLeft(member)) {
+            return false;
+        }
+        if (member.isDeadline() && limit.filter(AnnouncedLimit::hasReturned).isPresent()) {
+            return member.fault() != Fault.SLOT_LIMIT;
+        }
         return unreported.contains(member)
                 && member.fault() != Fault.SLOT_LIMIT
                 && !(isExpected(member) && pagedAlertFires);
+    }
+
+    /** A forecast that pages says more than the slot's lag, or the share of the disk that it has used. */
+    private boolean hasToldTimeLeft(Member member) {
+        return group.active()
+                .filter(other -> other.scope().equals(member.scope())
+                        && postponed.since(other).isEmpty())
+                .anyMatch(other -> other.alert().rule().isForecast() && other.severity() == Severity.PAGE);
     }
 
     /** The alert that opens the incident or makes it a page. It notifies even if another alert explains it. */

@@ -2,7 +2,6 @@ package io.outboxcdc.monitor.internal.incident;
 
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.SlotStatus;
 import io.outboxcdc.health.internal.state.Forecast;
@@ -46,6 +45,7 @@ public record SlotDependencies(
      *
      * @param outage the unreachable database or cluster that its client depends on
      * @param permanentFailure whether its task has failed in a way that no outage causes
+     * @param fillsDisk whether it is at fault, and retains over half as much WAL as the server's largest holder
      */
     record Slot(
             ExpectedSlot expected,
@@ -53,7 +53,8 @@ public record SlotDependencies(
             Safety safety,
             Optional<Scope> outage,
             boolean permanentFailure,
-            Optional<Forecast.Event> forecast) {
+            Optional<Forecast.Event> forecast,
+            boolean fillsDisk) {
 
         Scope scope() {
             return new Scope(expected.servesOutbox() ? Scope.Type.PIPELINE : Scope.Type.SLOT, expected.pipelineKey());
@@ -73,7 +74,8 @@ public record SlotDependencies(
                                         .flatMap(ConnectorFacts::firstFailure)
                                         .filter(failure -> !failure.retriable())
                                         .isPresent(),
-                                slot.nextLimit()))
+                                slot.nextLimit(),
+                                fillsDisk(slot)))
                         .toList(),
                 healthSample.databases().stream()
                         .filter(database -> database.reading().value().isEmpty())
@@ -104,6 +106,14 @@ public record SlotDependencies(
                 .map(Slot::scope)
                 .findFirst()
                 .orElseGet(() -> Scope.of(labels));
+    }
+
+    List<Scope> fillingDiskOf(String database) {
+        return slots.stream()
+                .filter(slot -> slot.fillsDisk && slot.expected.database().equals(database))
+                .map(Slot::scope)
+                .distinct()
+                .toList();
     }
 
     Stream<Slot> slotsOf(Scope scope) {
@@ -148,6 +158,15 @@ public record SlotDependencies(
                                 .anyMatch(name -> scope.name().startsWith(name + "/")));
     }
 
+    private static boolean fillsDisk(SlotStatus slot) {
+        Observation sample = slot.observation();
+        return (slot.finding().state() != SlotState.OK || sample.retention().isOverdue())
+                && sample.server()
+                        .value()
+                        .filter(server -> 2 * slot.measures().retainedBytes() > server.heldBytes())
+                        .isPresent();
+    }
+
     private static Flow flow(SlotStatus slot) {
         Observation sample = slot.observation();
         if (sample.isRelayed()) {
@@ -164,12 +183,7 @@ public record SlotDependencies(
                         .reader()
                         .map(reader -> !reader.since().isAfter(sample.memory().progressed()))
                         .orElse(state == SlotState.OK);
-        boolean replaying = sample.recovery().isPresent()
-                || sample.server()
-                        .value()
-                        .map(server -> server.registered().get(slot.expected().slot()))
-                        .filter(SlotRegistration::replayPending)
-                        .isPresent();
+        boolean replaying = sample.recovery().isPresent() || sample.isReplayPending();
         return confirmed && !replaying ? Flow.FLOWING : Flow.UNPROVEN;
     }
 

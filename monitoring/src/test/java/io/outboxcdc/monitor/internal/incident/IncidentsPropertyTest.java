@@ -57,7 +57,12 @@ class IncidentsPropertyTest {
         for (int step = 0; step < 30; step++) {
             AlertRule rule = rules.get(random.nextInt(rules.size()));
             String pipeline = List.of("a", "b", "etl").get(random.nextInt(3));
-            switch (random.nextInt(10)) {
+            switch (random.nextInt(11)) {
+                case 10 -> {
+                    timeline.fillingDisk.clear();
+                    timeline.fillingDisk.add(pipeline);
+                    timeline.fire(1, pipeline, AlertRule.DISK_FULL_IN_MINUTES);
+                }
                 case 0 -> timeline.restart();
                 case 1 -> timeline.kafkaDown = !timeline.kafkaDown;
                 case 2 ->
@@ -105,6 +110,8 @@ class IncidentsPropertyTest {
         Timeline timeline = new Timeline();
         for (int step = 0; step < 60; step++) {
             timeline.kafkaDown = random.nextInt(3) == 0;
+            timeline.fillingDisk.clear();
+            timeline.fillingDisk.add(List.of("a", "b", "").get(step / 7 % 3));
             timeline.flow = List.of(SlotDependencies.Flow.values()).get(random.nextInt(3));
             AlertRule rule = rules.get(random.nextInt(rules.size()));
             String pipeline = List.of("a", "b", "unwatched").get(random.nextInt(3));

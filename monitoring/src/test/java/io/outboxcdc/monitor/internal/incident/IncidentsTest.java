@@ -192,6 +192,41 @@ class IncidentsTest {
                 .containsExactly("main", "main/a", "main/b");
     }
 
+    @Test
+    void aDiskThatAStoppedPipelineFillsIsPartOfItsIncident() {
+        timeline.flow = SlotDependencies.Flow.STOPPED;
+        timeline.fillingDisk.add("a");
+        timeline.fire(0, "a", AlertRule.DISK_FULL_IN_MINUTES, DISK_FULL_IN_HOURS)
+                .fire(70, "a", AlertRule.SLOT_INACTIVE)
+                .fire(480, "a", AlertRule.SLOT_INACTIVE_LONG)
+                .fire(200, "a", AlertRule.RETAINED_TOO_MUCH)
+                .end(60, "a", AlertRule.DISK_FULL_IN_MINUTES, DISK_FULL_IN_HOURS);
+
+        assertThat(timeline.repairAll().subjects())
+                .containsExactly("PAGE pipeline main/a", "UPDATE pipeline main/a", "RESOLVED pipeline main/a");
+    }
+
+    @Test
+    void aDiskThatAnOutageFillsPagesInTheOutagesIncident() {
+        timeline.fillingDisk.add("a");
+
+        kafkaOutage().fire(60, "a", DISK_FULL_IN_HOURS);
+
+        assertThat(timeline.told()).endsWith("PAGE KAFKA_UNREADABLE", "PAGE DISK_FULL_IN_HOURS");
+        assertThat(timeline.incidents).hasSize(1);
+    }
+
+    @Test
+    void aDiskThatStillFillsAfterThePipelineHasCaughtUpPagesUnderItsDatabase() {
+        timeline.fillingDisk.add("a");
+        timeline.fire(0, "a", DISK_FULL_IN_HOURS);
+
+        timeline.fillingDisk.clear();
+
+        assertThat(timeline.pass(5).subjects())
+                .containsExactlyInAnyOrder("PAGE pipeline main/a", "RESOLVED pipeline main/a", "PAGE database main");
+    }
+
     private Timeline kafkaOutage() {
         timeline.kafkaDown = true;
         timeline.flow = SlotDependencies.Flow.STOPPED;

@@ -61,6 +61,19 @@ class PostponedNewsTest {
     }
 
     @Test
+    void aDiskThatIsNearAgainAfterHoursOfCalmPagesOnceMore() {
+        timeline.fillingDisk.add("a");
+        diskFullIn(900).fire(0, "a", DISK_FULL_IN_MINUTES);
+
+        diskFullIn(8 * 3600).watch(60);
+        diskFullIn(3000).watch(5);
+        assertThat(timeline.received).hasSize(1);
+
+        assertThat(diskFullIn(2600).watch(20).told())
+                .containsExactly("PAGE DISK_FULL_IN_MINUTES", "PAGE DISK_FULL_IN_MINUTES");
+    }
+
+    @Test
     void aPageKeepsItsPlaceWhenItMovesToAnotherIncident() {
         kafkaOutage()
                 .fire(1, "b", PUBLICATION_BROKEN)
@@ -135,6 +148,11 @@ class PostponedNewsTest {
         assertThat(timeline.last().message())
                 .startsWith("RESOLVED database main")
                 .contains("still stopped", "main/a");
+    }
+
+    private Timeline diskFullIn(int seconds) {
+        timeline.forecast = Optional.of(Forecast.Event.fullDisk(seconds));
+        return timeline;
     }
 
     private Timeline slotLostIn(int seconds) {

@@ -32,6 +32,7 @@ final class Timeline implements Destination<Notification> {
     List<Incident> incidents = List.of();
     SlotDependencies.Flow flow = SlotDependencies.Flow.FLOWING;
     final Set<String> permanentFailures = new HashSet<>();
+    final Set<String> fillingDisk = new HashSet<>();
     Optional<Forecast.Event> forecast = Optional.empty();
     boolean kafkaDown;
     boolean refusing;
@@ -85,7 +86,8 @@ final class Timeline implements Destination<Notification> {
                 SlotDependencies.Safety.IN_SLOT,
                 Optional.empty(),
                 false,
-                Optional.empty());
+                Optional.empty(),
+                false);
         incidents = Incidents.after(
                 incidents,
                 List.copyOf(firing.values()),
@@ -160,6 +162,7 @@ final class Timeline implements Destination<Notification> {
                 SlotDependencies.Safety.IN_SLOT,
                 Optional.of(new Scope(Scope.Type.CLUSTER, "main")).filter(any -> kafkaDown),
                 permanentFailures.contains(name),
-                forecast);
+                forecast,
+                fillingDisk.contains(name));
     }
 }

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** The slot, database, connector or cluster for which a rule is evaluated. */
@@ -26,6 +27,11 @@ public record Subject(Map<String, String> labels) {
             subjects.add(new Subject(labels));
         }
         return subjects;
+    }
+
+    /** The metric's value here; empty if it is not measured. */
+    public Optional<Double> value(Metric metric, MeasurementIndex measured) {
+        return measured.of(metric, labels).stream().map(Measurement::value).findFirst();
     }
 
     /** Whether a condition holds here; what is not measured never holds, as in Prometheus. */

@@ -49,7 +49,7 @@ public record Forecast(OptionalDouble slotLostSeconds, OptionalDouble diskFullSe
         return within(headroom / growth.getAsDouble());
     }
 
-    /** Discards forecasts beyond the horizon, because the growth rate is measured over an hour at most. */
+    /** Discards forecasts beyond the horizon, over which no write rate can be trusted. */
     private static OptionalDouble within(double seconds) {
         return seconds <= HORIZON_SECONDS ? OptionalDouble.of(seconds) : OptionalDouble.empty();
     }

@@ -24,8 +24,8 @@ public final class Growth {
 
     private final Thresholds thresholds;
     private final Duration interval;
-    private final TimeSeries sent = new TimeSeries(0);
-    private final TimeSeries confirmed = new TimeSeries(0);
+    private final BacklogTrend unsent = new BacklogTrend();
+    private final BacklogTrend unconfirmed = new BacklogTrend();
     private Optional<Instant> stoppedSince = Optional.empty();
     private Optional<Lsn> restart = Optional.empty();
     private Instant released = Instant.EPOCH;
@@ -45,11 +45,10 @@ public final class Growth {
         SlotFacts slot = sample.slot().orElseThrow();
         ServerFacts server = sample.server().value().orElseThrow();
         Instant now = sample.now();
-        boolean material = Retention.Limits.of(server, true).isMaterial(slot.retainedBytes(server.head()));
-        boolean pinned = isPinned(sample, slot)
-                || state == SlotState.HELD_BY_TRANSACTION
-                || sample.isQuiet()
-                || sample.recovery().isPresent();
+        Retention.Limits limits = Retention.Limits.of(server, true);
+        boolean material = limits.isMaterial(slot.retainedBytes(server.head()));
+        double headroom = limits.headroom(slot.retainedBytes(server.head()));
+        boolean pinned = isPinned(sample, slot);
         boolean selfResolving = sample.waitsForDecoding()
                 || (sample.recovery().isPresent() && state == SlotState.CATCHING_UP)
                 || PlainStates.whyPassive(sample).isPresent();
@@ -59,7 +58,7 @@ public final class Growth {
                 ? stoppedSince.or(() -> Optional.of(state == SlotState.INACTIVE ? since : now))
                 : Optional.empty();
         boolean behind = slot.active() && sample.lag().seconds() > seconds(thresholds.catchingUpLag());
-        track(now, slot, behind);
+        track(now.toEpochMilli(), slot, server, behind);
 
         boolean late = behind
                 && (material || !selfResolving)
@@ -67,18 +66,23 @@ public final class Growth {
         boolean stoppedLong = stoppedSince
                 .filter(time -> seconds(Duration.between(time, now).abs()) >= patience(interval))
                 .isPresent();
-        if (stoppedLong || (stopped && late) || (material && pinned && (!late || selfResolving))) {
+        if (stoppedLong || (stopped && late) || (material && !late && !selfResolving && sample.isQuiet())) {
             return WalRate.expected(
                     heads, seconds(Duration.between(sample.memory().progressed(), now)));
         }
-        if (!late) {
-            return 0;
+        if (material && (state == SlotState.HELD_BY_TRANSACTION || (pinned && late && !selfResolving))) {
+            return WalRate.expected(heads, seconds(Duration.between(released, now)));
         }
-        // The sent position shows a slow client's speed without the steps of its offset flushes.
-        double reading = ages.sent().seconds() > seconds(thresholds.catchingUpLag())
-                ? WalRate.average(sent, 0)
-                : WalRate.average(confirmed, 2 * seconds(sample.cadence().confirmationInterval()));
-        return Math.max(0, WalRate.expected(heads, 0) - (material && isPinned(sample, slot) ? 0 : reading));
+        if (late && !selfResolving) {
+            // The sent position shows a slow client's speed without the steps of its offset flushes.
+            return ages.sent().seconds() > seconds(thresholds.catchingUpLag())
+                    ? unsent.growth(0, headroom)
+                    : unconfirmed.growth(seconds(sample.cadence().confirmationDelay()), headroom);
+        }
+        if (material && (pinned || sample.isQuiet() || sample.recovery().isPresent())) {
+            return WalRate.current(heads);
+        }
+        return late ? Math.min(unsent.growth(0, headroom), WalRate.current(heads)) : 0;
     }
 
     /** The growth for a failing archiver, or an inactive slot that is not watched. */
@@ -90,16 +94,16 @@ public final class Growth {
         return !holder.active() && age >= patience(interval) ? WalRate.expected(heads, age) : 0;
     }
 
-    /** Keeps the positions since the slot fell behind, because its earlier speed would make the forecast late. */
-    private void track(Instant now, SlotFacts slot, boolean behind) {
+    /** Keeps the backlog since the slot fell behind, because its earlier speed would make the forecast late. */
+    private void track(long millis, SlotFacts slot, ServerFacts server, boolean behind) {
         if (behind) {
             slot.walsender()
                     .flatMap(SlotFacts.Walsender::sent)
-                    .ifPresent(lsn -> sent.add(now.toEpochMilli(), lsn.position()));
-            slot.confirmed().ifPresent(lsn -> confirmed.add(now.toEpochMilli(), lsn.position()));
+                    .ifPresent(lsn -> unsent.add(millis, server.flushed().position() - lsn.position()));
+            unconfirmed.add(millis, slot.unconfirmedBytes(server.flushed()));
         } else {
-            sent.clear();
-            confirmed.clear();
+            unsent.clear();
+            unconfirmed.clear();
         }
     }
 

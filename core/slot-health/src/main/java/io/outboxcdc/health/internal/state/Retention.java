@@ -61,6 +61,11 @@ public record Retention(Level level, long bytes, double ageSeconds, double growt
                             .min());
         }
 
+        /** What a holder of so many bytes may still add; infinite without a limit. */
+        double headroom(long bytes) {
+            return space.isPresent() ? (double) Math.max(0, space.getAsLong() - bytes) : Double.POSITIVE_INFINITY;
+        }
+
         boolean isMaterial(long bytes) {
             return space.isPresent() && bytes >= space.getAsLong() * MATERIAL;
         }

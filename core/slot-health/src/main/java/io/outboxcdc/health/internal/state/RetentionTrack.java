@@ -20,6 +20,7 @@ public final class RetentionTrack {
     /** The samples of up to twice the usual age, kept only while the WAL is older than usual. */
     private final Deque<Held> overdue = new ArrayDeque<>();
 
+    private final BacklogTrend retained = new BacklogTrend();
     private final ProgressTrack progress = new ProgressTrack();
 
     /** When the client had last confirmed everything. A checkpoint's few bytes then await its next confirmation. */
@@ -38,9 +39,12 @@ public final class RetentionTrack {
         double usual = Retention.usualAge(cadence);
         long window = Math.round(usual * 1000);
         overdue.removeIf(old -> age <= usual || old.millis >= held.millis || old.millis < held.millis - 2 * window);
+        if (overdue.isEmpty()) {
+            retained.clear();
+        }
         overdue.add(held);
-        Retention.Trend trend = new Retention.Trend(
-                shrinks(held, window), Math.max(0, WalRate.expected(heads, age) - releaseRate(held)));
+        retained.add(held.millis, held.bytes);
+        Retention.Trend trend = new Retention.Trend(shrinks(held, window), growth(holder, server, heads, age, usual));
         Retention.Limits limits = Retention.Limits.of(server, holder.isSlot());
         Retention retention = Retention.of(held.bytes, age, trend, cadence, limits);
         long unconfirmed = held.bytes - holder.confirmedBytes();
@@ -71,9 +75,16 @@ public final class RetentionTrack {
                         .orElse(0);
     }
 
-    private double releaseRate(Held held) {
-        Held first = overdue.getFirst();
-        return Math.max(0, held.position - first.position) * 1000.0 / Math.max(1, held.millis - first.millis);
+    private double growth(Holder holder, ServerFacts server, TimeSeries heads, double age, double usual) {
+        double headroom = Retention.Limits.of(server, holder.isSlot()).headroom(holder.retainedBytes());
+        boolean advances = overdue.getFirst().position != overdue.getLast().position;
+        double rate = advances ? retained.growth(usual, headroom) : WalRate.expected(heads, age, headroom);
+        // A connected client may be working off a load that has ended. If it is stalled or slow instead, Growth says
+        // so.
+        boolean mayCatchUp = holder.kind() == Holder.Kind.LOGICAL_SLOT
+                && holder.active()
+                && server.writers().stream().noneMatch(writer -> writer.seconds() > usual);
+        return mayCatchUp ? Math.min(rate, WalRate.current(heads)) : rate;
     }
 
     /** Unlike {@link TimeLag}, this does not interpolate, which could overstate the age after a pause in sampling. */

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps every sample for an hour, or as long as {@link WalRate} needs, and then one point per five minutes. That point has the
+ * Keeps every sample for an hour, or the last 721 if they span more, and then one point per five minutes. That point has the
  * interval's highest value and its last timestamp, which preserves both peaks and rising WAL positions. If the clock is set back,
  * future points are dropped. Not thread-safe.
  */
@@ -18,6 +18,7 @@ public final class TimeSeries {
     public record Point(long millis, long value) {}
 
     private static final long FINE_MILLIS = 3_600_000;
+    private static final int FINE_SAMPLES = 721;
     private static final long COARSE_STEP_MILLIS = 300_000;
 
     private final long keptMillis;
@@ -36,7 +37,7 @@ public final class TimeSeries {
             coarse.removeLast();
         }
         fine.addLast(new Point(millis, value));
-        while (fine.size() > WalRate.MAX_SAMPLES && fine.getFirst().millis < millis - FINE_MILLIS) {
+        while (fine.size() > FINE_SAMPLES && fine.getFirst().millis < millis - FINE_MILLIS) {
             addCoarse(fine.removeFirst());
         }
         while (!coarse.isEmpty() && coarse.getFirst().millis < millis - keptMillis) {

@@ -12,6 +12,7 @@ import java.util.List;
 import static io.outboxcdc.health.internal.state.SampleBuilder.MB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 class WalRatePropertyTest {
 
@@ -51,15 +52,38 @@ class WalRatePropertyTest {
     }
 
     @Property
-    void aBulkLoadThatIsOverDoesNotGrow(
-            @ForAll @IntRange(min = 5, max = 60) int seconds, @ForAll @IntRange(min = 30, max = 3000) int ago) {
+    void aBulkLoadThatIsOverCountsOnlyInTheStallsAverage(
+            @ForAll @IntRange(min = 5, max = 60) int seconds, @ForAll @IntRange(min = 70, max = 3000) int ago) {
         TimeSeries heads = new TimeSeries(Long.MAX_VALUE / 2);
         int end = 7200 - ago;
         for (int second = 0; second <= 7200; second += 5) {
             heads.add(second * 1000L, Math.max(0, Math.min(second, end) - (end - seconds)) * 50L * MB);
         }
 
-        assertThat(WalRate.expected(heads, LONG_STALL)).isLessThan(2.0 * MB);
+        assertThat(WalRate.expected(heads, LONG_STALL)).isCloseTo(seconds * 50.0 * MB / 7200, withinPercentage(5));
+        assertThat(WalRate.current(heads)).isZero();
+    }
+
+    @Property(tries = 50)
+    void aLastingRiseCountsForAsLongAsItLasts(@ForAll @IntRange(min = 2, max = 700) int samples) {
+        TimeSeries heads = new TimeSeries(Long.MAX_VALUE / 2);
+        for (int second = -36_000; second <= 5 * samples; second += 5) {
+            heads.add((second + 36_000) * 1000L, (second + 36_000) * MB / 10 + Math.max(0, second) * 5L * MB);
+        }
+
+        assertThat(WalRate.expected(heads, LONG_STALL)).isCloseTo(5.1 * MB, withinPercentage(1));
+    }
+
+    /** The job writes 3,000 MB in ten minutes, every two hours. Its third run began a minute ago. */
+    @Example
+    void aRecurringJobCountsAtItsOwnRateOnlyIfThisRunWillUseUpTheHeadroom() {
+        TimeSeries heads = new TimeSeries(Long.MAX_VALUE / 2);
+        for (int second = 0; second <= 14_460; second += 5) {
+            heads.add(second * 1000L, (second / 7200 * 600 + Math.min(second % 7200, 600)) * 5L * MB);
+        }
+
+        assertThat(WalRate.expected(heads, LONG_STALL, 4000.0 * MB)).isLessThan(0.5 * MB);
+        assertThat(WalRate.expected(heads, LONG_STALL, 2000.0 * MB)).isCloseTo(5.0 * MB, withinPercentage(1));
     }
 
     @Property
