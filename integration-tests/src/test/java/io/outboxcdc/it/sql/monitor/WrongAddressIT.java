@@ -62,10 +62,11 @@ class WrongAddressIT extends EachPostgresVersion {
         connect.put("outbox", settings(), "FAILED", Map.of("lsn", 1000, "lsn_commit", 1000, "outbox_system_id", "7"));
         connect.validateHost(List.of("2020-01-01T00:00:00Z primary " + database.name()), List.of());
 
-        try (DiscoveredPipelines monitor = DiscoveredPipelines.start(folder, named(), "action.stop=on")) {
+        try (DiscoveredPipelines monitor = DiscoveredPipelines.start(folder, named(), "action.stop=on", "database.main.audit.enabled=on")) {
             monitor.awaitSamples(5);
 
             assertThat(database.one("SELECT owes_events FROM outbox_slot")).isEqualTo("f");
+            assertThat(database.one("SELECT count(*) FROM outbox_audit_state")).isEqualTo("0");
             assertThat(monitor.alerts()).doesNotContain("OutboxOffsetGap", "OutboxTaskFailed");
             assertThat(monitor.notices()).contains(connect.url(), "2020-01-01", "--connect-url");
             assertThat(monitor.detail().path("verdict").asText()).isNotEqualTo("HEALTHY");
@@ -102,6 +103,12 @@ class WrongAddressIT extends EachPostgresVersion {
         assertThat(TestMonitors.once(folder, 4, flags))
                 .contains(database.name(), "--jdbc-url")
                 .doesNotContain("HEALTHY");
+
+        Map<String, String> environment = Map.of("JDBC_URL", flags[1], "CONNECT_URL", connect.url());
+        try (DiscoveredPipelines monitor = DiscoveredPipelines.start(folder, environment)) {
+            assertThat(monitor.detail().path("verdict").asText()).isEqualTo("UNKNOWN");
+            assertThat(TestMonitors.page(monitor.monitor().url(), "metrics")).containsPattern("connect_up\\{.*} 0");
+        }
 
         // On a shared Connect cluster, another server's pipeline is another team's.
         connect.validateHost(List.of("2020-01-01T00:00:00Z primary " + database.name()), List.of());

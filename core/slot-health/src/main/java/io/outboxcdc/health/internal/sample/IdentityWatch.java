@@ -94,7 +94,7 @@ final class IdentityWatch {
             Database database, ClusterStatus cluster, ConnectorFacts connector, boolean onlyThisServer) {
         return identity(database)
                 .filter(any -> !connector.pipeline().readsBinlog())
-                .flatMap(server -> answer(connector, cluster, server, onlyThisServer)
+                .flatMap(server -> answer(database, cluster, connector, server, onlyThisServer)
                         .filter(read -> !onlyThisServer || read.started().equals(server.started()))
                         .map(read -> new WorkerAnswer(
                                 connector.name(), Optional.of(read), Optional.empty(), Optional.empty()))
@@ -131,7 +131,7 @@ final class IdentityWatch {
 
     /** Only a refusal or a misdirection is asked about again, because each question is a login with the connector's password. */
     private Optional<ServerIdentity> answer(
-            ConnectorFacts connector, ClusterStatus cluster, ServerIdentity server, boolean once) {
+            Database database, ClusterStatus cluster, ConnectorFacts connector, ServerIdentity server, boolean once) {
         Map<String, String> settings = new HashMap<>(connector.config());
         settings.keySet().removeIf(key -> !key.startsWith("database."));
         Supplier<Optional<WorkerAnswer>> source = () -> Optional.of(WorkerAnswer.ask(
@@ -140,7 +140,8 @@ final class IdentityWatch {
                         answer.silence().isEmpty() && answer.loginError().isEmpty());
         Predicate<WorkerAnswer> settles = answer ->
                 once || answer.ignoringReplicasOf(server).otherServer(server).isEmpty();
-        boolean reachable = cluster.reading().value().isPresent();
+        // A database that cannot be read may have restarted, which changes its identity.
+        boolean reachable = database.answers() && cluster.reading().value().isPresent();
         return ask(servers, new Login(cluster.name(), settings, server), reachable, settles, source)
                 .flatMap(WorkerAnswer::server);
     }

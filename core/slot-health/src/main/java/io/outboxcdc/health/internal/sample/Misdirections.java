@@ -34,6 +34,12 @@ record Misdirections(Map<ConnectorRef, Misdirection> connectors, Map<ConnectorRe
                 cluster.lags());
     }
 
+    /** Makes Connect count as unreadable, for a monitor that sees none of its pipelines. */
+    static ClusterStatus unusable(ClusterStatus cluster, Misdirection reason) {
+        return new ClusterStatus(
+                cluster.name(), Reading.unknown(reason.message()), Map.of(), List.of(), cluster.kafka(), cluster.lags());
+    }
+
     private Map<String, ConnectorFacts> own(ClusterStatus cluster, Map<String, ConnectorFacts> all) {
         Map<String, ConnectorFacts> own = new HashMap<>(all);
         own.keySet().removeIf(name -> !isOwn(cluster, name));

@@ -145,9 +145,11 @@ public final class Sampler {
                 || databases.stream()
                         .anyMatch(each ->
                                 each.lastKnown().flatMap(ServerFacts::relay).isPresent());
-        List<Misdirection> wrong = seesPipeline || !misdirections.all().isEmpty()
-                ? misdirections.all()
-                : identity.siblings(facts, clusters);
+        List<Misdirection> wrong = misdirections.all();
+        if (wrong.isEmpty() && !seesPipeline) {
+            wrong = identity.siblings(facts, clusters);
+            wrong.forEach(sibling -> clusters.replaceAll((name, cluster) -> Misdirections.unusable(cluster, sibling)));
+        }
         return new HealthSample(
                 now,
                 Duration.between(begin, now),
