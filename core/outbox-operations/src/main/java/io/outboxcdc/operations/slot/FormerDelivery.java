@@ -12,8 +12,8 @@ import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Recognizes a slot whose events went through another connector, or to another Kafka cluster. A copy of a database has its
- * original's rows, system identifier and history, so only the receipt tells it from a restore.
+ * Recognizes a slot whose events went through another connector, or to other topics or another Kafka cluster. A copy of a database
+ * has its original's rows, system identifier and history, so only the receipt tells it from a restore.
  */
 final class FormerDelivery {
     private FormerDelivery() {}
@@ -23,6 +23,14 @@ final class FormerDelivery {
         String connector = target.connector().name();
         if (!receipt.connector().equals(connector)) {
             return Optional.of(describe("by connector " + receipt.connector() + ", not by " + connector));
+        }
+        Optional<String> topic = FormerTopics.foreign(
+                receipt,
+                target.connector().pipeline(),
+                !target.connector().offset().isEmpty());
+        if (topic.isPresent()) {
+            return Optional.of(
+                    describe("to topic " + topic.get() + ", which connector " + connector + " does not write"));
         }
         if (receipt.cluster().isEmpty()) {
             return Optional.empty();

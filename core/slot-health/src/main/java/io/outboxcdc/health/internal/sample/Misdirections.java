@@ -37,7 +37,12 @@ record Misdirections(Map<ConnectorRef, Misdirection> connectors, Map<ConnectorRe
     /** Makes Connect count as unreadable, for a monitor that sees none of its pipelines. */
     static ClusterStatus unusable(ClusterStatus cluster, Misdirection reason) {
         return new ClusterStatus(
-                cluster.name(), Reading.unknown(reason.message()), Map.of(), List.of(), cluster.kafka(), cluster.lags());
+                cluster.name(),
+                Reading.unknown(reason.message()),
+                Map.of(),
+                List.of(),
+                cluster.kafka(),
+                cluster.lags());
     }
 
     private Map<String, ConnectorFacts> own(ClusterStatus cluster, Map<String, ConnectorFacts> all) {
