@@ -147,6 +147,11 @@ class NotificationTextTest {
     }
 
     @Test
+    void delayedCommitsDoNotSayThatDeliveryContinues() {
+        assertThat(text(AlertRule.COMMITS_DELAYED, healthy(), Forecast.NONE)).doesNotContain("Delivery continues");
+    }
+
+    @Test
     void aPossibleLossNeverAdvisesToStartTheConnector() {
         assertThat(text(AlertRule.OFFSET_AHEAD, healthy().inactive(), Forecast.NONE))
                 .doesNotContain("running", "restart");

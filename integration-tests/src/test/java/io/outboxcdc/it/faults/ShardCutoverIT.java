@@ -1,6 +1,9 @@
 package io.outboxcdc.it.faults;
 
+import io.outboxcdc.it.fixture.Outboxctl;
+import io.outboxcdc.it.fixture.PrintedAdvice;
 import io.outboxcdc.it.fixture.TestHome;
+import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.ConnectRest;
 import org.junit.jupiter.api.Tag;
@@ -68,6 +71,7 @@ class ShardCutoverIT extends PipelineTrials {
 
     private void mergeAfterAdvancingTheFormerSlots() throws Exception {
         try (Trial trial = stack.trialWithoutLoad("former slots advanced")) {
+            String since = SlotRecovery.now(stack);
             SHARDS.forEach(this::stop);
             FaultStack.write(stack.stack().postgres(), trial, 5);
             prepare(1);
@@ -85,7 +89,33 @@ class ShardCutoverIT extends PipelineTrials {
             await().atMost(SOON)
                     .until(() -> connect().status("outbox").toString().contains("SHARD_CUTOVER_GAP:"));
             assertThat(trial.outstanding()).isEqualTo(40);
+
+            trial.hurt(() -> replayIntoTheNewSlot(since));
+
+            assertThat(trial.finish()).matches(Outcome::hasEachOnceInOrder);
+            assertThat(stack.text("SELECT string_agg(slot_name, ' ') FROM pg_replication_slots"))
+                    .isEqualTo("outbox");
         }
+    }
+
+    /** The steps of "If the old slot is lost or advanced" in docs/how-to/scale-out.md. */
+    private void replayIntoTheNewSlot(String since) throws Exception {
+        for (String name : List.of("outbox", SHARDS.get(0), SHARDS.get(1))) {
+            connect().delete(name);
+            awaitFree(name);
+        }
+        String recreate = "slot recreate outbox --without-connector --replay-since " + since;
+        String server = new PrintedAdvice("", run(recreate)).first("(--server \\d+)");
+        run(recreate + " --accept-loss --confirm outbox " + server);
+        stack.execute("DELETE FROM outbox_slot WHERE slot_name <> 'outbox'");
+        migrate("reshard_2_retire");
+        run("deploy " + TestHome.path().resolve("connector-configs").resolve(profile.file()));
+    }
+
+    private String run(String line) {
+        return Outboxctl.run(TestStacks.environment(stack.stack()), line.split(" ", -1))
+                .expect(0)
+                .text();
     }
 
     private void prepare(int shards) throws SQLException {

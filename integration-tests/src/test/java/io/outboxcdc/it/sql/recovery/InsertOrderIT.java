@@ -2,12 +2,14 @@ package io.outboxcdc.it.sql.recovery;
 
 import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.it.fixture.PrintedAdvice;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Recovery;
 import io.outboxcdc.operations.replay.InsertOrder;
 import io.outboxcdc.operations.slot.SlotReplay;
 import io.outboxcdc.operations.table.OutboxTables;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -69,6 +71,18 @@ class InsertOrderIT extends EachPostgresVersion {
 
         assertThat(ordersOfAPlan()).singleElement().matches(order -> !order.isProven());
         assertThat(doctorsCodes()).contains("RECOVERY_ORDER");
+    }
+
+    @Test
+    void theAdvisedColumnGivesATableAnOrder() throws Exception {
+        createAndWrite(UUID_KEY);
+        String column = new PrintedAdvice("RECOVERY_ORDER", InsertOrder.FIX).first("a column (.*\\))\\.");
+
+        database.run("ALTER TABLE outbox ADD " + column, INSERT.replace("?", "9000"));
+
+        assertThat(doctorsCodes()).doesNotContain("RECOVERY_ORDER");
+        Recovery.recover(database, Instant.EPOCH);
+        assertThat(Recovery.sent(database)).hasSize(2 * WRITERS * ROUNDS + 1).isSorted();
     }
 
     /** The transactions get their turn in the reverse order of their starts and ids. Each writes its first event in a savepoint. */
