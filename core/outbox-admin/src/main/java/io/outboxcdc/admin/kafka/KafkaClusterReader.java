@@ -7,7 +7,6 @@ import io.outboxcdc.admin.model.ConnectorSettings;
 import io.outboxcdc.admin.model.Pipeline;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.FeatureMetadata;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
@@ -15,7 +14,6 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 import java.time.Duration;
 import java.util.Collection;
@@ -87,27 +85,16 @@ public final class KafkaClusterReader {
                 boolean event = events.contains(topic);
                 if (!topic.startsWith("*")
                         && !(event && seesEvents)
-                        && isDenied(admin, topic.replace("*", "any"), !event)) {
+                        && !KafkaAcls.allows(
+                                        admin,
+                                        topic.replace("*", "any"),
+                                        event ? AclOperation.DESCRIBE : AclOperation.READ)
+                                .orElse(true)) {
                     denied.put(topic, KafkaAcls.grant(client, KafkaAcls.ofReader(pipeline)));
                 }
             }
         }
         return denied;
-    }
-
-    private static boolean isDenied(Admin admin, String topic, boolean needsRead) throws InterruptedException {
-        try {
-            return admin
-                    .describeTopics(List.of(topic), new DescribeTopicsOptions().includeAuthorizedOperations(true))
-                    .allTopicNames()
-                    .get()
-                    .values()
-                    .stream()
-                    .map(TopicDescription::authorizedOperations)
-                    .anyMatch(allowed -> needsRead && allowed != null && !allowed.contains(AclOperation.READ));
-        } catch (ExecutionException e) {
-            return e.getCause() instanceof TopicAuthorizationException;
-        }
     }
 
     private static Map<String, Topic> topics(Admin admin, List<String> names) throws InterruptedException {

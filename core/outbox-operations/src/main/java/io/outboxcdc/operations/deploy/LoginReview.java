@@ -7,16 +7,13 @@ import io.outboxcdc.admin.kafka.KafkaCluster;
 import io.outboxcdc.admin.model.ConnectorSettings;
 import io.outboxcdc.admin.model.Pipeline;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
 
 /**
@@ -49,7 +46,8 @@ record LoginReview(Properties client, Pipeline pipeline, Optional<Pipeline> depl
         Admin admin = Admin.create(
                 KafkaClients.withTimeout(client, KafkaClients.timeout(client).orElse(KafkaClients.TIMEOUT)));
         try {
-            boolean denied = mayWrite(admin, topic.get()).equals(Optional.of(false));
+            boolean denied =
+                    !KafkaAcls.allows(admin, topic.get(), AclOperation.WRITE).orElse(true);
             return denied && (named || writesEvents(admin, kafka))
                     ? Optional.of(refusal(topic.get(), named))
                     : Optional.empty();
@@ -76,26 +74,8 @@ record LoginReview(Properties client, Pipeline pipeline, Optional<Pipeline> depl
                 .filter(pipeline::isEventTopic)
                 .sorted()
                 .findFirst();
-        return events.isPresent() && mayWrite(admin, events.get()).orElse(false);
-    }
-
-    /** Empty if Kafka does not say. Write implies Describe, so a login that may not describe a topic may not write it. */
-    private static Optional<Boolean> mayWrite(Admin admin, String topic) throws InterruptedException {
-        try {
-            return admin
-                    .describeTopics(List.of(topic), new DescribeTopicsOptions().includeAuthorizedOperations(true))
-                    .allTopicNames()
-                    .get()
-                    .values()
-                    .stream()
-                    .flatMap(described -> Optional.ofNullable(described.authorizedOperations()).stream())
-                    // A server that reports no operation at all, not even Describe, does not implement the request.
-                    .filter(allowed -> !allowed.isEmpty())
-                    .map(allowed -> allowed.contains(AclOperation.WRITE))
-                    .findFirst();
-        } catch (ExecutionException e) {
-            return e.getCause() instanceof TopicAuthorizationException ? Optional.of(false) : Optional.empty();
-        }
+        return events.isPresent()
+                && KafkaAcls.allows(admin, events.get(), AclOperation.WRITE).orElse(false);
     }
 
     private static Optional<String> heartbeats(Pipeline pipeline) {

@@ -2,6 +2,9 @@ package io.outboxcdc.admin.internal.kafka;
 
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -49,6 +53,29 @@ public final class KafkaAcls {
                         pipeline.heartbeatTopic().stream().toList())
                 .flatMap(Collection::stream)
                 .toList();
+    }
+
+    /**
+     * Whether the client's login may do this to a topic; empty if Kafka does not say. Read and Write imply Describe, so a login
+     * that may not describe a topic may do neither.
+     */
+    public static Optional<Boolean> allows(Admin admin, String topic, AclOperation operation)
+            throws InterruptedException {
+        try {
+            return admin
+                    .describeTopics(List.of(topic), new DescribeTopicsOptions().includeAuthorizedOperations(true))
+                    .allTopicNames()
+                    .get()
+                    .values()
+                    .stream()
+                    .flatMap(described -> Optional.ofNullable(described.authorizedOperations()).stream())
+                    // A server that reports no operation at all, not even Describe, does not implement the request.
+                    .filter(allowed -> !allowed.isEmpty())
+                    .map(allowed -> allowed.contains(operation))
+                    .findFirst();
+        } catch (ExecutionException e) {
+            return e.getCause() instanceof TopicAuthorizationException ? Optional.of(false) : Optional.empty();
+        }
     }
 
     /** Allows the space-separated operations. If a name has a {@code *}, all names count as prefixes. */
