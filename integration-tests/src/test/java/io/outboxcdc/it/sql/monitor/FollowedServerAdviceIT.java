@@ -55,32 +55,31 @@ class FollowedServerAdviceIT {
             incident.set("archive_command", "cp %p " + archive + "/%f");
             Path copy = copyAsStandby(incident, "restore_command = 'cp " + archive + "/%f %p'\n");
             loseSlot(incident);
-            incident.watch();
             if (startedFirst) {
                 startStandby(incident, version, copy);
                 awaitReplay(incident);
                 if (version != PG18) {
-                    incident.awaitRow("pg_stat_replication");
+                    incident.awaitRow("pg_stat_replication WHERE flush_lsn IS NOT NULL");
                 }
             }
+            TestServer standby = incident.watched;
+            incident.watched = incident.primary;
+            incident.watch();
             String advice = incident.awaitAlert("OutboxSlotLost", SLOT);
 
-            if (advice.contains("Stop the standby") && startedFirst) {
-                incident.watched.close();
+            if (startedFirst) {
+                standby.close();
                 incident.awaitRow("pg_replication_slots WHERE NOT active");
             }
-            incident.watched = incident.primary;
             incident.runStatementsOf(advice);
-            if (!startedFirst || advice.contains("Stop the standby")) {
-                startStandby(incident, version, copy);
-            }
+            startStandby(incident, version, copy);
 
             await().atMost(SOON)
                     .until(() -> incident.primary
                             .one("SELECT state FROM pg_stat_replication JOIN pg_replication_slots ON pid = active_pid")
                             .equals("streaming"));
             awaitNoAlert(incident);
-            assertThat(advice).doesNotContain("outbox");
+            assertThat(advice).contains("Stop the standby").doesNotContain("outbox");
         }
     }
 

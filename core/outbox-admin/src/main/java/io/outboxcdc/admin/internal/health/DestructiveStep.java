@@ -38,12 +38,10 @@ public record DestructiveStep(Evidence evidence) {
     }
 
     /** The standby's {@code primary_slot_name} still names the slot, so it cannot stream without one. */
-    public String recreateStandbySlot(String slot, boolean streams) {
+    public String recreateStandbySlot(String slot) {
         return evidence
-                + (streams
-                        ? " Stop the standby, because a slot in use cannot be dropped."
-                        : " The standby must fetch the removed WAL with its restore_command, or be rebuilt from a base backup.")
-                + " Recreate the slot with the REPLICATION privilege, then start the standby. If the standby is gone, run only the first statement:\n"
+                + " The standby must fetch the removed WAL with its restore_command, or be rebuilt from a base backup."
+                + " Stop the standby, recreate the slot with the REPLICATION privilege, and start the standby. If the standby is gone, run only the first statement:\n"
                 + drop(slot) + "\nSELECT pg_create_physical_replication_slot(" + literal(slot) + ", true);";
     }
 

@@ -69,7 +69,7 @@ final class PlainStates {
         SlotFacts slot = sample.slot().orElseThrow();
         DestructiveStep step = new DestructiveStep(Evidence.invalidated());
         if (!slot.slot().logical()) {
-            return step.recreateStandbySlot(slot.name(), slot.active());
+            return step.recreateStandbySlot(slot.name());
         }
         if (slot.slot().synced()) {
             return "Check the slot on the primary. PostgreSQL replaces this copy once that slot is usable.";
