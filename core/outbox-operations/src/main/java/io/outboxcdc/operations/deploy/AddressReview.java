@@ -22,7 +22,9 @@ public record AddressReview(ConnectTarget cluster) {
             Set.of(Checks.NAME_TAKEN, Checks.OTHER_DATABASE, "DATABASE", "KAFKA_CONNECT");
 
     public List<Finding> findings(DeploymentRequest request, List<Finding> known) {
-        if (request.database().isEmpty() || known.stream().anyMatch(finding -> COVERING.contains(finding.code()))) {
+        boolean covered = request.accepted().contains(Checks.NAME_TAKEN)
+                || known.stream().anyMatch(finding -> finding.blocksDeployment() && COVERING.contains(finding.code()));
+        if (request.database().isEmpty() || covered) {
             return List.of();
         }
         AddressCheck check = new AddressCheck(request.database().get());

@@ -79,6 +79,25 @@ class WrongAddressIT extends EachPostgresVersion {
     }
 
     @Test
+    void deployDoesNotReplaceTheRunningConnectorOfAnotherServer() throws Exception {
+        connect.put("outbox", settings(), "RUNNING", Map.of());
+        connect.validateHost(List.of("2020-01-01T00:00:00Z primary " + database.name()), List.of());
+        connect.forbid(CHANGES);
+
+        for (String host : List.of("postgres", "production")) {
+            Map<String, String> settings = settings();
+            settings.put("database.hostname", host);
+            Path file = Files.writeString(folder.resolve("connector.json"), ConnectorVariant.json(settings));
+
+            assertThat(Outboxctl.run(named(), "deploy", file.toString())
+                            .expect(1)
+                            .errors())
+                    .contains("DATABASE_MISMATCH", "2020-01-01");
+        }
+        assertThat(connect.requests(CHANGES)).isEmpty();
+    }
+
+    @Test
     void aStandbysConnectorIsThePipelinesOwn() throws Exception {
         connect.put("outbox", settings(), "FAILED", Map.of());
         connect.validateHost(List.of("2020-01-01T00:00:00Z standby " + database.name()), List.of());
