@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.serve;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.admin.internal.state.Cadence;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.health.internal.alert.AlertRule;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +42,26 @@ class OverviewTest {
         assertThat(command(SampleBuilder.healthy().inactive(), Forecast.NONE)).isEqualTo("outboxctl doctor");
         assertThat(command(SampleBuilder.healthy().inactive(), imminent)).isEmpty();
         assertThat(command(rejected, Forecast.NONE)).isEmpty();
+    }
+
+    @Test
+    void aPendingReplayComesBeforeResuming() {
+        SampleBuilder stopped = SampleBuilder.healthy().inactive().connector("STOPPED", "UNASSIGNED");
+
+        assertThat(command(stopped, Forecast.NONE)).isEqualTo("outboxctl resume");
+        assertThat(command(stopped.registered(0).replayPending(), Forecast.NONE))
+                .startsWith("outboxctl slot recover");
+    }
+
+    @Test
+    void aRunningRecoveryGivesTheHeadlineItsProgress() throws IOException {
+        HealthSample sample = TestSamples.of(SampleBuilder.healthy().recovered(120, 500), Forecast.NONE);
+        View view = View.NONE.after(sample, List.of(), List.of(), HealthReport.NONE, Histories.NONE);
+
+        String detail = StatusJson.detail(view, ChartRange.HOUR, Optional.empty(), false, all -> all);
+
+        assertThat(new ObjectMapper().readTree(detail).at("/slots/0/root_cause").asText())
+                .contains("recovery", "120 of 500");
     }
 
     @ParameterizedTest
