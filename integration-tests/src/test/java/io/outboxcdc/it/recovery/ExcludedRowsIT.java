@@ -161,6 +161,21 @@ class ExcludedRowsIT extends OperatedPipeline {
         assertThat(arrived()).isEqualTo(written);
     }
 
+    @Test
+    void rowsThatWereReadWithoutAColumnArriveWholeAfterTheSteps() throws Exception {
+        deliver(OWN);
+        outbox.execute("ALTER PUBLICATION own SET TABLE own (id, aggregate_type, aggregate_id)");
+        write(OWN);
+        awaitBroken(OWN);
+        await().atMost(SAMPLES)
+                .untilAsserted(
+                        () -> assertThat(connect().status(OWN).toString()).contains("FAILED"));
+
+        obey(OWN, "PUBLICATION_WITHOUT_COLUMN");
+
+        assertThat(arrived()).isEqualTo(written);
+    }
+
     /** The slot keeps such rows without their payload, even after the publication is corrected. */
     @Test
     void rowsThatTheSlotHoldsWithoutAColumnArriveWhole() throws Exception {
