@@ -23,9 +23,8 @@ final class FormerTopics {
 
     /** One of the receipt's event topics, if the pipeline writes none of them; otherwise empty. */
     static Optional<String> foreign(Receipt receipt, Pipeline pipeline, boolean hasOffset) {
-        // A later transform may rename the topics of some types only, which the configuration does not show. A
-        // connector
-        // with an offset then gets the benefit of the doubt.
+        // A later transform may rename the topics of some types only, which the configuration does not show.
+        // A connector with an offset then gets the benefit of the doubt.
         boolean comparable = EventTopics.of(pipeline).origin() == EventTopics.Origin.ROUTER
                 || (pipeline.chain().renames() && !hasOffset);
         List<String> events = topics(receipt).stream()
