@@ -21,7 +21,6 @@ import io.outboxcdc.stack.PostgresAddress;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,48 +61,52 @@ class CopyAndRestoreIT {
         servers.close();
     }
 
-    @Test
+    /** A connector with the original's name and no offset is what another Connect cluster would have. */
+    @ParameterizedTest
+    @CsvSource({"staging, staging", "outbox, namesake"})
     @RequiresProgram("psql")
-    void stagingPublishesOnlyItsOwnEventsBeforeAndAfterTheDocumentedRefresh() throws Exception {
+    void stagingPublishesOnlyItsOwnEventsBeforeAndAfterTheDocumentedRefresh(String name, String prefix) throws Exception {
         Map<String, String> settings = ConnectorVariant.shipped("outbox-connector.json");
         servers.stack().connect().put("outbox", ConnectorVariant.json(settings));
         topics.await("outbox.event.order", new OutboxTable(servers.server().address()).insert(ROW), SOON);
         BaseBackup.take(servers.server(), folder.resolve("copy"));
+        servers.stack().connect().stop("outbox");
         try (TestServer copy = startCopy(true)) {
             PostgresAddress address = copy.address();
             OutboxTable outbox = new OutboxTable(address);
             settings.put("database.port", Integer.toString(copy.port()));
-            settings.put("topic.prefix", "staging");
-            settings.put(ConnectorVariant.ROUTER + "route.topic.replacement", "staging.event.${routedByValue}");
-            servers.stack().connect().put("staging", ConnectorVariant.json(settings));
-            Outboxctl service = watch(address, "staging");
+            settings.put("topic.prefix", prefix);
+            settings.put(ConnectorVariant.ROUTER + "route.topic.replacement", prefix + ".event.${routedByValue}");
+            servers.stack().connect().put(name, ConnectorVariant.json(settings));
+            servers.stack().connect().resume(name);
+            Outboxctl service = watch(address, name);
             try {
                 service.awaitLine("WAITING.*connector outbox|RECOVERED", SOON);
-                assertThat(topics.idsOf("staging.event.order")).isEmpty();
-                assertThat(run(address, "staging", "slot recover --dry-run").output())
+                assertThat(topics.idsOf(prefix + ".event.order")).isEmpty();
+                assertThat(run(address, name, "slot recover --dry-run").output())
                         .contains("connector outbox");
 
-                run(address, "staging", "stop --delete-offset --yes").expect(0);
+                run(address, name, "stop --delete-offset --yes").expect(0);
                 Shell.run(
                         DocumentedBlocks.in("docs/how-to/recover-a-slot.md", "Refresh staging from production", "sh")
                                 .get(0),
                         Map.of("JDBC_URL", address.jdbcUrl()));
-                run(address, "staging", "schema apply --only outbox").expect(0);
-                run(address, "staging", "resume").expect(0);
+                run(address, name, "schema apply --only outbox").expect(0);
+                run(address, name, "resume").expect(0);
                 UUID first = outbox.insert(ROW);
-                topics.await("staging.event.order", first, SOON);
+                topics.await(prefix + ".event.order", first, SOON);
 
-                servers.stack().connect().stop("staging");
+                servers.stack().connect().stop(name);
                 await().atMost(SOON).until(outbox::slotIsFree);
                 outbox.execute("SELECT pg_drop_replication_slot('outbox')");
                 UUID second = outbox.insert(ROW);
-                servers.stack().connect().resume("staging");
+                servers.stack().connect().resume(name);
                 service.awaitLine("RECOVERED", SOON);
 
-                assertThat(topics.idsOf("staging.event.order")).containsExactly(first, second);
+                assertThat(topics.idsOf(prefix + ".event.order")).containsExactly(first, second);
             } finally {
                 service.kill();
-                servers.stack().connect().delete("staging");
+                servers.stack().connect().delete(name);
                 servers.stack().connect().delete("outbox");
             }
         }
