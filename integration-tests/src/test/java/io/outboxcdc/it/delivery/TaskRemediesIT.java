@@ -36,19 +36,27 @@ class TaskRemediesIT extends OperatedPipeline {
         StackReset.removeConnectors(connect());
     }
 
-    /** A later transform gives the record its topic, whose limits the router therefore does not check. */
+    /** The router checks no time against a topic that a later transform chooses, and cannot dead-letter a dead letter. */
     @ParameterizedTest
-    @CsvSource({"RECORD_REFUSED, message.timestamp.before.max.ms, 0, 86400000"})
+    @CsvSource({
+        "RECORD_TOO_LARGE_FOR_KAFKA, max.message.bytes, 100, 1000000",
+        "RECORD_REFUSED, message.timestamp.before.max.ms, 0, 86400000"
+    })
     void relaxingTheTopicsLimit(String code, String setting, String strict, String relaxed) throws Exception {
         String name = code.toLowerCase(Locale.ROOT);
-        kafka().createTopics(List.of(new NewTopic(name, 1, (short) 1).configs(Map.of(setting, strict))));
+        List<String> limited = List.of(name, name + ".dead-letter");
+        for (String topic : limited) {
+            kafka().createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(Map.of(setting, strict))));
+        }
         ConvertedOutbox own = start(name, """
                 transforms=outbox,rename transforms.rename.type=org.apache.kafka.connect.transforms.RegexRouter
                 transforms.rename.regex=outbox.event.(.*) transforms.rename.replacement=$1""");
         write(own);
         assertThat(FailedTask.awaitCause(connect(), name)).startsWith(code + ":");
 
-        kafka().configure(name, setting, relaxed);
+        for (String topic : limited) {
+            kafka().configure(topic, setting, relaxed);
+        }
 
         assertARestartDelivers(own, name);
     }
