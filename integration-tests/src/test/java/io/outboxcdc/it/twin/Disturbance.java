@@ -123,18 +123,11 @@ enum Disturbance {
     SECOND_CONNECTOR {
         @Override
         void apply(Twins twins) throws Exception {
-            Map<String, String> settings = twins.pipeline.settings();
-            settings.putAll(Map.of(
-                    "slot.name", "second",
-                    "topic.prefix", "second",
-                    "transforms.outbox.route.topic.replacement", "second.${routedByValue}"));
-            twins.stack.connect().put("second", ConnectorVariant.json(settings));
+            addConnector(twins, "second");
             await().atMost(SOON)
                     .until(() -> twins.stack.connect().offsets("second").isPresent());
             twins.pipeline.topics.await("second.marker", twins.pipeline.awaitDelivery(), SOON);
-            twins.stop("second");
-            twins.stack.connect().delete("second");
-            twins.database.execute("SELECT pg_drop_replication_slot('second')");
+            removeConnector(twins, "second");
         }
     },
     /** Without a reader, the installed slot makes a further connector of the outbox create its own first, as its error says. */
@@ -143,12 +136,7 @@ enum Disturbance {
         void apply(Twins twins) throws Exception {
             twins.stop(NAME);
             twins.events.write(100);
-            Map<String, String> settings = twins.pipeline.settings();
-            settings.putAll(Map.of(
-                    "slot.name", "third",
-                    "topic.prefix", "third",
-                    "transforms.outbox.route.topic.replacement", "third.${routedByValue}"));
-            twins.stack.connect().put("third", ConnectorVariant.json(settings));
+            addConnector(twins, "third");
             String error = FailedTask.awaitCause(twins.stack.connect(), "third");
             assertThat(error).contains("slot " + NAME);
 
@@ -157,9 +145,7 @@ enum Disturbance {
             twins.stack.connect().resume(NAME);
 
             twins.pipeline.topics.await("third.marker", twins.pipeline.awaitDelivery(), SOON);
-            twins.stop("third");
-            twins.stack.connect().delete("third");
-            twins.database.execute("SELECT pg_drop_replication_slot('third')");
+            removeConnector(twins, "third");
         }
     },
     /** The installed slot has no reader, but this connector is for another table. */
@@ -177,12 +163,10 @@ enum Disturbance {
             await().atMost(SOON)
                     .until(() -> twins.stack.connect().offsets("own").isPresent());
             twins.stack.connect().resume(NAME);
-            twins.stop("own");
-            twins.stack.connect().delete("own");
-            twins.database.execute("SELECT pg_drop_replication_slot('own')");
+            removeConnector(twins, "own");
         }
     },
-    /** Stock Debezium would skip the events between the two slots, so only our connector gets the later one. */
+    /** No connector can deliver the events between two slots from the later one, so only ours is tried. */
     LATER_SLOT_AFTER_EVENTS {
         @Override
         void apply(Twins twins) throws Exception {
@@ -197,16 +181,21 @@ enum Disturbance {
             twins.database.execute("SELECT pg_drop_replication_slot('later')");
         }
     },
+    /** Only our connector gets the later slot, because stock Debezium 3.2 does not deliver from one. */
     LATER_SLOT_ON_A_QUIET_OUTBOX {
         @Override
         void apply(Twins twins) throws Exception {
             twins.database.awaitConfirmed(SOON);
-            for (String slot : Twins.BOTH) {
-                twins.stop(slot);
-                twins.database.execute("INSERT INTO business VALUES ('')");
-                twins.database.execute("SELECT pg_create_logical_replication_slot('" + slot + "_later', 'pgoutput')");
-            }
-            deliverThroughOtherSlots(twins, "_later");
+            twins.stop(NAME);
+            twins.database.execute("INSERT INTO business VALUES ('')");
+            twins.database.execute("SELECT pg_create_logical_replication_slot('quiet', 'pgoutput')");
+
+            twins.reconfigure(name -> name.equals(NAME) ? Map.of("slot.name", "quiet") : Map.of());
+
+            twins.pipeline.awaitDelivery();
+            twins.reconfigure(name -> Map.of());
+            await().atMost(SOON).until(() -> !twins.database.slotIsRead("quiet"));
+            twins.database.execute("SELECT pg_drop_replication_slot('quiet')");
         }
     },
     /** Neither the filters nor the publication are the installed ones, but they capture the outbox. */
@@ -232,7 +221,14 @@ enum Disturbance {
                 twins.stop(slot);
                 twins.database.execute("SELECT pg_copy_logical_replication_slot('%s', '%1$s_copy')".formatted(slot));
             }
-            deliverThroughOtherSlots(twins, "_copy");
+            twins.reconfigure(name -> Map.of("slot.name", name + "_copy"));
+            twins.pipeline.topics.await("stock.event.marker", twins.pipeline.awaitDelivery(), SOON);
+            twins.reconfigure(name -> Map.of());
+            twins.events.write(100);
+            for (String slot : Twins.BOTH) {
+                await().atMost(SOON).until(() -> !twins.database.slotIsRead(slot + "_copy"));
+                twins.database.execute("SELECT pg_drop_replication_slot('" + slot + "_copy')");
+            }
         }
     },
     MANY_PARTITIONS {
@@ -278,16 +274,19 @@ enum Disturbance {
         Thread.sleep(26_000);
     }
 
-    /** Switches both connectors to the slots with this suffix and back, and drops those. */
-    private static void deliverThroughOtherSlots(Twins twins, String suffix) throws SQLException {
-        twins.reconfigure(name -> Map.of("slot.name", name + suffix));
-        twins.pipeline.topics.await("stock.event.marker", twins.pipeline.awaitDelivery(), SOON);
-        twins.reconfigure(name -> Map.of());
-        twins.events.write(100);
-        for (String slot : Twins.BOTH) {
-            await().atMost(SOON).until(() -> !twins.database.slotIsRead(slot + suffix));
-            twins.database.execute("SELECT pg_drop_replication_slot('" + slot + suffix + "')");
-        }
+    /** A further connector of the outbox, whose slot and topics have its name. */
+    private static void addConnector(Twins twins, String name) {
+        Map<String, String> settings = twins.pipeline.settings();
+        settings.put("slot.name", name);
+        settings.put("topic.prefix", name);
+        settings.put("transforms.outbox.route.topic.replacement", name + ".${routedByValue}");
+        twins.stack.connect().put(name, ConnectorVariant.json(settings));
+    }
+
+    private static void removeConnector(Twins twins, String name) throws SQLException {
+        twins.stop(name);
+        twins.stack.connect().delete(name);
+        twins.database.execute("SELECT pg_drop_replication_slot('" + name + "')");
     }
 
     private static void writeFor(Twins twins, int seconds) throws SQLException, InterruptedException {
