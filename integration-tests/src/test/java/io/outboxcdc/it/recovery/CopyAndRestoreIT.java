@@ -65,10 +65,15 @@ class CopyAndRestoreIT {
     @ParameterizedTest
     @CsvSource({"staging, staging", "outbox, namesake"})
     @RequiresProgram("psql")
-    void stagingPublishesOnlyItsOwnEventsBeforeAndAfterTheDocumentedRefresh(String name, String prefix) throws Exception {
+    void stagingPublishesOnlyItsOwnEventsBeforeAndAfterTheDocumentedRefresh(String name, String prefix)
+            throws Exception {
         Map<String, String> settings = ConnectorVariant.shipped("outbox-connector.json");
         servers.stack().connect().put("outbox", ConnectorVariant.json(settings));
         topics.await("outbox.event.order", new OutboxTable(servers.server().address()).insert(ROW), SOON);
+        await().atMost(SOON)
+                .until(() -> servers.server()
+                        .one("SELECT receipt::text FROM outbox_slot")
+                        .contains("outbox.event.order"));
         BaseBackup.take(servers.server(), folder.resolve("copy"));
         servers.stack().connect().stop("outbox");
         try (TestServer copy = startCopy(true)) {

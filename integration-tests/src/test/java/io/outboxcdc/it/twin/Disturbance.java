@@ -134,7 +134,7 @@ enum Disturbance {
     SECOND_CONNECTOR_BESIDE_AN_IDLE_SLOT {
         @Override
         void apply(Twins twins) throws Exception {
-            twins.stop(NAME);
+            Twins.BOTH.forEach(twins::stop);
             twins.events.write(100);
             addConnector(twins, "third");
             String error = FailedTask.awaitCause(twins.stack.connect(), "third");
@@ -142,7 +142,7 @@ enum Disturbance {
 
             twins.database.execute(error.substring(error.indexOf("SELECT")));
             twins.stack.connect().restart("third");
-            twins.stack.connect().resume(NAME);
+            Twins.BOTH.forEach(twins.stack.connect()::resume);
 
             twins.pipeline.topics.await("third.marker", twins.pipeline.awaitDelivery(), SOON);
             removeConnector(twins, "third");
@@ -152,7 +152,7 @@ enum Disturbance {
     OWN_TABLE_BESIDE_AN_IDLE_SLOT {
         @Override
         void apply(Twins twins) throws Exception {
-            twins.stop(NAME);
+            Twins.BOTH.forEach(twins::stop);
             twins.events.write(100);
             twins.database.execute("CREATE TABLE own (LIKE outbox); CREATE PUBLICATION own FOR TABLE own");
             Map<String, String> settings = twins.pipeline.settings();
@@ -162,7 +162,7 @@ enum Disturbance {
 
             await().atMost(SOON)
                     .until(() -> twins.stack.connect().offsets("own").isPresent());
-            twins.stack.connect().resume(NAME);
+            Twins.BOTH.forEach(twins.stack.connect()::resume);
             removeConnector(twins, "own");
         }
     },
@@ -181,7 +181,7 @@ enum Disturbance {
             twins.database.execute("SELECT pg_drop_replication_slot('later')");
         }
     },
-    /** Only our connector gets the later slot, because stock Debezium 3.2 does not deliver from one. */
+    /** Only our connector gets the later slot, because stock Debezium 3.2 can miss the first event in one. */
     LATER_SLOT_ON_A_QUIET_OUTBOX {
         @Override
         void apply(Twins twins) throws Exception {
