@@ -31,7 +31,7 @@ public enum Metric {
     SKIPPED_BYTES(
             Of.SLOT,
             "WAL skipped after a failover because the offset was ahead of the new primary; reported for an hour"),
-    OWES_EVENTS(Of.SLOT, "1 while a replay is pending in outbox_slot, which suspends retention"),
+    OWES_EVENTS(Of.SLOT, "1 while a replay is pending"),
     SERVER_CHANGED(Of.SLOT, "1 if the system identifier is not the expected one"),
     PUBLICATION_INTACT(Of.SLOT, "0 if the publication omits outbox rows"),
     CATALOG_XMIN_AGE_TRANSACTIONS(Of.SLOT, "Age of the slot's catalog_xmin; 0 if the slot is lost"),
