@@ -43,6 +43,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Production and staging have equal names and their own servers. Each program gets production's addresses but one. */
 @Tag("full")
+@Tag("alone")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TwoEnvironmentsIT {
 
