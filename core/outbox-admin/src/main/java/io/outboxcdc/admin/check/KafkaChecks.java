@@ -72,7 +72,7 @@ final class KafkaChecks {
         if (guarded.isEmpty() && !optional) {
             // Normally no risk: only an offset can confirm the guard, and a task that requires it does not run without
             // it.
-            if (deployed) {
+            if (deployed && pipeline.requiresExactlyOnce()) {
                 out.info(
                         "TRANSACTION_VERSION",
                         "no stored offset confirms the connector's delivery guard yet, which exactly-once needs on these brokers",

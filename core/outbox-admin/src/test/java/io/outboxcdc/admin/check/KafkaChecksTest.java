@@ -235,6 +235,16 @@ class KafkaChecksTest {
                 .isEqualTo(expected);
     }
 
+    @Test
+    void aConnectorThatDoesNotRequireExactlyOnceGetsNoNoteAboutAnUnconfirmedGuard() {
+        transactions = 2;
+        guarded = Optional.empty();
+
+        assertThat(findings("exactly.once.support=requested"))
+                .extracting(Finding::code)
+                .doesNotContain("TRANSACTION_VERSION");
+    }
+
     @ParameterizedTest
     @CsvSource({"tasks.max=1, false", "delivery.guard.required=false, true", "connector.class=PostgresConnector, true"})
     void aFirstDeploymentReportsTheCommitRaceOnlyIfTheTaskCanRunUnguarded(String change, boolean reported) {

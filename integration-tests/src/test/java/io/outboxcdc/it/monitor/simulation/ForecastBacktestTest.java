@@ -96,7 +96,7 @@ class ForecastBacktestTest {
     @ParameterizedTest
     @EnumSource
     void theIncidentResolvesOnceTheConnectorHasResumed(Space space) {
-        Load load = Load.steady(0.002).plus(Load.job(120, 30, 240));
+        WalLoad load = WalLoad.steady(0.002).plus(WalLoad.job(120, 30, 240));
 
         List<Outcome> outcomes = replay(space, Client.FLUSHING, load, second -> second >= 0 && second < 1000 ? 0 : 30);
 
@@ -114,7 +114,7 @@ class ForecastBacktestTest {
     @ParameterizedTest
     @CsvSource({"30, 1200, 100", "30, 900, 2", "120, 900, 5", "300, 1200, 3.6"})
     void aBulkLoadThatTheConnectorWorksOffDoesNotPage(int seconds, double megabytes, double connectorMegabytes) {
-        Load load = Load.steady(0.01).plus(Load.between(0, seconds, megabytes / seconds));
+        WalLoad load = WalLoad.steady(0.01).plus(WalLoad.between(0, seconds, megabytes / seconds));
         for (Space space : Space.values()) {
             for (Client client : List.of(Client.CONTINUOUS, Client.FLUSHING)) {
                 assertThat(notifications(replay(space, client, load, second -> connectorMegabytes)))
@@ -125,7 +125,7 @@ class ForecastBacktestTest {
     }
 
     /** Half an hour in 3 GB of space. The connector is stopped while its speed is zero. */
-    private static List<Outcome> replay(Space space, Client client, Load load, Load speed) {
+    private static List<Outcome> replay(Space space, Client client, WalLoad load, WalLoad speed) {
         Engine engine = space.engine(client, 3 * Sample.GB);
         SlotModel slot = new SlotModel();
         List<Outcome> outcomes = new ArrayList<>();

@@ -35,27 +35,27 @@ enum Series {
         this.periodSeconds = periodSeconds;
     }
 
-    private Load load() {
+    private WalLoad load() {
         return switch (this) {
-            case CHECKPOINTS -> Load.steady(0.5).plus(Load.checkpoints(3));
+            case CHECKPOINTS -> WalLoad.steady(0.5).plus(WalLoad.checkpoints(3));
             case JOB_EVERY_2_MINUTES, MONITOR_RESTARTS, MONITOR_STARTS_LATE, SLOW_CONSUMER_WITH_JOB ->
-                Load.steady(0.002).plus(Load.job(120, 30, 240));
-            case JOB_EVERY_15_MINUTES -> Load.steady(0.05).plus(Load.job(900, 120, 600));
-            case JOB_EVERY_HOUR -> Load.steady(0.05).plus(Load.job(3600, 300, 2048));
-            case ONE_BULK_LOAD -> Load.steady(0.5).plus(Load.between(1200, 1300, 20));
-            case DAY_AND_NIGHT -> Load.dayAndNight(0.3);
-            case LOAD_THAT_ENDS -> Load.steady(0.002).plus(Load.between(-BEFORE_STALL, 600, 2));
-            case LOAD_THAT_RISES -> Load.steady(0.1).plus(Load.between(3600, Integer.MAX_VALUE, 5));
-            case SLOW_CONSUMER -> Load.steady(2);
-            case RECORDED_PGBENCH -> Load.recorded("pgbench");
-            case RECORDED_JOB -> Load.recorded("job");
+                WalLoad.steady(0.002).plus(WalLoad.job(120, 30, 240));
+            case JOB_EVERY_15_MINUTES -> WalLoad.steady(0.05).plus(WalLoad.job(900, 120, 600));
+            case JOB_EVERY_HOUR -> WalLoad.steady(0.05).plus(WalLoad.job(3600, 300, 2048));
+            case ONE_BULK_LOAD -> WalLoad.steady(0.5).plus(WalLoad.between(1200, 1300, 20));
+            case DAY_AND_NIGHT -> WalLoad.dayAndNight(0.3);
+            case LOAD_THAT_ENDS -> WalLoad.steady(0.002).plus(WalLoad.between(-BEFORE_STALL, 600, 2));
+            case LOAD_THAT_RISES -> WalLoad.steady(0.1).plus(WalLoad.between(3600, Integer.MAX_VALUE, 5));
+            case SLOW_CONSUMER -> WalLoad.steady(2);
+            case RECORDED_PGBENCH -> WalLoad.recorded("pgbench");
+            case RECORDED_JOB -> WalLoad.recorded("job");
         };
     }
 
     /** A sample every five seconds, or every minute for a stall of several days. The stall begins at second 0. */
     @SuppressWarnings("EnumOrdinal") // only seeds the noise
     List<Sample> samples() {
-        Load load = load();
+        WalLoad load = load();
         SplittableRandom random = new SplittableRandom(ordinal());
         SlotModel slot = new SlotModel();
         List<Sample> samples = new ArrayList<>();

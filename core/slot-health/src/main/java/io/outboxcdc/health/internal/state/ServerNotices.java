@@ -22,7 +22,8 @@ public final class ServerNotices {
                     EXAMPLE_MULTIPLE * server.settings().maxWalBytes(), 4 * Long.highestOneBit(server.heldBytes()));
             notices.add("A full disk cannot be forecast: slots have no WAL limit, and the space for WAL is unknown."
                     + " Start slot-monitor with --wal-volume SIZE, where SIZE is the disk's free space plus the size of pg_wal,"
-                    + " or set a limit. " + WalAllowance.WITHOUT_SUPERUSER
+                    + " or set a limit. It applies to every slot, so agree on it with their owners. "
+                    + WalAllowance.WITHOUT_SUPERUSER
                     + " This example loses no slot now; lower it if the disk is smaller:\n"
                     + WalAllowance.statements(example));
         }

@@ -8,30 +8,30 @@ import java.util.List;
 
 /** The WAL that a server writes in each second, in MB. Second 0 is the start of a stall, so earlier seconds are negative. */
 @FunctionalInterface
-interface Load {
+interface WalLoad {
 
     double megabytesAt(int second);
 
-    static Load steady(double rate) {
+    static WalLoad steady(double rate) {
         return second -> rate;
     }
 
-    static Load between(int from, int until, double rate) {
+    static WalLoad between(int from, int until, double rate) {
         return second -> second >= from && second < until ? rate : 0;
     }
 
     /** A job that first runs 20 s into the stall. */
-    static Load job(int everySeconds, int forSeconds, double megabytes) {
+    static WalLoad job(int everySeconds, int forSeconds, double megabytes) {
         return second -> Math.floorMod(second - 20, everySeconds) < forSeconds ? megabytes / forSeconds : 0;
     }
 
     /** The full-page images that follow each checkpoint, and fade within a few minutes. */
-    static Load checkpoints(double peakRate) {
+    static WalLoad checkpoints(double peakRate) {
         return second -> peakRate * Math.exp(-Math.floorMod(second - 100, 300) / 40.0);
     }
 
     /** The stall begins at night, when the rate is 30% of the average. */
-    static Load dayAndNight(double averageRate) {
+    static WalLoad dayAndNight(double averageRate) {
         return second -> averageRate * (1 - 0.7 * Math.cos(2 * Math.PI * second / Day.SECONDS));
     }
 
@@ -40,7 +40,7 @@ interface Load {
      * tables at scale 5. The series {@code pgbench} has 25 transactions a second. The series {@code job} has three, and every two
      * minutes ten updates of 4,000 to 8,000 accounts. The stall begins after a minute.
      */
-    static Load recorded(String name) {
+    static WalLoad recorded(String name) {
         try {
             List<Long> positions = Files.readAllLines(Path.of("src/test/resources/wal-series", name + ".txt")).stream()
                     .map(Long::valueOf)
@@ -54,7 +54,7 @@ interface Load {
         }
     }
 
-    default Load plus(Load other) {
+    default WalLoad plus(WalLoad other) {
         return second -> megabytesAt(second) + other.megabytesAt(second);
     }
 }
