@@ -224,8 +224,6 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
             case SPILL_STORM -> "Raise logical_decoding_work_mem, or use smaller transactions.";
             case SLOT_LOST_SOON, SLOT_LOST_IN_HOURS ->
                 betweenRuns ? "Run its client now, or raise max_slot_wal_keep_size." : "";
-            case PUBLICATION_BROKEN ->
-                "Unless you intend this, stop the connector, so that new events do not overtake the skipped ones.";
             case EVENTS_OWED -> standalone ? DebeziumServerAdvice.RECOVER : RecoveryAdvice.or(recover, sample);
             case PARTITIONS_SHORT, PARTITIONS_END_SOON ->
                 "Run outboxctl maintain"

@@ -94,8 +94,8 @@ final class Publications {
     }
 
     /**
-     * Whether the default table belongs to another pipeline, because this connector routes other tables. In a shared publication,
-     * the slot registry decides.
+     * Whether the default table belongs to another pipeline, because this connector routes other tables. If the publication
+     * is shared or empty, the slot registry decides.
      */
     private static boolean isAnotherPipelinesDefault(
             Connection connection, ExpectedSlot slot, Pipeline pipeline, Catalog catalog) throws SQLException {
@@ -104,13 +104,14 @@ final class Publications {
                 .filter(CatalogTable::published)
                 .map(CatalogTable::id)
                 .toList();
-        return expected.equals(TableId.parse("outbox"))
+        boolean unroutedDefault = expected.equals(TableId.parse("outbox"))
                 && !pipeline.isOutbox(expected)
-                && catalog.tables().stream().anyMatch(table -> table.id().equals(expected))
-                && !published.stream().allMatch(expected::equals)
-                && (!published.contains(expected)
-                        || SlotRegistrations.read(connection, expected, slot.slot())
-                                .isEmpty());
+                && catalog.tables().stream().anyMatch(table -> table.id().equals(expected));
+        if (!unroutedDefault || published.equals(List.of(expected))) {
+            return false;
+        }
+        boolean publishesOnlyOthers = !published.isEmpty() && !published.contains(expected);
+        return publishesOnlyOthers || SlotRegistrations.read(connection, expected, slot.slot()).isEmpty();
     }
 
     /** A slot's outboxes as last read; never empty. */
