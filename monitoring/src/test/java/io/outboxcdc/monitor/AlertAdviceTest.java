@@ -39,6 +39,21 @@ class AlertAdviceTest {
     }
 
     @Test
+    void aSlotNameThatTheTaskRefusesIsCorrectedInsteadOfRecovered() {
+        SampleBuilder renamed = healthy()
+                .slotMissing()
+                .taskTrace(
+                        "org.apache.kafka.common.config.ConfigException: slot.name is outbox, which does not exist and would"
+                                + " skip the undelivered events of public.outbox. Set slot.name to the installed slot orders.");
+
+        assertThat(text(AlertRule.SLOT_MISSING, OF_SLOT, renamed))
+                .contains("installed slot orders")
+                .doesNotContain("slot recover");
+        assertThat(text(AlertRule.SLOT_MISSING, OF_SLOT, healthy().slotMissing()))
+                .contains("slot recover");
+    }
+
+    @Test
     void aRunningTaskWithoutAConnectionMayAwaitARebalance() {
         assertThat(text(AlertRule.SLOT_INACTIVE, OF_SLOT, healthy().inactive()))
                 .contains("scheduled.rebalance.max.delay.ms");

@@ -175,6 +175,7 @@ class NewSlotIT extends OperatedPipeline {
 
         assertEachEventArrivesOnce();
         run(0, "verify");
+        run(0, "verify --at-least-once");
         run(0, "schema apply");
         outbox.execute("SELECT outbox_look_at_slots()");
         assertThat(slots()).isEqualTo("orders");

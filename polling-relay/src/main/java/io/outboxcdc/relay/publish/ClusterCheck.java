@@ -66,8 +66,8 @@ public final class ClusterCheck {
         String servers = settings.given().get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG);
         return Optional.of("kafka.bootstrap.servers (" + servers + ") leads to Kafka cluster " + id
                 + ", but the events of " + sql.table() + " go to cluster " + recorded
-                + ". Correct that setting or jdbc.url. If you have moved the pipeline or recreated its broker, run this"
-                + " as the outbox's owner: " + record.moveTo(id)
+                + ". Correct that setting or jdbc.url. If you have moved the pipeline or recreated its broker, stop"
+                + " every relay and run this as the outbox's owner: " + record.moveTo(id)
                 + " See docs/how-to/recover-from-kafka-data-loss.md#move-to-another-kafka-cluster");
     }
 

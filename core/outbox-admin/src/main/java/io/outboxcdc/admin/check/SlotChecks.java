@@ -42,7 +42,8 @@ final class SlotChecks {
                                 ? "publish the rows that are still in the table"
                                 : "miss every row committed before"),
                 "If the slot existed before, run outboxctl slot recover; see " + RECOVER
-                        + " Otherwise correct slot.name, or run outboxctl schema apply. For a table of your own, after the publication:"
+                        + " If you have changed slot.name, restore it, or see docs/how-to/move-to-a-new-slot.md."
+                        + " For a new pipeline, run outboxctl schema apply. For a table of your own, after the publication:"
                         + " SELECT pg_create_logical_replication_slot('"
                         + pipeline.slot().orElseThrow().replace("'", "''")
                         + "', 'pgoutput');");

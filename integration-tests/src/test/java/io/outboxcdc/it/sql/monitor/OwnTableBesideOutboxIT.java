@@ -24,7 +24,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 class OwnTableBesideOutboxIT extends EachPostgresVersion {
 
     @ParameterizedTest
-    @ValueSource(strings = {"ALTER PUBLICATION events DROP TABLE events", "DROP PUBLICATION events", "DROP TABLE events"})
+    @ValueSource(
+            strings = {"ALTER PUBLICATION events DROP TABLE events", "DROP PUBLICATION events", "DROP TABLE events"})
     void aFaultOfTheOwnTableDoesNotConcernTheSuppliedOutbox(String fault) throws SQLException {
         database.install(SqlScripts.bundled());
         database.run("CREATE TABLE events (LIKE outbox); CREATE PUBLICATION events FOR TABLE events; " + fault);

@@ -17,7 +17,7 @@ public record DestructiveStep(Evidence evidence) {
     /** {@code connects} is whether a client reads the slot, or keeps trying to. */
     public String dropSlot(String slot, boolean connects) {
         return evidence
-                + " Dropping it discards its unread changes, so its client would have to be resynchronized. The next checkpoint then frees the WAL."
+                + " Dropping the slot discards its unread changes, so its client would have to be resynchronized. The next checkpoint then frees the WAL."
                 + " If the slot is no longer needed, "
                 + (connects
                         ? "stop its client and run, with REPLICATION and pg_signal_backend:\n" + endReader(slot)

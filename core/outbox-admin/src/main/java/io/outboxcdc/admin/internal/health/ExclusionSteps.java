@@ -32,7 +32,9 @@ public final class ExclusionSteps {
         boolean ofSetting = findings.stream().anyMatch(ExclusionSteps::isOfSetting);
         return "Run outboxctl stop, so that new events do not overtake the excluded ones. "
                 + findings.stream().map(Finding::fix).distinct().collect(joining(" "))
-                + (ofSetting ? " Change settings with Kafka Connect's PUT request, because deploy resumes the connector." : "")
+                + (ofSetting
+                        ? " Change settings with Kafka Connect's PUT request, because deploy resumes the connector."
+                        : "")
                 + " Then run outboxctl slot recover, which replays the excluded rows and resumes the connector.";
     }
 

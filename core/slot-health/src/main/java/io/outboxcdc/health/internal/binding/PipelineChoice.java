@@ -24,7 +24,8 @@ import static io.outboxcdc.health.internal.binding.ConnectorSearch.DEFAULT;
  */
 public record PipelineChoice(String name, Certainty certainty, String doubt, boolean byHistory) {
 
-    static final String ADVICE = " Check --jdbc-url, or name the connector with --connector or OUTBOX_CONNECTOR.";
+    static final String ADVICE =
+            " Check --jdbc-url and --connect-url, or name the connector with --connector or OUTBOX_CONNECTOR.";
 
     private static final Set<Standing> LIKELY = EnumSet.of(Standing.CONFIRMED, Standing.PROVISIONAL, Standing.DOUBTFUL);
 

@@ -111,7 +111,8 @@ final class Publications {
             return false;
         }
         boolean publishesOnlyOthers = !published.isEmpty() && !published.contains(expected);
-        return publishesOnlyOthers || SlotRegistrations.read(connection, expected, slot.slot()).isEmpty();
+        return publishesOnlyOthers
+                || SlotRegistrations.read(connection, expected, slot.slot()).isEmpty();
     }
 
     /** A slot's outboxes as last read; never empty. */

@@ -1,5 +1,6 @@
 package io.outboxcdc.health.internal.state;
 
+import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.health.DestructiveStep;
 import io.outboxcdc.admin.internal.health.Evidence;
 import io.outboxcdc.admin.internal.state.Gap;
@@ -25,6 +26,15 @@ final class LossStates {
                     SlotState.MISSING,
                     missing + ", and " + sample.serverChange().get(),
                     "First check which servers the monitor and the connector connect to.");
+        }
+        // The task has found the slot that holds the events. A recovery would leave that one behind, retaining WAL.
+        Optional<String> refusal = sample.failure()
+                .map(TaskFailure::cause)
+                .filter(cause ->
+                        cause.contains("slot.name is " + sample.expected().slot() + ", which does not exist"));
+        if (refusal.isPresent()) {
+            return new StateFinding(
+                    SlotState.MISSING, missing, "Correct the connector, whose task reports: " + refusal.get());
         }
         return new StateFinding(
                 SlotState.MISSING,

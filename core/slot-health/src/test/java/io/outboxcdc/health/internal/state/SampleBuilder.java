@@ -143,7 +143,7 @@ public final class SampleBuilder {
         return this;
     }
 
-    SampleBuilder slotMissing() {
+    public SampleBuilder slotMissing() {
         slotThere = false;
         return this;
     }
