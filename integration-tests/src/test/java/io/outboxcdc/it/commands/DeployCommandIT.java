@@ -218,7 +218,7 @@ class DeployCommandIT extends OnSharedPipeline {
         assertThat(run.errorLines())
                 .singleElement()
                 .asString()
-                .contains("autocreation is disabled", "30_publication.sql");
+                .contains("autocreation is disabled", "recover-a-slot.md#after-a-dropped-publication");
         connect().delete("failing");
     }
 

@@ -240,7 +240,8 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
     private String explain(RuntimeException failure) {
         return existing()
                 .flatMap(ConnectorFacts::firstFailure)
-                .map(found -> "connector " + name() + " is deployed and has failed: " + found.cause() + ". To do: "
+                .map(found -> "connector " + name() + " is deployed and has failed: "
+                        + found.cause().replaceFirst("\\.$", "") + ". To do: "
                         + fix(found)
                                 .orElse("fix it and run this again; the trace is in /connectors/" + name()
                                         + "/status."))
