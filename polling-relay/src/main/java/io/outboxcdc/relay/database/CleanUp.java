@@ -12,7 +12,7 @@ import java.util.List;
  * Deletes published rows after their retention period, in small transactions. Instances can run it concurrently.
  *
  * <p>The connector's rows get their {@code published_at} from the column's default, before they are delivered. So it deletes nothing
- * while there is a default, or a registered slot that may still owe such rows.
+ * while there is a default, or a registered slot that may not have delivered such rows.
  */
 public record CleanUp(Database database, Duration retention, int batchRows, long maxRecordBytes) {
 
