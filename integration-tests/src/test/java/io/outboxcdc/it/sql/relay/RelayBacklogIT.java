@@ -67,7 +67,7 @@ class RelayBacklogIT extends EachPostgresVersion {
         settle();
         database.run(event("first"), backlog(1));
         assertThat(poll()).containsExactly("first");
-        // Inside a transaction, the server does not flush this session's statistics.
+        // Inside a transaction, the server does not flush the connection's statistics.
         relay.connection().setAutoCommit(false);
         long before = rowsRead();
 
