@@ -98,8 +98,8 @@
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <jackson3.version>3.1.8</jackson3.version>
     <!-- The starter compiles against these versions. dev/spring-boot3-tests runs the same jar on Spring Boot 3.5. -->
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <spring-boot.framework.version>7.1.0</spring-boot.framework.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-boot.framework.version>7.1.1</spring-boot.framework.version>
     <spring-modulith.version>2.1.1</spring-modulith.version>
 
     <!-- Tests. -->
