@@ -134,14 +134,18 @@
 
     <!-- The default test tier; the profiles quality, ci and full widen it. CONTRIBUTING.md explains the tags. -->
     <it.groups>basic</it.groups>
-    <it.excluded.groups>benchmark | docker | faults | ((ci | full) &amp; !smoke)</it.excluded.groups>
+    <it.excluded.groups>benchmark | docker | ((ci | faults | full) &amp; !smoke)</it.excluded.groups>
+    <!-- The profile ci excludes the slow tests. .ci/rest runs them, with the settings that the profile full gives Failsafe. -->
+    <it.slow.groups>((docker | faults | full) &amp; !ci &amp; !smoke)</it.slow.groups>
+    <it.rest.groups>(${it.slow.groups} | more-variants) &amp; !benchmark</it.rest.groups>
     <!-- Tests provoke errors on purpose. Their logs go to target/*-reports/*-output.txt. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- A test that takes longer fails with a dump of its threads. The long profiles raise it. -->
     <test.timeout.seconds>900</test.timeout.seconds>
     <!-- Only the profiles that build the example install the libraries. -->
     <it.install.phase>none</it.install.phase>
-    <it.postgres19.phase>none</it.postgres19.phase>
+    <!-- Only the long profiles download PostgreSQL 19 and the earlier Debezium. -->
+    <it.downloads.phase>none</it.downloads.phase>
     <!-- Recording class archives takes longer than it saves for the few stacks of mvn verify. -->
     <it.few.stacks>true</it.few.stacks>
     <class-archives.skip>false</class-archives.skip>
@@ -750,6 +754,11 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-help-plugin</artifactId>
+          <version>3.5.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
           <version>3.2.0</version>
         </plugin>
@@ -1095,7 +1104,7 @@
         <it.install.phase>pre-integration-test</it.install.phase>
         <!-- .ci/run sets this to none when it has a Docker engine. -->
         <it.unavailable>docker</it.unavailable>
-        <it.excluded.groups>benchmark | ${it.unavailable} | ((docker | faults | full) &amp; !ci &amp; !smoke)</it.excluded.groups>
+        <it.excluded.groups>benchmark | ${it.unavailable} | ${it.slow.groups}</it.excluded.groups>
       </properties>
     </profile>
     <profile>
@@ -1111,8 +1120,8 @@
         <it.few.stacks>false</it.few.stacks>
         <error-prone.tests>${error-prone.without-nullness}</error-prone.tests>
         <it.install.phase>pre-integration-test</it.install.phase>
-        <it.excluded.groups>benchmark | docker | (faults &amp; !also-faults &amp; !ci)</it.excluded.groups>
-        <it.postgres19.phase>pre-integration-test</it.postgres19.phase>
+        <it.excluded.groups>benchmark | docker</it.excluded.groups>
+        <it.downloads.phase>pre-integration-test</it.downloads.phase>
         <postgres.versions>14,15,16,17,18,19</postgres.versions>
         <test.timeout.seconds>3600</test.timeout.seconds>
       </properties>
@@ -1122,7 +1131,7 @@
       <id>faults</id>
       <properties>
         <it.few.stacks>false</it.few.stacks>
-        <it.postgres19.phase>pre-integration-test</it.postgres19.phase>
+        <it.downloads.phase>pre-integration-test</it.downloads.phase>
         <skipITs>true</skipITs>
         <test.timeout.seconds>21600</test.timeout.seconds>
       </properties>

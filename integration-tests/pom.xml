@@ -303,9 +303,29 @@
             </configuration>
           </execution>
           <execution>
+            <!-- The Debezium version from which ConnectorUpgradeIT upgrades. -->
+            <id>debezium-earlier</id>
+            <phase>${it.downloads.phase}</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.debezium</groupId>
+                  <artifactId>debezium-connector-postgres</artifactId>
+                  <version>${debezium-earlier.version}</version>
+                  <classifier>plugin</classifier>
+                  <type>tar.gz</type>
+                  <outputDirectory>${project.build.directory}/debezium-earlier</outputDirectory>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
             <!-- Only for the long profiles: its binaries are known to exist only for Linux on x86. -->
             <id>postgres-19</id>
-            <phase>${it.postgres19.phase}</phase>
+            <phase>${it.downloads.phase}</phase>
             <goals>
               <goal>copy</goal>
             </goals>
@@ -337,7 +357,6 @@
         <configuration>
           <!-- Runs test classes in parallel, because they mostly wait for other processes. -->
           <forkCount>${it.forks}</forkCount>
-          <!-- .ci/rest sets these properties too, and its class Suite the variables. -->
           <environmentVariables>
             <!-- Kafka's default. -->
             <LOCAL_BROKER_TRANSACTION_VERSION>2</LOCAL_BROKER_TRANSACTION_VERSION>
@@ -411,38 +430,11 @@
       <properties>
         <skipITs>false</skipITs>
         <argLine/>
-        <!-- The tag also-faults marks the quick fault tests, which belong to a tier as well. -->
-        <it.groups>(faults | also-faults) &amp; !alone</it.groups>
+        <it.groups>faults &amp; !alone</it.groups>
         <it.excluded.groups/>
       </properties>
       <build>
         <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <!-- The Debezium version from which ConnectorUpgradeIT upgrades. -->
-                <id>debezium-earlier</id>
-                <phase>pre-integration-test</phase>
-                <goals>
-                  <goal>unpack</goal>
-                </goals>
-                <configuration>
-                  <artifactItems>
-                    <artifactItem>
-                      <groupId>io.debezium</groupId>
-                      <artifactId>debezium-connector-postgres</artifactId>
-                      <version>${debezium-earlier.version}</version>
-                      <classifier>plugin</classifier>
-                      <type>tar.gz</type>
-                      <outputDirectory>${project.build.directory}/debezium-earlier</outputDirectory>
-                    </artifactItem>
-                  </artifactItems>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>

@@ -42,7 +42,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** One application raises the same events through Modulith's Kafka module and then, migrated as the manual says, through the pipeline. */
 @Tag("full")
-@Tag("stack")
+@Tag("alone")
 class ModulithMigrationIT {
     private static final String OUTBOXCTL =
             Path.of("../../outboxctl").toAbsolutePath().normalize().toString();

@@ -27,7 +27,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Concurrent JPA writers that take no lock of their own, against {@code outboxctl up} and {@code outboxctl replay}. */
 @Tag("full")
-@Tag("stack")
+@Tag("alone")
 class ReplayOrderIT {
 
     private static final String OUTBOXCTL =

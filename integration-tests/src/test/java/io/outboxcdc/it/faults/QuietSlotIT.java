@@ -32,7 +32,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Without a heartbeat query, a slot follows another database's writes, and every reader resumes from the resulting offsets. */
-@Tag("also-faults")
 class QuietSlotIT extends PipelineTrials {
 
     private final List<UUID> committed = new ArrayList<>();

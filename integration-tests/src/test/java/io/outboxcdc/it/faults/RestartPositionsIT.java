@@ -45,14 +45,12 @@ class RestartPositionsIT extends PipelineTrials {
 
     @Test
     @Tag("ci")
-    @Tag("also-faults")
     void fromASampleOfPlacesItDeliversJustWhatFollows() throws Exception {
         restartAtEvery(9);
     }
 
     @Test
     @Tag("ci")
-    @Tag("also-faults")
     void aRestartAfterTheFirstHeartbeatKeepsTheBacklog() throws Exception {
         stop();
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
@@ -83,7 +81,6 @@ class RestartPositionsIT extends PipelineTrials {
 
     @Test
     @Tag("ci")
-    @Tag("also-faults")
     void transactionsThatAreOpenAtAQuietOffsetAreDelivered() throws Exception {
         connect().resume(OutboxPipeline.CONNECTOR);
         try (Trial trial = stack.trialWithoutLoad("restart at a keepalive");

@@ -6,7 +6,6 @@ import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.ConnectRest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Files;
@@ -23,7 +22,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** New shards are started through Connect's REST API, without the checks of {@code deploy}. */
-@Tag("also-faults")
 class ShardCutoverIT extends PipelineTrials {
 
     private static final Duration SOON = Duration.ofMinutes(2);

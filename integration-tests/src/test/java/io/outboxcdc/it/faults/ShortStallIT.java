@@ -27,7 +27,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** A task that has closed its replication connection continues with the next change, so even at-least-once has no duplicate. */
-@Tag("also-faults")
 class ShortStallIT extends PipelineTrials {
 
     private static final Aggregate ORDER = new Aggregate("order", "large");

@@ -3,7 +3,6 @@ package io.outboxcdc.it.faults;
 import io.outboxcdc.client.ledger.Aggregate;
 import io.outboxcdc.it.fixture.OutboxTable;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 
@@ -40,7 +39,6 @@ class StreamFaultsIT extends PipelineTrials {
 
     /** A transaction that began before others committed, with a position confirmed in between, and a restart. */
     @Test
-    @Tag("also-faults")
     void anOpenTransactionIsWholeAfterARestartBetweenItsRows() throws Exception {
         try (Trial trial = stack.trialWithoutLoad("restart within an open transaction")) {
             for (int round = 0; round < 5; round++) {
@@ -68,7 +66,6 @@ class StreamFaultsIT extends PipelineTrials {
 
     /** The rows of a COPY share a position in the WAL, provided that they bring their {@code created_at} along. */
     @Test
-    @Tag("also-faults")
     void aWorkerKillDuringABulkCopyLosesNoEvent() throws Exception {
         try (Trial trial = stack.trialWithoutLoad("COPY with a worker SIGKILL")) {
             for (int round = 0; round < 3; round++) {
@@ -132,7 +129,6 @@ class StreamFaultsIT extends PipelineTrials {
     }
 
     @Test
-    @Tag("also-faults")
     void aPreparedTransactionArrivesWhenItIsCommittedAndNotBefore() throws Exception {
         stack.execute("ALTER SYSTEM SET max_prepared_transactions = 10");
         stack.postgres().stop();

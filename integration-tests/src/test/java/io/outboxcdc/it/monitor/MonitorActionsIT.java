@@ -308,7 +308,7 @@ class MonitorActionsIT {
     }
 
     @Test
-    @Tag("also-faults")
+    @Tag("faults")
     void aKilledMonitorResumesWithTheSameLagAndDuplicatesNoAlert() throws Exception {
         List<String> told = new CopyOnWriteArrayList<>();
         HttpServer webhook = webhook(told);

@@ -386,7 +386,7 @@ class SlotMonitorIT {
 
     /** The slot is marked for failover, so the server sends nothing that this standby does not have. */
     @Test
-    @Tag("also-faults")
+    @Tag("faults")
     void aStandbyThatIsUnavailableIsTheCauseAndNotTheConnector() throws SQLException {
         watched.execute("SELECT pg_create_physical_replication_slot('standby', true)");
         watched.execute("ALTER SYSTEM SET synchronized_standby_slots = 'standby'");
@@ -466,7 +466,7 @@ class SlotMonitorIT {
     }
 
     @Test
-    @Tag("also-faults")
+    @Tag("faults")
     void aLongTransactionIsNamedInPlaceOfTheConnector(@TempDir Path own) throws Exception {
         try (SlotMonitor monitor = usualMonitor(own, "state.writer.age=1s", "state.held.by.transaction.size=2MB");
                 Connection writer = watched.pipeline().stack().postgres().connect();
@@ -491,7 +491,7 @@ class SlotMonitorIT {
     }
 
     @Test
-    @Tag("also-faults")
+    @Tag("faults")
     @Tag("ci")
     void aQuietOutboxBesideABusyTableWithoutHeartbeatsGetsOnlyAdvice() throws SQLException {
         ObjectNode good = watched.connectorConfig();
@@ -516,7 +516,7 @@ class SlotMonitorIT {
     }
 
     @Test
-    @Tag("also-faults")
+    @Tag("faults")
     void aSlotThatWasAdvancedAndAnOffsetAheadAreDistinguished() throws SQLException {
         watched.connect().stop(OutboxPipeline.CONNECTOR);
         try {

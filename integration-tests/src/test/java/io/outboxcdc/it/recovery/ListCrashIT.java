@@ -20,7 +20,7 @@ import static org.awaitility.Awaitility.await;
 
 /** PostgreSQL and the worker are killed before and while a list is published, and writers continue. */
 @Tag("full")
-@Tag("also-faults")
+@Tag("faults")
 class ListCrashIT {
 
     @Test

@@ -80,7 +80,7 @@ class VerifyIT extends VerifiedPipeline {
     }
 
     @Test
-    @Tag("also-faults")
+    @Tag("faults")
     void rowsThatAToleranceOfErrorsSkipsAreLostByTheirIds() throws Exception {
         stopConnector();
         deploy(Map.of("errors.tolerance", "all", "transforms.outbox.on.invalid.event", "fail"));
@@ -99,7 +99,7 @@ class VerifyIT extends VerifiedPipeline {
     }
 
     @Test
-    @Tag("also-faults")
+    @Tag("faults")
     @Tag("smoke")
     void rowsThatASlotAdvancedByHandSkipsAreLostByTheirIds() throws Exception {
         insertAndAwait(OutboxRow.of("advanced"));

@@ -20,9 +20,9 @@ record TestClass(Suite suite, String className, boolean selected, Set<String> ta
         return tags.contains("alone") || tags.contains("docker");
     }
 
-    /** The SQL tests need only PostgreSQL. The starter's also embed a broker, but most start no worker. */
+    /** The SQL tests need only PostgreSQL. The starter's also embed a broker, and those that start a worker run alone. */
     boolean needsStack() {
-        return tags.contains("stack") || !className.matches(".*[.](it[.]sql[.].*|boot[.]\\w+)");
+        return !className.matches(".*[.](it[.]sql[.].*|boot[.]\\w+)");
     }
 
     boolean isCalled(String simpleName) {

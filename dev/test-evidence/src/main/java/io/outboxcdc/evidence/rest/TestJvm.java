@@ -33,8 +33,8 @@ final class TestJvm implements AutoCloseable {
                 System.getProperty("java.class.path"));
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(suite.jvmOptions());
         command.addAll(options);
-        command.addAll(suite.properties());
         command.addAll(List.of("-ea", "-Dbasedir=" + module, "-cp", classPath));
         command.addAll(List.of(TestJvmMain.class.getName(), suite.tags(), suite.variant()));
         ProcessBuilder jvm =

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 /** A run resumes from the record that the last one saved. */
 class PlanTest {
 
-    private static final Suite SUITE = new Suite(Path.of("module"), "", Suite.OMITTED_BY_CI, List.of());
+    private static final Suite SUITE = new Suite(Path.of("module"), "", "full", List.of(), Map.of());
     private static final Instant NOON = Instant.parse("2027-01-01T12:00:00Z");
     private static final TestClass FIRST = selected("a.FirstIT");
     private static final TestClass SECOND = selected("a.SecondIT");
@@ -81,11 +82,9 @@ class PlanTest {
     }
 
     @Test
-    void aClassOfTheStarterNeedsAStackOnlyIfItIsTaggedOrAnExample() {
+    void aClassOfTheStarterNeedsAStackOnlyIfItIsAnExample() {
         assertThat(selected("a.boot.ListenerIT").needsStack()).isFalse();
         assertThat(selected("a.boot.example.OrdersIT").needsStack()).isTrue();
-        assertThat(new TestClass(SUITE, "a.boot.ReplayIT", true, Set.of("stack")).needsStack())
-                .isTrue();
     }
 
     @Test

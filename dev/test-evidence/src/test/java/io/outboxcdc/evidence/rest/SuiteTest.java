@@ -1,43 +1,63 @@
 package io.outboxcdc.evidence.rest;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.w3c.dom.Node;
-import org.w3c.dom.NodeList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import javax.xml.parsers.DocumentBuilderFactory;
-import javax.xml.xpath.XPathConstants;
-import javax.xml.xpath.XPathFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 class SuiteTest {
 
-    private static final Path HOME = Path.of("../..");
+    private static final String PROJECT = """
+            <project xmlns="http://maven.apache.org/POM/4.0.0">
+              <properties><argLine>-Xa -Xb</argLine><it.rest.groups>full &amp; !ci</it.rest.groups></properties>
+              <build>
+                <directory>%s/target</directory>
+                <pluginManagement><plugins><plugin>
+                  <artifactId>maven-failsafe-plugin</artifactId>
+                  <configuration><systemPropertyVariables><from>parent</from></systemPropertyVariables></configuration>
+                </plugin></plugins></pluginManagement>
+                <plugins>%s</plugins>
+              </build>
+            </project>
+            """;
 
-    @ParameterizedTest
-    @ValueSource(strings = {"integration-tests", "dev/local-stack", "dev/spring-boot-tests"})
-    void aModuleGetsTheSameVariablesAsUnderMaven(String name) throws Exception {
-        Path module = HOME.resolve(name);
+    private static final String OWN_SETTINGS = """
+            <plugin>
+              <artifactId>maven-failsafe-plugin</artifactId>
+              <configuration>
+                <environmentVariables><NAME>a value</NAME></environmentVariables>
+                <systemPropertyVariables><from>the module</from></systemPropertyVariables>
+              </configuration>
+            </plugin>
+            """;
 
-        Suite suite = new Suite(module, "", Suite.OMITTED_BY_CI, List.of());
+    @Test
+    void eachModuleWithTestsGetsTheSameSettingsAsUnderMaven(@TempDir Path home) throws IOException {
+        Path library = home.resolve("library");
+        Path tests = home.resolve("integration-tests");
+        Files.createDirectories(library.resolve("target/test-classes"));
+        Files.createDirectories(tests.resolve("target/test-classes"));
+        Files.writeString(
+                Files.createDirectory(home.resolve("target")).resolve("effective-pom.xml"),
+                "<projects>" + PROJECT.formatted(home, "") + PROJECT.formatted(library, "")
+                        + PROJECT.formatted(tests, OWN_SETTINGS) + "</projects>");
 
-        assertThat(suite.environment()).isEqualTo(variablesIn(module.resolve("pom.xml")));
-    }
-
-    private static Map<String, String> variablesIn(Path pom) throws Exception {
-        Node project = DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(pom.toFile());
-        NodeList nodes = (NodeList) XPathFactory.newInstance()
-                .newXPath()
-                .evaluate("//environmentVariables/*", project, XPathConstants.NODESET);
-        Map<String, String> variables = new HashMap<>();
-        for (int i = 0; i < nodes.getLength(); i++) {
-            variables.put(nodes.item(i).getNodeName(), nodes.item(i).getTextContent());
-        }
-        return variables;
+        Map<String, String> variables = Map.of("NAME", "a value");
+        assertThat(Suite.in(home))
+                .containsExactly(
+                        new Suite(library, "", "full & !ci", List.of("-Xa", "-Xb", "-Dfrom=parent"), Map.of()),
+                        new Suite(tests, "", "full & !ci", List.of("-Xa", "-Xb", "-Dfrom=the module"), variables),
+                        new Suite(
+                                tests,
+                                "@postgres-14",
+                                "each-postgres & !benchmark",
+                                List.of("-Xa", "-Xb", "-Dfrom=the module", "-Dpostgres.versions=14"),
+                                variables));
     }
 }

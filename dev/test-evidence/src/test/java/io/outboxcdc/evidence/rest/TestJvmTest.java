@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,7 +32,7 @@ class TestJvmTest {
     static void start(@TempDir Path module) throws IOException {
         Files.createDirectories(module.resolve("target"));
         Files.writeString(module.resolve(Suite.CLASS_PATH), "");
-        suite = new Suite(module, "", Suite.OMITTED_BY_CI, List.of("-D" + LAUNCHED + "=true"));
+        suite = new Suite(module, "", "full & !ci", List.of("-D" + LAUNCHED + "=true"), Map.of());
         jvm = new TestJvm(suite, List.of("-XX:TieredStopAtLevel=1"));
     }
 
@@ -49,7 +50,7 @@ class TestJvmTest {
     @ParameterizedTest
     @CsvSource({"Passing, passed", "Skipped, skipped"})
     void aVariantPassesOnlyIfATestRan(String sample, String state) throws IOException {
-        Suite variant = new Suite(suite.module(), "@other", suite.tags(), suite.properties());
+        Suite variant = new Suite(suite.module(), "@other", suite.tags(), suite.jvmOptions(), Map.of());
 
         try (TestJvm own = new TestJvm(variant, List.of("-XX:TieredStopAtLevel=1"))) {
             assertThat(own.run(sample(sample))).isEqualTo(state);
