@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.hold;
 
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -15,6 +16,21 @@ final class HeldAggregates {
 
     /** Keys that may have followers to release. */
     private final Set<UUID> due = new LinkedHashSet<>();
+
+    /** Reads the slot's holds. A key is due if it has a follower, which is a row without a reason. */
+    static HeldAggregates load(HoldSession session) throws SQLException {
+        String query = "SELECT hold_key, aggregate_type, bool_or(reason IS NULL) FROM {held}"
+                + " WHERE slot_name = {slot} AND removed_step IS NULL GROUP BY 1, 2";
+        HeldAggregates held = new HeldAggregates();
+        record Queue(Aggregate aggregate, boolean hasFollower) {}
+        for (Queue queue : session.list(query, row -> new Queue(HoldLedger.aggregate(row), row.getBoolean(3)))) {
+            held.add(queue.aggregate());
+            if (queue.hasFollower()) {
+                held.markDue(queue.aggregate().key());
+            }
+        }
+        return held;
+    }
 
     void add(Aggregate aggregate) {
         List<String> held = types.computeIfAbsent(aggregate.key(), key -> new ArrayList<>(1));

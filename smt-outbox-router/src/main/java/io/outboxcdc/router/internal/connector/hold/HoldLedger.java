@@ -13,9 +13,15 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /**
- * The queues of held events: each key's dead letters, and the later events (followers) that wait for them. Each change records
- * its sequence number (step) and destroys nothing, so that it can be undone. Methods that return keys return those that may now
- * have followers to release.
+ * Stores the queues of held events in the table {@code {held}}. Only the task's thread calls it, and each call commits its changes.
+ *
+ * <p>A queue has the rows of one {@code hold_key} (a digest of the aggregate id), ordered by {@code place}. A row with a
+ * {@code reason} is a dead letter. Any other is a <i>follower</i>, which waits for the earlier dead letters whose
+ * {@code aggregate_type} is its own or empty. Methods that return keys return those that may now have followers to release.
+ *
+ * <p>Each record has a rising number, its <i>step</i>. Holding and releasing run in {@link HoldSession#write} and delete nothing. They
+ * record the step in {@code added_step} or {@code removed_step}, so that {@link HoldStartup} can undo what Kafka did not commit.
+ * Purges and the operator's decisions are final. No offset depends on them, so {@link HoldSession#fenced} suffices.
  */
 final class HoldLedger {
 
@@ -31,39 +37,38 @@ final class HoldLedger {
             FROM unnest(?::uuid[], ?::text[], ?::text[], ?::text[], ?::text[], ?::bigint[], ?::uuid[], ?::bytea[])
                 AS arrival (key, type, id, event, lsn, step, schema_id, change)""";
 
-    private static final String REJECT_AGAIN = INSERT + """
+    /** Copies a released row as a dead letter of the same step, so that undoing the release also deletes the copy. */
+    private static final String COPY_AS_LETTER = INSERT + """
             SELECT slot_name, hold_key, ?, aggregate_id, event_id, source_lsn, place, removed_step, ?, NULL, NULL
             FROM {held} WHERE slot_name = {slot} AND removed_step = ?""";
 
-    /**
-     * Selects the dead letters. OFFSET 0 makes the planner use the small indexes, and not one that lists every follower of the
-     * key.
-     */
+    /** The dead letters of the given keys. OFFSET 0 makes the planner use the small indexes, not the one of all followers. */
     private static final String LETTERS = """
             WITH letter AS MATERIALIZED (
                 SELECT * FROM (SELECT * FROM {held} WHERE hold_key = ANY (?::uuid[]) AND reason IS NOT NULL OFFSET 0) AS of_key
                 WHERE slot_name = {slot} AND removed_step IS NULL)
             """;
 
-    /** Finds the redrives: waiting events that have the id of a dead letter. */
+    /** Finds the redrives: followers with a dead letter's event id. Their type is ignored, because it may be the correction. */
     private static final String REDRIVES = LETTERS + """
             , redrive AS (
-                SELECT DISTINCT ON (letter.hold_key, letter.event_id) letter.entry AS letter, letter.place AS letter_place, copy.*
+                SELECT DISTINCT ON (letter.hold_key, letter.event_id) letter.entry AS letter_entry, letter.place AS letter_place, copy.*
                 FROM letter, LATERAL (SELECT * FROM {held} WHERE event_id = nullif(letter.event_id, '') OFFSET 0) AS copy
                 WHERE (copy.slot_name, copy.hold_key) = ({slot}, letter.hold_key) AND copy.place > letter.place
                   AND copy.reason IS NULL AND copy.removed_step IS NULL
                 ORDER BY letter.hold_key, letter.event_id, letter.place, copy.place)
             """;
 
+    /** Marks each dead letter and its redrive as removed, and copies the redrive to the letter's place. Takes keys, step, step. */
     private static final String REPLACE_LETTERS = REDRIVES + """
-            , replaced AS (UPDATE {held} SET removed_step = ? WHERE entry = ANY (ARRAY(SELECT unnest(ARRAY[letter, entry]) FROM redrive)))
+            , replaced AS (UPDATE {held} SET removed_step = ? WHERE entry = ANY (ARRAY(SELECT unnest(ARRAY[letter_entry, entry]) FROM redrive)))
             """ + INSERT + """
             SELECT slot_name, hold_key, aggregate_type, aggregate_id, event_id, source_lsn, letter_place, ?, NULL, schema_id, change
             FROM redrive RETURNING hold_key""";
 
     /**
-     * Selects the first waiting events that no dead letter precedes. Each is marked as removed at the step that its record will
-     * get.
+     * Selects the first followers that no dead letter precedes, and marks each as removed at the step that its record will get. It
+     * takes the keys for {@link #LETTERS}, the keys and types of the aggregates, and the last step used.
      */
     private static final String RELEASE = LETTERS + """
             , next AS (
@@ -93,19 +98,14 @@ final class HoldLedger {
               AND (held.event_id, held.source_lsn) = (decision.event_id, decision.source_lsn)
             """;
 
-    /**
-     * Released followers.
-     *
-     * @param full whether more may be ready
-     * @param emptied the aggregates that no longer have waiting events
-     */
+    /** If the page is {@code full}, more followers may be ready. The {@code emptied} aggregates no longer have rows that wait. */
     record Page(List<Follower> followers, boolean full, List<Aggregate> emptied) {}
 
     /** {@code columns} are the router's settings when the event was held; 0.3.0 did not store them. */
     record Follower(SourceRecord record, Aggregate aggregate, Optional<Settings.Columns> columns, int bytes) {}
 
     private final HoldSession session;
-    private final StoredSchemas schemas;
+    private final StoredSchemas schemas; // a cache, and the only state in memory
 
     HoldLedger(HoldSession session, Settings.Columns columns) {
         this.session = session;
@@ -119,44 +119,41 @@ final class HoldLedger {
     List<UUID> append(List<Arrival> followers) throws SQLException {
         return session.write(() -> {
             insertFollowers(followers);
-            return redriven(followers);
+            return keysWithRedrives(followers);
         });
     }
 
     List<UUID> hold(Arrival letter, DeadLetterReason reason, List<Arrival> followers) throws SQLException {
         return session.write(() -> {
-            insert(List.of(letter), reason.name(), new String[0], new byte[0][]);
+            insert(List.of(letter), reason.name(), new String[0], new byte[0][]); // unnest pads these with NULL
             insertFollowers(followers);
-            return redriven(List.of(letter));
+            return keysWithRedrives(List.of(letter));
         });
     }
 
-    /**
-     * Turns a released event that was rejected into a dead letter at the same queue position, and holds the events released after
-     * it again.
-     */
+    /** Turns a released event that was rejected into a dead letter at its place, and reverts the release of its followers. */
     void holdAgain(Arrival letter, DeadLetterReason reason, List<Arrival> followers) throws SQLException {
         session.write(() -> {
-            session.execute(REJECT_AGAIN, letter.aggregate().type(), reason.name(), letter.step());
+            // The dead letter's type can differ from the row's: it is empty if the reason casts doubt on the type.
+            session.execute(COPY_AS_LETTER, letter.aggregate().type(), reason.name(), letter.step());
             return session.execute(
                     "UPDATE {held} SET removed_step = NULL WHERE slot_name = {slot} AND removed_step = ANY (?)",
                     followers.stream().mapToLong(Arrival::step).toArray());
         });
     }
 
-    /**
-     * Replaces dead letters with their redrives, and releases the next page of waiting events. The replacement is recorded as
-     * change number {@code step}, and each released event takes one of the following numbers.
-     */
-    Page release(List<Aggregate> due, long step, SourceRecord position) throws SQLException {
+    /** Replaces dead letters with their redrives at {@code step}, and releases a page of followers at the steps after it. */
+    Page release(List<Aggregate> due, long step, SourceRecord offsetSource) throws SQLException {
         Object keys = texts(due, Aggregate::key);
         Object types = texts(due, Aggregate::type);
         return session.write(() -> {
-            boolean replaced;
+            // Several dead letters can have one event id, and each pass replaces only the first of them.
+            List<UUID> replaced;
             do {
-                replaced = !keys(session, REPLACE_LETTERS, keys, step, step).isEmpty();
-            } while (replaced);
-            List<Follower> followers = session.list(RELEASE, row -> follower(row, position), keys, keys, types, step);
+                replaced = queryKeys(session, REPLACE_LETTERS, keys, step, step);
+            } while (!replaced.isEmpty());
+            List<Follower> followers =
+                    session.list(RELEASE, row -> follower(row, offsetSource), keys, keys, types, step);
             long bytes = followers.stream().mapToLong(Follower::bytes).sum();
             return new Page(
                     followers,
@@ -165,11 +162,11 @@ final class HoldLedger {
         });
     }
 
-    private Follower follower(ResultSet row, SourceRecord position) throws SQLException {
+    private Follower follower(ResultSet row, SourceRecord offsetSource) throws SQLException {
         StoredLayout layout = schemas.read(row.getString(3));
         byte[] change = row.getBytes(4);
         return new Follower(
-                StoredChange.read(change, layout.schema(), position, System.currentTimeMillis()),
+                StoredChange.read(change, layout.schema(), offsetSource, System.currentTimeMillis()),
                 aggregate(row),
                 layout.columns(),
                 change.length);
@@ -179,17 +176,16 @@ final class HoldLedger {
         // A fenced transaction writes WAL, so check first whether there is anything to do.
         boolean any = session.transaction(() -> session.exists(
                 "SELECT FROM {held} AS held," + DECIDED + "AND new_event_id IS DISTINCT FROM held.event_id"));
-        return any ? session.fenced(() -> decide(session)) : List.of();
+        return any ? session.fenced(() -> applyDecisionsIn(session)) : List.of();
     }
 
-    /** Applies the operator's decisions in the current transaction. */
-    static List<UUID> decide(HoldSession session) throws SQLException {
-        List<UUID> due = new ArrayList<>(keys(
-                session, "DELETE FROM {held} AS held USING" + DECIDED + "AND new_event_id IS NULL RETURNING hold_key"));
-        due.addAll(keys(
-                session,
-                "UPDATE {held} AS held SET event_id = new_event_id FROM" + DECIDED
-                        + "AND new_event_id <> held.event_id RETURNING hold_key"));
+    /** Deletes discarded dead letters, and gives the others the id under which they were redriven. The caller commits. */
+    static List<UUID> applyDecisionsIn(HoldSession session) throws SQLException {
+        String discard = "DELETE FROM {held} AS held USING" + DECIDED + "AND new_event_id IS NULL RETURNING hold_key";
+        String changeId = "UPDATE {held} AS held SET event_id = new_event_id FROM" + DECIDED
+                + "AND new_event_id <> held.event_id RETURNING hold_key";
+        List<UUID> due = new ArrayList<>(queryKeys(session, discard));
+        due.addAll(queryKeys(session, changeId));
         return due;
     }
 
@@ -229,14 +225,12 @@ final class HoldLedger {
                 changes);
     }
 
-    private List<UUID> redriven(List<Arrival> arrivals) throws SQLException {
-        return keys(
-                session,
-                REDRIVES + "SELECT hold_key FROM redrive",
-                texts(arrivals, arrival -> arrival.aggregate().key()));
+    private List<UUID> keysWithRedrives(List<Arrival> arrivals) throws SQLException {
+        Object keys = texts(arrivals, arrival -> arrival.aggregate().key());
+        return queryKeys(session, REDRIVES + "SELECT hold_key FROM redrive", keys);
     }
 
-    private static List<UUID> keys(HoldSession session, String sql, Object... parameters) throws SQLException {
+    private static List<UUID> queryKeys(HoldSession session, String sql, Object... parameters) throws SQLException {
         return session.list(sql, row -> row.getObject(1, UUID.class), parameters);
     }
 

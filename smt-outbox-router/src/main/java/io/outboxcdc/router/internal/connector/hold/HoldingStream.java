@@ -22,23 +22,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.LongSupplier;
 
 /**
- * Diverts the events of held aggregates from one replication stream to the {@link HoldLedger}, and merges released ones back in.
- * The ledger is written before any offset can cover the change, and {@link HoldStartup} undoes what no offset covers.
+ * Diverts the later events (<i>followers</i>) of an aggregate that has a dead letter from one replication stream to the
+ * {@link HoldLedger}, and merges released ones back in. A key is <i>due</i> if it may have followers that are ready for release.
+ *
+ * <p>Each record gets a rising number, its <i>step</i>, which is stored in its offset and in its ledger changes. The ledger is
+ * written before any offset can cover the step, and {@link HoldStartup} undoes what no offset covers.
+ *
+ * <p>The task's thread calls {@link #poll}, and then, from the router, {@link #hold} for each dead letter of that batch. Only
+ * {@link #committed} may be called by another thread.
  */
 final class HoldingStream {
 
     private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos();
-
-    /**
-     * Limits the duration of a batch. Each dead letter costs a database commit, and the batch's Kafka transaction must not time
-     * out.
-     */
-    private static final Duration LONGEST_BATCH = Duration.ofSeconds(2);
-
     private static final int KEYS_PER_PAGE = 200;
 
     private final ChangeReader reader;
@@ -48,40 +46,40 @@ final class HoldingStream {
     private final HeldAggregates held;
     private OfferedBatch batch = new OfferedBatch(List.of(), Map.of());
     private @Nullable SourceRecord lastRead;
-    private @Nullable SQLException failure;
-    private long step;
-    private long offeredStep;
-    private long writtenStep;
-    private long purgedStep;
-    private volatile long committedStep;
+    private @Nullable SQLException failureForNextPoll;
     private long checkedNanos = System.nanoTime();
-    private boolean streamIdle;
 
-    /** How many events to release before the next read, so that a release outpaces the aggregate's writers. */
-    private long releaseFirst;
+    private long step; // the last one assigned
+    private long offeredStep; // the last one of a poll that succeeded
+    private long writtenStep; // no later step has changed the ledger
+    private long purgedStep; // the ledger is final up to here
+    private volatile long committedStep; // the one in Kafka's stored offset
 
-    HoldingStream(Settings router, SourceCatalog catalog, HoldStartup.Result start) {
+    private long releasesBeforeRead; // how many followers to release before the stream is read again
+    private boolean streamIdle; // the last read found no change, so releases continue until the next check
+
+    HoldingStream(Settings router, SourceCatalog catalog, HoldSession session, HoldStartup.Result start) {
+        this.session = session;
         reader = new ChangeReader(router, catalog);
         maxHeld = router.maxHeldAggregates();
-        session = start.session();
         ledger = new HoldLedger(session, router.columns());
         held = start.held();
         step = start.firstStep();
         offeredStep = step;
         writtenStep = step;
-        purgedStep = start.committedStep();
+        purgedStep = start.finalStep();
     }
 
+    /** Returns the postponed rest of the previous batch, or else a page of released followers or the stream's next records. */
     List<SourceRecord> poll(TaskHolds.Source source) throws SQLException, InterruptedException {
-        if (failure != null) {
-            throw failure;
+        if (failureForNextPoll != null) {
+            throw failureForNextPoll;
         }
         batch = batch.postponed();
         if (batch.records().isEmpty()) {
-            maintain();
-            SourceRecord position = lastRead;
-            boolean releases = held.anyDue() && (releaseFirst > 0 || streamIdle);
-            batch = releases && position != null ? release(position) : divert(source.read());
+            checkLedgerPeriodically();
+            boolean releaseNow = held.anyDue() && (releasesBeforeRead > 0 || streamIdle);
+            batch = releaseNow && lastRead != null ? release(lastRead) : divert(source.read());
             offeredStep = step;
         }
         return batch.records();
@@ -91,57 +89,56 @@ final class HoldingStream {
         return batch;
     }
 
-    /**
-     * Holds a dead letter's aggregate, and returns whether the dead letter may be sent now. It is postponed at the limit of held
-     * aggregates, or if the database is unavailable. In an outage the stream restarts and reads the record again.
-     */
+    /** Holds a dead letter's aggregate. Returns false if the dead letter and the rest of the batch are postponed instead. */
     boolean hold(ConnectRecord<?> record, Verdict.DeadLetter verdict) {
         // A released event stays in its queue even if the key column has changed since.
         Optional<Aggregate> aggregate =
-                batch.released(record).map(Arrival::aggregate).or(() -> Aggregate.of(verdict.event()));
-        if (aggregate.isEmpty() || batch.verdict(record).isPresent()) {
+                batch.findReleased(record).map(Arrival::aggregate).or(() -> Aggregate.of(verdict.event()));
+        boolean alreadyHeld = batch.verdict(record).isPresent(); // Connect transforms again after a failed send
+        if (aggregate.isEmpty() || alreadyHeld) {
             return true;
         }
         Arrival letter = new Arrival(
                 (SourceRecord) record, verdict.event(), aggregate.get().heldFor(verdict.reason()));
-        UUID key = letter.aggregate().key();
-        if (!batch.released() && held.size() >= maxHeld && !held.contains(key)) {
-            // Postpone the failure to the next batch, so that the earlier dead letters are committed and the operator
-            // can resolve them.
-            if (RecordOffset.stepOf(batch.records().get(0)) != letter.step()) {
-                batch.postponeAfter(letter.step() - 1);
-                return false;
+        boolean newKey = !held.contains(letter.aggregate().key());
+        if (newKey && !batch.isReleasedPage() && held.size() >= maxHeld) {
+            // Fail only at a batch's first record, so that the earlier dead letters are committed and can be resolved.
+            if (RecordOffset.stepOf(batch.records().get(0)) == letter.step()) {
+                throw new ConnectException(TaskCode.HOLD_LIMIT.message(held.size()
+                        + " aggregates are held, and another event is invalid (" + verdict.reason()
+                        + "). Nothing is lost. Raise the router's " + RouterOption.MAX_HELD.key
+                        + ", then run outboxctl deadletters list."));
             }
-            throw new ConnectException(
-                    TaskCode.HOLD_LIMIT.message(held.size() + " aggregates are held, and another event is invalid ("
-                            + verdict.reason() + "). Nothing is lost. Raise the router's " + RouterOption.MAX_HELD.key
-                            + ", then run outboxctl deadletters list."));
-        }
-        List<Arrival> followers = batch.followersOf(letter, reader);
-        try {
-            if (batch.released()) {
-                ledger.holdAgain(letter, verdict.reason(), followers);
-                held.markDue(key);
-            } else {
-                ledger.hold(letter, verdict.reason(), followers).forEach(held::markDue);
-            }
-        } catch (SQLException e) {
-            failure = e;
-            batch.postponeAfter(letter.step() - 1);
+            batch.postponeFrom(letter);
             return false;
+        }
+        try {
+            store(letter, verdict);
+            return true;
+        } catch (SQLException e) {
+            // Only a failed poll makes Debezium restart the stream, which reads the record again after an outage.
+            failureForNextPoll = e;
+            batch.postponeFrom(letter);
+            return false;
+        }
+    }
+
+    private void store(Arrival letter, Verdict.DeadLetter verdict) throws SQLException {
+        List<Arrival> followers = batch.followersOf(letter, reader);
+        if (batch.isReleasedPage()) {
+            ledger.holdAgain(letter, verdict.reason(), followers);
+            held.markDue(letter.aggregate().key()); // a follower may be a redrive, or of another aggregate type
+        } else {
+            ledger.hold(letter, verdict.reason(), followers).forEach(held::markDue);
         }
         writtenStep = step;
         held.add(letter.aggregate());
         followers.forEach(follower -> held.addFollower(follower.aggregate()));
-        batch.held(letter, verdict, followers);
-        if (batch.age().compareTo(LONGEST_BATCH) > 0) {
-            batch.postponeAfter(letter.step());
-        }
-        return true;
+        batch.markHeld(letter, verdict, followers);
     }
 
     /** The position up to which every record was sent or is in the ledger. */
-    HoldPosition position() {
+    HoldPosition sentPosition() {
         return new HoldPosition(Math.min(offeredStep, batch.lastAdmitted()), session.version());
     }
 
@@ -153,15 +150,16 @@ final class HoldingStream {
         session.close();
     }
 
+    /** Moves the followers among these records to the ledger, and returns the other records. */
     private OfferedBatch divert(List<SourceRecord> read) throws SQLException {
         streamIdle = read.stream().noneMatch(record -> Envelope.isChange(record.valueSchema()));
-        releaseFirst = 1;
+        releasesBeforeRead = 1;
         for (SourceRecord record : read) {
             if (record.sourceOffset() != null) {
                 lastRead = record;
             }
         }
-        List<SourceRecord> records = stepped(read);
+        List<SourceRecord> records = assignSteps(read);
         if (held.size() == 0) {
             return new OfferedBatch(records, Map.of());
         }
@@ -178,21 +176,23 @@ final class HoldingStream {
         }
         for (Arrival follower : followers) {
             held.addFollower(follower.aggregate());
-            releaseFirst += held.isDue(follower.aggregate().key()) ? 2 : 0;
+            // Release two for each that arrives, so that the release outpaces the aggregate's writers.
+            releasesBeforeRead += held.isDue(follower.aggregate().key()) ? 2 : 0;
         }
         return new OfferedBatch(flowing, Map.of());
     }
 
     /** Releases the next page of held events. They carry the stream's latest offset, so that the stored offset never moves back. */
-    private OfferedBatch release(SourceRecord position) throws SQLException {
+    private OfferedBatch release(SourceRecord offsetSource) throws SQLException {
         List<Aggregate> due = held.takeDue(KEYS_PER_PAGE);
-        HoldLedger.Page page = ledger.release(due, ++step, position);
+        step++;
+        HoldLedger.Page page = ledger.release(due, step, offsetSource);
         page.emptied().forEach(held::remove);
         if (page.full()) {
             due.forEach(aggregate -> held.markDue(aggregate.key()));
         }
-        releaseFirst -= Math.max(1, page.followers().size());
-        List<SourceRecord> records = stepped(
+        releasesBeforeRead -= Math.max(1, page.followers().size());
+        List<SourceRecord> records = assignSteps(
                 page.followers().stream().map(HoldLedger.Follower::record).toList());
         writtenStep = step;
         Map<Long, Arrival> released = new HashMap<>();
@@ -205,16 +205,17 @@ final class HoldingStream {
         return new OfferedBatch(records, released);
     }
 
-    private List<SourceRecord> stepped(List<SourceRecord> records) {
-        LongSupplier version = session::version;
+    private List<SourceRecord> assignSteps(List<SourceRecord> records) {
+        LongSupplier version = session::version; // read when the offset is stored, possibly by another thread
         return IdentityRecord.copiesOf(records, offset -> RecordOffset.stepped(offset, ++step, version));
     }
 
-    private void maintain() throws SQLException {
+    /** Purges the steps that Kafka has committed, and applies the operator's decisions on dead letters. */
+    private void checkLedgerPeriodically() throws SQLException {
         if (System.nanoTime() - checkedNanos < CHECK_NANOS) {
             return;
         }
-        long committed = Math.min(committedStep, offeredStep);
+        long committed = Math.min(committedStep, offeredStep); // the stored offset may be that of a later task
         if (writtenStep > purgedStep && committed > purgedStep) {
             ledger.purge(committed);
             purgedStep = committed;
@@ -222,7 +223,7 @@ final class HoldingStream {
         if (held.size() > 0) {
             ledger.applyDecisions().forEach(held::markDue);
         } else {
-            session.close();
+            session.close(); // it reconnects on demand
         }
         streamIdle = false;
         checkedNanos = System.nanoTime();

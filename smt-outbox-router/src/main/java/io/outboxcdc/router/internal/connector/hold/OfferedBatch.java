@@ -24,6 +24,9 @@ import java.util.stream.Collectors;
  */
 final class OfferedBatch {
 
+    /** Each dead letter costs a database commit, and the batch's Kafka transaction must not time out. */
+    private static final long LONGEST_NANOS = Duration.ofSeconds(2).toNanos();
+
     private final List<SourceRecord> records;
 
     /** The released events, by step; empty if the records come from the stream. */
@@ -44,17 +47,12 @@ final class OfferedBatch {
         return records;
     }
 
-    /** Whether the records are released followers, and not from the stream. */
-    boolean released() {
+    boolean isReleasedPage() {
         return !released.isEmpty();
     }
 
-    Optional<Arrival> released(ConnectRecord<?> record) {
+    Optional<Arrival> findReleased(ConnectRecord<?> record) {
         return Optional.ofNullable(released.get(RecordOffset.stepOf(record)));
-    }
-
-    Duration age() {
-        return Duration.ofNanos(System.nanoTime() - offeredNanos);
     }
 
     Verdict decide(ConnectRecord<?> record, Router router) {
@@ -69,7 +67,7 @@ final class OfferedBatch {
             return earlier.get();
         }
         // A released event is already decoded, because the settings may have changed since its row was written.
-        Arrival follower = released() ? released.get(step) : null;
+        Arrival follower = isReleasedPage() ? released.get(step) : null;
         return follower == null ? router.decide(record) : router.decide(follower.event());
     }
 
@@ -80,7 +78,7 @@ final class OfferedBatch {
     List<Arrival> followersOf(Arrival letter, ChangeReader reader) {
         if (byKey == null) {
             byKey = records.stream()
-                    .flatMap(record -> released(record).or(() -> Arrival.of(record, reader)).stream())
+                    .flatMap(record -> findReleased(record).or(() -> Arrival.of(record, reader)).stream())
                     .collect(
                             Collectors.groupingBy(arrival -> arrival.aggregate().key()));
         }
@@ -89,13 +87,17 @@ final class OfferedBatch {
                 .toList();
     }
 
-    void held(Arrival letter, Verdict.DeadLetter verdict, List<Arrival> followers) {
+    /** Withholds the dead letter's followers, and postpones all later records if the batch has lasted too long. */
+    void markHeld(Arrival letter, Verdict.DeadLetter verdict, List<Arrival> followers) {
         verdicts.put(letter.step(), verdict);
         followers.forEach(follower -> withheld.add(follower.step()));
+        if (System.nanoTime() - offeredNanos > LONGEST_NANOS) {
+            lastAdmitted = letter.step();
+        }
     }
 
-    void postponeAfter(long step) {
-        lastAdmitted = step;
+    void postponeFrom(Arrival letter) {
+        lastAdmitted = letter.step() - 1;
     }
 
     long lastAdmitted() {

@@ -1,13 +1,17 @@
 package io.outboxcdc.router.internal.connector.hold;
 
 import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
+import io.outboxcdc.router.internal.connector.continuity.Session;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
 import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.decode.SourceCatalog;
 import io.outboxcdc.router.internal.smt.route.Router;
 import io.outboxcdc.router.internal.smt.route.Verdict;
 import io.outboxcdc.sql.internal.task.HoldPosition;
+import io.outboxcdc.sql.internal.task.ShardNames;
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.connector.ConnectRecord;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 
 import java.sql.SQLException;
@@ -24,6 +28,8 @@ public final class TaskHolds {
         List<SourceRecord> read() throws InterruptedException;
     }
 
+    private static final String RELAY_SLOT = "";
+
     private volatile Optional<HoldingStream> stream = Optional.empty();
 
     /**
@@ -39,9 +45,57 @@ public final class TaskHolds {
             boolean exactlyOnce)
             throws SQLException {
         Optional<Settings> router = options.router();
-        Optional<HoldPosition> sent = exactlyOnce ? Optional.empty() : stream.map(HoldingStream::position);
-        stream = HoldStartup.run(settings, router.isPresent(), start, sent)
-                .map(result -> new HoldingStream(router.orElseThrow(), catalog, result));
+        Optional<HoldPosition> sent = exactlyOnce ? Optional.empty() : stream.map(HoldingStream::sentPosition);
+        boolean inUse = router.isPresent() || HoldPosition.of(start.stored()).isPresent();
+        Optional<OutboxObjects> tables = findTables(settings, inUse);
+        if (tables.isEmpty() && router.isPresent()) {
+            throw new ConnectException(TaskCode.HOLD_TABLES_MISSING.message(
+                    "on.invalid.event=hold needs the table <outbox>_held. Apply sql/55_holds.sql."
+                            + " The connector's role needs its grants, the outbox's owner must be a member of its owner,"
+                            + " and table.include.list must not match it."));
+        }
+        if (tables.isEmpty()) {
+            stream = Optional.empty();
+            return;
+        }
+        // Closing only disconnects. The session reconnects when the stream needs it.
+        try (HoldSession session = new HoldSession(settings, tables.get())) {
+            HoldStartup.Result aligned =
+                    session.transaction(() -> new HoldStartup(session, settings).align(start, sent));
+            int held = aligned.held().size();
+            if (router.isEmpty() && held > 0) {
+                throw holdsRemain(
+                        "Slot " + settings.slot() + " holds the events of " + held
+                                + " aggregates. Set the router's on.invalid.event back to hold until their dead letters are resolved.");
+            }
+            stream = router.map(holding -> new HoldingStream(holding, catalog, session, aligned));
+        }
+    }
+
+    /** Finds the hold tables, if the settings or the offset use them, or if the pipeline has left rows in them. */
+    private static Optional<OutboxObjects> findTables(StreamSettings settings, boolean inUse) throws SQLException {
+        try (Session session = Session.plain(settings)) {
+            Optional<OutboxObjects> tables =
+                    OutboxObjects.withHolds(session, settings).stream().findFirst();
+            if (tables.isEmpty()) {
+                return tables;
+            }
+            String rows = "SELECT FROM " + tables.get().related("held") + " WHERE ";
+            if (exists(session, rows + "slot_name = ?", RELAY_SLOT)) {
+                throw holdsRemain(
+                        "The polling relay holds aggregates of this outbox. Run it until they are released, then restart the task.");
+            }
+            String pipeline = ShardNames.base(settings.slot());
+            return inUse || exists(session, rows + "starts_with(slot_name, ?)", pipeline) ? tables : Optional.empty();
+        }
+    }
+
+    private static boolean exists(Session session, String query, String slot) throws SQLException {
+        return !session.list(query + " LIMIT 1", row -> true, slot).isEmpty();
+    }
+
+    private static ConnectException holdsRemain(String message) {
+        return new ConnectException(TaskCode.HOLDS_REMAIN.message(message));
     }
 
     public List<SourceRecord> poll(Source source) throws SQLException, InterruptedException {
@@ -63,7 +117,7 @@ public final class TaskHolds {
     }
 
     public boolean isReleasing() {
-        return stream.isPresent() && stream.get().batch().released();
+        return stream.isPresent() && stream.get().batch().isReleasedPage();
     }
 
     public void committed(Map<String, ?> offset) {
