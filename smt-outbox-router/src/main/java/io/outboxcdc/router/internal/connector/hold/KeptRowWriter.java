@@ -15,114 +15,64 @@ import org.jspecify.annotations.Nullable;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
 
-/** Tells retention which rows dead letters need, before the slot can pass them. Does nothing for an outbox without our scripts. */
-public final class KeptRowWriter {
+/**
+ * Protects the outbox rows of dead letters from retention, by recording them in the database as <em>kept rows</em>. It releases a
+ * kept row if its event is published after all, and tells retention the size above which dead letters omit columns. It ignores an
+ * outbox without our SQL scripts.
+ *
+ * <p>Rows wait in a queue until {@link #flush} succeeds. After a failure, {@link #beforePoll} retries and delivery continues, unless
+ * the row is its event's {@linkplain #isOnlyCopy only copy}. Not thread-safe: the task's thread calls it, or the caller locks.
+ */
+public final class KeptRowWriter implements AutoCloseable {
 
-    /**
-     * How many dead letters of a batch are recorded one by one. Further ones that omit no column share one commit before the next
-     * poll.
-     */
-    private static final int COMMITS_PER_BATCH = 50;
+    /** Further rows of a poll share one database commit before the next poll, unless they are only copies. */
+    private static final int MAX_FLUSHES_PER_POLL = 50;
 
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long IDLE_NANOS = Duration.ofSeconds(10).toNanos();
-
-    /** The size limit for dead letters that the SQL scripts assume until a task reports another. */
-    private static final int USUAL_LETTER_LIMIT = 1_000_000;
-
     private static final String LOCK_NOT_AVAILABLE = "55P03";
+
+    /** The SQL scripts assume this size limit, and a report can only lower it. */
+    private static final int ASSUMED_LETTER_LIMIT = 1_000_000;
+
+    private record Row(String table, String id, boolean hasUndecodableColumn) {}
 
     private final StreamSettings settings;
     private final IntSupplier currentLetterLimit;
     private final DatabaseRetry retry;
     private final DisabledSafeguards disabled;
     private final RowReleases releases;
-    private int letterLimit;
-    private boolean limitPending;
-    private final Map<String, List<String>> pendingByTable = new HashMap<>();
-    private final Map<String, List<String>> uncommittedByTable = new HashMap<>();
-    private @Nullable Session session;
-    private List<OutboxObjects> outboxes = List.of();
-    private int commits;
-    private boolean replicate;
-    private @Nullable SQLException failure;
-
-    private long triedNanos;
+    private final List<Row> awaitingKafkaCommit = new ArrayList<>();
+    private final List<Row> queue = new ArrayList<>();
+    private int letterLimit; // 0 until it is read
+    private boolean limitUnreported;
+    private int flushesSincePoll;
+    private long lastFlushNanos;
+    private boolean lastWriteFailed;
+    private @Nullable Session session; // opened on demand
+    private List<OutboxObjects> outboxes = List.of(); // read whenever the session opens
 
     public KeptRowWriter(
             StreamSettings settings, IntSupplier currentLetterLimit, DatabaseRetry retry, DisabledSafeguards disabled) {
-        this.retry = retry;
-        this.disabled = disabled;
         this.settings = settings;
         this.currentLetterLimit = currentLetterLimit;
+        this.retry = retry;
+        this.disabled = disabled;
         this.releases = new RowReleases(settings.slot());
     }
 
+    /** Whether only the row has the whole event. A dead letter is {@code complete} if it omits no column. */
     public static boolean isOnlyCopy(Verdict.DeadLetter letter, boolean complete) {
         return !complete || letter.reason() == DeadLetterReason.COLUMN_UNDECODABLE;
     }
 
-    /**
-     * Protects a dead letter's row from retention. If the row is the event's only complete copy, it returns only after that has
-     * committed.
-     */
-    public void keep(Verdict.DeadLetter letter, boolean complete) {
-        if (!add(letter.event(), pendingByTable)) {
-            return;
-        }
-        // Wait for replication. If a failover lost this entry, retention's rule for large rows would not protect a row
-        // with an undecodable column.
-        replicate |= letter.reason() == DeadLetterReason.COLUMN_UNDECODABLE;
-        if (isOnlyCopy(letter, complete)) {
-            retry.call("protect the row of an incomplete dead letter from retention", this::flushOrThrow);
-        } else if (failure == null && commits++ < COMMITS_PER_BATCH) {
-            flush();
-        }
-    }
-
-    /**
-     * Defers the entry for a complete dead letter until its Kafka transaction commits, so that an abort leaves no entry without a
-     * dead letter.
-     */
-    public void keepAtCommit(Verdict.DeadLetter letter) {
-        add(letter.event(), uncommittedByTable);
-    }
-
-    public void published(OutboxEvent event) {
-        releases.published(event);
-    }
-
-    public void beforeCommit() {
-        releases.beforeCommit();
-        uncommittedByTable.forEach((table, ids) -> pendingByTable
-                .computeIfAbsent(table, first -> new ArrayList<>())
-                .addAll(ids));
-        uncommittedByTable.clear();
-        if (failure == null && !pendingByTable.isEmpty()) {
-            flush();
-        }
-    }
-
-    private boolean add(OutboxEvent event, Map<String, List<String>> idsByTable) {
-        if (event.isMessage()) {
-            return false;
-        }
-        String table = event.source().tableOrUnknown();
-        String id = Aggregate.text(event.id());
-        releases.kept(table, id);
-        return idsByTable.computeIfAbsent(table, first -> new ArrayList<>()).add(id);
-    }
-
-    /**
-     * Calls {@code <outbox>_keep_rows} with no ids, so that a missing privilege shows at the start and not at the first dead
-     * letter.
-     */
-    public void checkAccess() throws SQLException {
+    /** Loads the kept rows. It also protects an empty list, so that a missing privilege shows before any dead letter. */
+    public void start() throws SQLException {
         disabled.remove(Safeguard.KEPT_ROWS);
         try (Session probe = Session.plain(settings)) {
             // Maintenance may hold a lock, which the start need not wait for.
@@ -139,113 +89,161 @@ public final class KeptRowWriter {
         }
     }
 
-    /**
-     * Reports to retention the size above which dead letters omit columns. Throws a retriable error if the database is
-     * unavailable.
-     */
+    /** Protects a dead letter's row. For an only copy, it blocks until the database has committed that or refused it for good. */
+    public void keep(Verdict.DeadLetter letter, boolean complete) {
+        if (letter.event().isMessage()) {
+            return; // A table-free event has no row.
+        }
+        addRow(letter, queue);
+        if (isOnlyCopy(letter, complete)) {
+            retry.call("protect the row of an incomplete dead letter from retention", () -> {
+                flush();
+                return true;
+            });
+        } else if (!lastWriteFailed && flushesSincePoll++ < MAX_FLUSHES_PER_POLL) {
+            tryFlush();
+        }
+    }
+
+    /** Defers a row that is not an only copy until {@link #beforeKafkaCommit}, so that an aborted transaction keeps no row. */
+    public void keepAtKafkaCommit(Verdict.DeadLetter letter) {
+        if (!letter.event().isMessage()) {
+            addRow(letter, awaitingKafkaCommit);
+        }
+    }
+
+    /** Notes an event of the open Kafka transaction. If its row is kept, a poll after the commit releases it. */
+    public void published(OutboxEvent event) {
+        releases.published(event);
+    }
+
+    public void beforeKafkaCommit() {
+        releases.beforeCommit();
+        queue.addAll(awaitingKafkaCommit);
+        awaitingKafkaCommit.clear();
+        tryFlush();
+    }
+
+    /** Writes whatever is outstanding, or closes an idle connection. */
+    public void beforePoll() {
+        flushesSincePoll = 0;
+        if (letterLimit == 0) {
+            readLimit();
+        }
+        long sinceFlush = System.nanoTime() - lastFlushNanos;
+        boolean outstanding = limitUnreported || !queue.isEmpty() || releases.arePending();
+        boolean backingOff = lastWriteFailed && sinceFlush <= RETRY_NANOS;
+        if (outstanding && !backingOff) {
+            try {
+                flush();
+                if (releases.arePending()) {
+                    releases.write(connected());
+                }
+            } catch (SQLException e) {
+                lastWriteFailed = true;
+                disconnect();
+            }
+        } else if (sinceFlush > IDLE_NANOS) {
+            disconnect();
+        }
+    }
+
+    /** Reports the size limit at once, for a caller that never calls {@link #beforePoll}. */
     public void reportLimit() {
         readLimit();
-        if (limitPending) {
-            flush();
-        }
-        if (failure != null) {
+        try {
+            if (limitUnreported) {
+                flush();
+            }
+        } catch (SQLException e) {
             // The cause makes Debezium reconnect.
-            throw new RetriableException("Cannot report the size limit of dead letters to retention.", failure);
+            throw new RetriableException("Cannot report the size limit of dead letters to retention.", e);
         }
+    }
+
+    /** Tries to write the queue, and disconnects. A later write reconnects. */
+    @Override
+    public void close() {
+        tryFlush();
+        disconnect();
+    }
+
+    private void addRow(Verdict.DeadLetter letter, List<Row> rows) {
+        String table = letter.event().source().tableOrUnknown();
+        String id = Aggregate.text(letter.event().id());
+        releases.kept(table, id);
+        rows.add(new Row(table, id, letter.reason() == DeadLetterReason.COLUMN_UNDECODABLE));
     }
 
     private void readLimit() {
         letterLimit = currentLetterLimit.getAsInt();
-        limitPending = letterLimit < USUAL_LETTER_LIMIT;
+        limitUnreported = letterLimit < ASSUMED_LETTER_LIMIT;
     }
 
-    private boolean flushOrThrow() throws SQLException {
-        flush();
-        if (failure != null) {
-            throw failure;
-        }
-        return true;
-    }
-
-    public void beforePoll() {
-        commits = 0;
-        if (letterLimit == 0) {
-            readLimit();
-        }
-        if ((limitPending || !pendingByTable.isEmpty() || releases.arePending())
-                && (failure == null || System.nanoTime() - triedNanos > RETRY_NANOS)) {
-            flush();
-            release();
-        } else if (session != null && System.nanoTime() - triedNanos > IDLE_NANOS) {
-            close();
-        }
-    }
-
-    private void release() {
+    private void tryFlush() {
         try {
-            if (failure == null && releases.arePending()) {
-                releases.write(connected());
+            if (!lastWriteFailed && !queue.isEmpty()) {
+                flush();
             }
         } catch (SQLException e) {
-            failure = e;
-            close();
+            // The rows stay in the queue, and beforePoll retries.
         }
     }
 
-    public void close() {
-        if (failure == null && !pendingByTable.isEmpty()) {
-            flush();
-        }
-        Utils.closeQuietly(session, "connection for kept rows");
-        session = null;
-    }
-
-    private void flush() {
+    /** Writes the queue and an unreported limit. After an error, both remain for the next attempt. */
+    private void flush() throws SQLException {
         try {
-            Session connected = connected();
-            if (replicate) {
-                connected.execute("SELECT set_config('synchronous_commit', NULL, false)");
-            }
-            for (Map.Entry<String, List<String>> pending : pendingByTable.entrySet()) {
-                write(connected, pending.getKey(), pending.getValue());
-            }
-            if (limitPending) {
-                for (OutboxObjects outbox : outboxes) {
-                    connected.ifAllowed(
-                            "SELECT " + outbox.related("letter_limit") + "(?::int)", row -> true, letterLimit);
-                }
-            }
-            if (replicate) {
-                connected.execute("SELECT set_config('synchronous_commit', 'local', false)");
-            }
-            replicate = false;
-            limitPending = false;
-            pendingByTable.clear();
-            failure = null;
+            write(connected());
+            queue.clear();
+            limitUnreported = false;
+            lastWriteFailed = false;
         } catch (SQLException e) {
-            failure = e;
-            close();
+            lastWriteFailed = true;
+            disconnect();
+            throw e;
+        } finally {
+            lastFlushNanos = System.nanoTime();
         }
-        triedNanos = System.nanoTime();
     }
 
-    private void write(Session connected, String table, List<String> ids) throws SQLException {
+    private void write(Session connected) throws SQLException {
+        // If a failover lost the entry of such a row, retention's rule for large rows would not protect it.
+        boolean awaitReplication = queue.stream().anyMatch(Row::hasUndecodableColumn);
+        if (awaitReplication) {
+            connected.execute("SELECT set_config('synchronous_commit', NULL, false)"); // NULL means the default
+        }
+        Map<String, List<Row>> byTable = queue.stream().collect(Collectors.groupingBy(Row::table));
+        for (Map.Entry<String, List<Row>> table : byTable.entrySet()) {
+            for (OutboxObjects outbox : outboxesOf(table.getKey())) {
+                keepRows(connected, outbox, table.getValue());
+            }
+        }
+        if (limitUnreported) {
+            for (OutboxObjects outbox : outboxes) {
+                connected.ifAllowed("SELECT " + outbox.related("letter_limit") + "(?::int)", row -> true, letterLimit);
+            }
+        }
+        if (awaitReplication) {
+            connected.execute("SELECT set_config('synchronous_commit', 'local', false)");
+        }
+    }
+
+    /** A change can name a partition instead of its outbox. The row is then protected in every outbox. */
+    private List<OutboxObjects> outboxesOf(String table) {
         List<OutboxObjects> named = outboxes.stream()
                 .filter(found -> found.outbox().toString().equals(table))
                 .toList();
-        // A change can name a partition instead of its outbox. The row is then protected in every outbox.
-        for (OutboxObjects outbox : named.isEmpty() ? outboxes : named) {
-            keepRows(connected, outbox, ids);
-        }
+        return named.isEmpty() ? outboxes : named;
     }
 
-    /** Throws transient errors, such as a deadlock. A permanent refusal must not stop delivery. */
-    private void keepRows(Session connected, OutboxObjects outbox, List<String> ids) throws SQLException {
+    /** Throws transient errors, such as a deadlock. A permanent refusal is only reported, because it must not stop delivery. */
+    private void keepRows(Session connected, OutboxObjects outbox, List<Row> rows) throws SQLException {
+        Object ids = rows.stream().map(Row::id).toArray(String[]::new);
         try {
-            connected.execute(
-                    "SELECT " + outbox.related("keep_rows") + "(?::text[])", (Object) ids.toArray(String[]::new));
+            connected.execute("SELECT " + outbox.related("keep_rows") + "(?::text[])", ids);
         } catch (SQLException e) {
-            if (StreamErrors.isOutage(e) && StreamErrors.obstacle(e).isEmpty()) {
+            boolean mayLastForever = StreamErrors.obstacle(e).isPresent();
+            if (StreamErrors.isOutage(e) && !mayLastForever) {
                 throw e;
             }
             disabled.add(Safeguard.KEPT_ROWS, StreamErrors.describe(e));
@@ -255,8 +253,7 @@ public final class KeptRowWriter {
     private Session connected() throws SQLException {
         if (session == null) {
             session = Session.plain(settings);
-            // Delivery must not wait for a synchronous standby, or for writers that were made read-only before an
-            // upgrade.
+            // Delivery must not wait for a synchronous standby, or for writers made read-only before an upgrade.
             session.execute(
                     "SELECT set_config('synchronous_commit', 'local', false), set_config('lock_timeout', '0', false),"
                             + " set_config('default_transaction_read_only', 'off', false), set_config('outbox_script.slot', ?, false)",
@@ -264,5 +261,10 @@ public final class KeptRowWriter {
             outboxes = OutboxObjects.withKeptRows(session, settings);
         }
         return session;
+    }
+
+    private void disconnect() {
+        Utils.closeQuietly(session, "connection for kept rows");
+        session = null;
     }
 }

@@ -37,7 +37,6 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
 
     private final DisabledSafeguards disabled;
     private final TaskHolds holds = new TaskHolds();
-    private DatabaseRetry retry = new DatabaseRetry(Optional.empty());
     private Optional<DeliveryGuard> guard = Optional.empty();
     private boolean deferred;
     private boolean maySkip = true;
@@ -52,7 +51,6 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
     /** The guard also lets a dead letter wait out a database outage of any length. To be called before {@link #start}. */
     public void deliverThrough(DeliveryGuard installed) {
         guard = Optional.of(installed);
-        retry = new DatabaseRetry(installed.outageWait());
     }
 
     /**
@@ -61,13 +59,14 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
      */
     public Runnable deferUntilCommit() {
         deferred = true;
-        return () -> keptRows.ifPresent(KeptRowWriter::beforeCommit);
+        return () -> keptRows.ifPresent(KeptRowWriter::beforeKafkaCommit);
     }
 
     /** Prepares the kept rows and {@linkplain TaskHolds#start the holds} for a stream that is about to start. */
     public void start(
             StreamSettings stream, Map<String, String> config, ContinuityGuard.Start start, boolean exactlyOnce) {
         if (keptRows.isEmpty()) {
+            DatabaseRetry retry = new DatabaseRetry(guard.flatMap(DeliveryGuard::outageWait));
             keptRows = Optional.of(
                     new KeptRowWriter(stream, () -> new HoldOptions(config).letterLimit(topics()), retry, disabled));
             journal = Optional.of(new RedriveJournal(stream, retry));
@@ -75,7 +74,7 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
             maySkip = new HoldOptions(config).toleratesErrors();
         }
         try {
-            keptRows.get().checkAccess();
+            keptRows.get().start();
             RoutingReport.send(stream, config);
             holds.start(stream, new HoldOptions(config), this, start, exactlyOnce);
         } catch (SQLException e) {
@@ -133,10 +132,10 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
             return false;
         }
         if (deferred && !KeptRowWriter.isOnlyCopy(letter, complete)) {
-            keptRows.ifPresent(rows -> rows.keepAtCommit(letter));
-            return true;
+            keptRows.ifPresent(rows -> rows.keepAtKafkaCommit(letter));
+        } else {
+            keptRows.ifPresent(rows -> rows.keep(letter, complete));
         }
-        keptRows.ifPresent(rows -> rows.keep(letter, complete));
         return true;
     }
 

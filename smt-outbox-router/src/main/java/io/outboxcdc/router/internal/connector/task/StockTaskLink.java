@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 
 /**
  * Gives the router the connector's settings, and so access to the database, under Debezium's own task or engine. Debezium passes its
@@ -84,7 +83,9 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
                 }
                 return new HoldOptions(settings(config).asMap()).hasOtherBroker() ? Postgres.open(config) : null;
             });
-            Postgres.write(config, KeptRowWriter::reportLimit);
+            try (KeptRowWriter rows = Postgres.open(config)) {
+                rows.reportLimit();
+            }
         }
         return Map.of();
     }
@@ -103,7 +104,11 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
             return rows;
         });
         if (shared == null && KeptRowWriter.isOnlyCopy(letter, complete)) {
-            task(record).ifPresent(config -> Postgres.write(config, rows -> rows.keep(letter, complete)));
+            task(record).ifPresent(config -> {
+                try (KeptRowWriter rows = Postgres.open(config)) {
+                    rows.keep(letter, complete);
+                }
+            });
         }
         return true;
     }
@@ -151,15 +156,6 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
                     () -> new HoldOptions(settings.asMap()).letterLimit(TopicCatalog.UNKNOWN),
                     new DatabaseRetry(Optional.empty()),
                     new DisabledSafeguards());
-        }
-
-        static void write(CommonConnectorConfig config, Consumer<KeptRowWriter> change) {
-            KeptRowWriter rows = open(config);
-            try {
-                change.accept(rows);
-            } finally {
-                rows.close();
-            }
         }
     }
 
