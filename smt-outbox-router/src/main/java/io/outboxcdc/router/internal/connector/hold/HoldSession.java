@@ -12,18 +12,21 @@ import org.apache.kafka.connect.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Transactions on the hold tables of one slot. In statements, {@code {held}} names the table {@code <outbox>_held}, and
- * {@code {slot}} is the slot's name. Connects on demand.
+ * Runs transactions on the hold tables of one slot, which store the events that wait for an earlier dead letter. It connects on
+ * demand. Only the task's thread calls it.
+ *
+ * <p>{@link #list}, {@link #exists} and {@link #execute} do not commit, so call them inside {@link #transaction}, {@link #fenced}
+ * or {@link #write}. In their SQL, {@code {held}} names the table {@code <outbox>_held}, and {@code {slot}} is the slot's name.
  */
 final class HoldSession implements AutoCloseable {
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
+    private static final int TABLE_SCAN_TIMEOUT_MILLIS = 5 * 60_000;
 
     /**
      * Forces index scans, because the tables can grow faster than their statistics are updated, and makes writes as durable as
@@ -43,15 +46,18 @@ final class HoldSession implements AutoCloseable {
     private final StreamSettings settings;
     private final OutboxObjects tables;
     private @Nullable Session session;
+
+    // The fencing token, as stored in the slot's row of <outbox>_hold_reader. Each stream starts with a higher
+    // firstStep, which reveals a takeover. The version counts writes, which reveals one that a failover has lost.
     private long firstStep;
-    private volatile long version;
+    private long version;
 
     HoldSession(StreamSettings settings, OutboxObjects tables) {
         this.settings = settings;
         this.tables = tables;
     }
 
-    /** An outage restarts the stream, and an I/O error of the server may pass too. Any other error would recur at the same event. */
+    /** An outage restarts the stream, and an I/O error (class 58) may be transient too. Others would recur at the same event. */
     static ConnectException failure(SQLException cause) {
         if (StreamErrors.isOutage(cause)) {
             return new RetriableException("Cannot update the held events.", cause);
@@ -68,6 +74,7 @@ final class HoldSession implements AutoCloseable {
                                 error + ". Apply sql/55_holds.sql again, and restart the task."));
     }
 
+    /** Sets the fencing token that the starting stream has stored. Call it before {@link #fenced} or {@link #write}. */
     void claimed(long firstStep, long version) {
         this.firstStep = firstStep;
         this.version = version;
@@ -75,16 +82,17 @@ final class HoldSession implements AutoCloseable {
 
     /** Allows sequential scans until the connection is closed. */
     void allowTableScans() throws SQLException {
-        exists("SELECT set_config('enable_seqscan', 'on', false), set_config('statement_timeout', '0', false)");
-        connected().jdbc().setNetworkTimeout(Runnable::run, (int)
-                Duration.ofMinutes(5).toMillis());
+        Session connected = connected();
+        connected.execute(
+                "SELECT set_config('enable_seqscan', 'on', false), set_config('statement_timeout', '0', false)");
+        connected.jdbc().setNetworkTimeout(Runnable::run, TABLE_SCAN_TIMEOUT_MILLIS);
     }
 
     long version() {
         return version;
     }
 
-    /** Runs a transaction whose changes an offset will depend on. */
+    /** Runs a {@link #fenced} transaction that increments the version. Use it for changes that an offset will depend on. */
     <T> T write(Work<T> work) throws SQLException {
         long next = version + 1;
         T result = fenced(() -> {
@@ -95,16 +103,11 @@ final class HoldSession implements AutoCloseable {
         return result;
     }
 
-    /**
-     * Runs a transaction that first locks the slot's row in {@code <outbox>_hold_reader}. Fails if another task has taken over,
-     * or if a failover has lost a write.
-     */
+    /** Runs a transaction that first locks the slot's row, and fails if the row no longer has this session's fencing token. */
     <T> T fenced(Work<T> work) throws SQLException {
+        String lock = "SELECT FROM {hold_reader} WHERE (slot_name, first_step, version) = ({slot}, ?, ?) FOR UPDATE";
         return transaction(() -> {
-            if (!exists(
-                    "SELECT FROM {hold_reader} WHERE (slot_name, first_step, version) = ({slot}, ?, ?) FOR UPDATE",
-                    firstStep,
-                    version)) {
+            if (!exists(lock, firstStep, version)) {
                 throw new SQLException(
                         "The holds of slot " + settings.slot() + " were changed by another task or a failover.",
                         "40001");
@@ -113,6 +116,7 @@ final class HoldSession implements AutoCloseable {
         });
     }
 
+    /** Commits the work. After an error it disconnects, which rolls back. */
     <T> T transaction(Work<T> work) throws SQLException {
         try {
             T result = work.run();
@@ -139,11 +143,8 @@ final class HoldSession implements AutoCloseable {
 
     /** Returns the number of changed rows. */
     long execute(String statement, Object... parameters) throws SQLException {
-        return list(
-                        "WITH changed AS (" + statement + " RETURNING 1) SELECT count(*) FROM changed",
-                        row -> row.getLong(1),
-                        parameters)
-                .get(0);
+        String counting = "WITH changed AS (" + statement + " RETURNING 1) SELECT count(*) FROM changed";
+        return list(counting, row -> row.getLong(1), parameters).get(0);
     }
 
     @Override
