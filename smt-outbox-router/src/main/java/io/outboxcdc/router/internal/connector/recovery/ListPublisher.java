@@ -20,7 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Publishes the rest of a recovery list at the start of one stream. For use by the task's thread, except for {@link #committed}. */
+/**
+ * Publishes the rest of a <em>recovery list</em>, the outbox rows that a recovery found missing from Kafka, before a stream reads
+ * the slot. The offset records the position in the list. Once Kafka has committed the last position, this class ends the list in
+ * the database. The task's thread calls it, except that the thread that confirms the slot calls {@link #committed}.
+ */
 public final class ListPublisher implements AutoCloseable {
 
     static final String OUTDATED = "follows a recovery list that is gone, or no longer fits the captured tables";
@@ -28,22 +32,21 @@ public final class ListPublisher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ListPublisher.class);
     private static final String UNDEFINED_COLUMN = "42703";
 
-    /** As for {@code temp_file_limit}, which the message names. Unlike a shortage of resources, it does not pass. */
+    /** As for {@code temp_file_limit}, which the message names. Unlike a shortage of resources, it is not transient. */
     private static final String LIMIT_EXCEEDED = "53400";
 
     private final StreamSettings settings;
-    private final ListPosition first;
-    private final Optional<ListReader> reader;
-    private volatile boolean ended;
+    private final StoredList list;
+    private final ListReader reader;
+    private volatile boolean endedInDatabase;
 
-    private ListPublisher(StreamSettings settings, ListPosition first, Optional<ListReader> reader) {
+    private ListPublisher(StreamSettings settings, StoredList list, ListReader reader) {
         this.settings = settings;
-        this.first = first;
+        this.list = list;
         this.reader = reader;
-        ended = reader.isEmpty();
     }
 
-    /** Empty if the stored offset leaves nothing to publish or report. Call it before Debezium's reader starts. */
+    /** Empty if the stored offset leaves nothing to publish. Call it before Debezium's reader starts. */
     public static Optional<ListPublisher> start(
             StreamSettings settings,
             PostgresConnectorConfig config,
@@ -60,10 +63,7 @@ public final class ListPublisher implements AutoCloseable {
                 if (list.isPresent() && !list.get().outboxes(session).isEmpty()) {
                     list.get().end(session);
                 }
-                // Only the offset tells outboxctl of deleted rows, so later offsets keep their number.
-                return position.gone() == 0
-                        ? Optional.empty()
-                        : Optional.of(new ListPublisher(settings, position, Optional.empty()));
+                return Optional.empty();
             }
             List<ListedTable> tables = list.isPresent() ? tables(list.get().outboxes(session), config) : List.of();
             if (tables.isEmpty()) {
@@ -76,7 +76,7 @@ public final class ListPublisher implements AutoCloseable {
                     position.events());
             ListReader reader = new ListReader(
                     settings, config, list.get(), new ListedChanges(tables, config, partition, start), position);
-            return Optional.of(new ListPublisher(settings, position, Optional.of(reader)));
+            return Optional.of(new ListPublisher(settings, list.get(), reader));
         } catch (SQLException e) {
             throw failure(settings, e);
         } catch (InterruptedException e) {
@@ -92,7 +92,7 @@ public final class ListPublisher implements AutoCloseable {
 
     public List<SourceRecord> poll() throws InterruptedException {
         try {
-            List<SourceRecord> records = reader.orElseThrow().poll();
+            List<SourceRecord> records = reader.poll();
             if (!hasMore()) {
                 close();
             }
@@ -104,30 +104,30 @@ public final class ListPublisher implements AutoCloseable {
 
     /** Ends the list in the database once Kafka has committed all of it. Call it before the offset is confirmed to the slot. */
     public void committed(Map<String, ?> offset) {
-        // With at-least-once, the offset can be that of an earlier stream, whose part of the list this one still
-        // repeats.
-        if (!ended && !hasMore() && ListPosition.of(offset).equals(Optional.of(position()))) {
+        // With at-least-once, the offset can be from an earlier stream, whose part of the list this one still repeats.
+        boolean allCommitted = !hasMore() && ListPosition.of(offset).equals(Optional.of(position()));
+        if (allCommitted && !endedInDatabase) {
             try (Session session = StoredList.connect(settings)) {
-                reader.orElseThrow().list().end(session);
+                list.end(session);
             } catch (SQLException e) {
                 throw new ConnectException("Cannot record that the recovery list is published.", e);
             }
-            ended = true;
+            endedInDatabase = true;
             LOG.info("Published the recovery list of slot {}", settings.slot());
         }
     }
 
     @Override
     public void close() {
-        reader.ifPresent(ListReader::close);
+        reader.close();
     }
 
-    /** The position after the last row that was polled. */
+    /** The position after the last row that was polled. Thread-safe. */
     public ListPosition position() {
-        return reader.map(ListReader::position).orElse(first);
+        return reader.position();
     }
 
-    /** Empty unless the connector captures them all. */
+    /** The tables of the list's outboxes. Empty unless the connector captures them all. */
     private static List<ListedTable> tables(JsonNode outboxes, PostgresConnectorConfig config)
             throws SQLException, InterruptedException {
         List<ListedTable> tables = new ArrayList<>();
@@ -141,7 +141,8 @@ public final class ListPublisher implements AutoCloseable {
         if (StreamErrors.isOutage(error) && !LIMIT_EXCEEDED.equals(error.getSQLState())) {
             return new RetriableException("Cannot read the recovery list.", error);
         }
-        // After a gap, the next recovery lists the rows again. After an unreadable list, it reinserts them.
+        // A list that names a dropped column is only outdated. Report a gap, so that the next recovery lists the rows
+        // again. After an unreadable list, it reinserts them instead.
         TaskCode code = UNDEFINED_COLUMN.equals(error.getSQLState()) ? TaskCode.OFFSET_GAP : TaskCode.LIST_UNREADABLE;
         return new ConnectException(code.message(
                 "Cannot read the recovery list of slot " + settings.slot() + ": " + StreamErrors.describe(error)

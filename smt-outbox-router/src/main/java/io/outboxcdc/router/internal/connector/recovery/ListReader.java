@@ -74,10 +74,6 @@ final class ListReader implements AutoCloseable {
         next = executor.submit(() -> read(start));
     }
 
-    StoredList list() {
-        return list;
-    }
-
     /** The position after the last batch that {@link #poll} has returned. */
     ListPosition position() {
         return position;

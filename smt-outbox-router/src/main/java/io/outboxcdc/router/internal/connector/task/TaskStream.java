@@ -35,6 +35,7 @@ public final class TaskStream implements AutoCloseable {
     private final ContinuityGuard continuity;
     private final DisabledSafeguards disabled;
     private volatile Optional<ListPublisher> list = Optional.empty();
+    private volatile Optional<ListPosition> storedListPosition = Optional.empty();
     private volatile Optional<ResumableConnection> replication = Optional.empty();
     private volatile Optional<StreamTuning> tuning = Optional.empty();
     private volatile Optional<SlotConfirmer> confirmer = Optional.empty();
@@ -61,6 +62,8 @@ public final class TaskStream implements AutoCloseable {
         StreamSettings settings = StreamSettings.of(config, postgres);
         link.start(settings, config.asMap(), start, delivery.isExactlyOnce());
         list = ListPublisher.start(settings, postgres, delivery.partition(), start);
+        // Only the offset tells outboxctl how many listed rows were deleted, so later offsets repeat such a position.
+        storedListPosition = ListPosition.of(start.stored()).filter(position -> position.gone() != 0);
         if (continuity.lacksReceipt() && !delivery.isEmbedded()) {
             disabled.add(Safeguard.KAFKA_RECEIPT, "the task cannot record Kafka's acknowledgements in the database");
         } else {
@@ -108,7 +111,7 @@ public final class TaskStream implements AutoCloseable {
                 ? list.get().poll()
                 : continuity.undelivered(tuning.orElseThrow().poll(debezium));
         RecordOffset.Labels labels = continuity.labels(disabled.label());
-        ListPosition listed = list.map(ListPublisher::position).orElse(null);
+        ListPosition listed = list.map(ListPublisher::position).orElse(storedListPosition.orElse(null));
         return IdentityRecord.copiesOf(records, offset -> RecordOffset.labelled(offset, labels, listed));
     }
 
