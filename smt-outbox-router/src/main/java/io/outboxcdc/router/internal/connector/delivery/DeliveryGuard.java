@@ -34,70 +34,73 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
-/** Watches the Kafka side of one task, until Connect closes the task's producer. */
+/**
+ * Watches the Kafka side of one task. {@link #install} uses reflection to wrap Connect's producer and transform chain, and starts a
+ * <em>watchdog</em> for the background checks. Connect closes the guard with the producer, also after a failed start.
+ *
+ * <p>The task's thread calls it. Any thread may call {@link #answeredWrites} and close it. The watchdog uses only final fields.
+ */
 public final class DeliveryGuard {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryGuard.class);
     private static final int ADMIN_TIMEOUT_MILLIS = 10_000;
     private static final long RELEASE_MILLIS = 250;
-    private static final Set<DeliveryGuard> OF_WORKER = ConcurrentHashMap.newKeySet();
 
-    private final PendingWrites pending = new PendingWrites();
+    /** The open guards of this worker, whose tasks share the heap for their batches. */
+    private static final Set<DeliveryGuard> OPEN_GUARDS = ConcurrentHashMap.newKeySet();
+
+    private final Map<String, String> settings;
+    private final DisabledSafeguards disabled;
+    private final Optional<String> offsetsTopic; // present only with transactions
+    private final AbstractConfig producerConfig;
     private final Admin admin;
     private final KafkaTopicCatalog catalog;
-    private final DisabledSafeguards disabled;
-    private final boolean transactional;
-    private final GuardedProducer producer;
     private final Optional<LossDetector> losses;
+    private final GuardedProducer producer;
     private final ScheduledExecutorService watchdog;
     private final Optional<PromptFlush> promptFlush;
+
+    // installOutput sets these once, where the runtime allows it.
     private Optional<GuardedChain> chain = Optional.empty();
     private Optional<OutageWait> outageWait = Optional.empty();
 
-    private DeliveryGuard(
-            Producer<byte[], byte[]> original,
-            AbstractConfig config,
-            Map<String, String> connector,
-            Optional<String> offsetsTopic,
-            DisabledSafeguards disabled) {
+    private DeliveryGuard(WorkerTaskAccess worker, Map<String, String> settings, DisabledSafeguards disabled)
+            throws ReflectiveOperationException {
+        this.settings = settings;
         this.disabled = disabled;
-        transactional = offsetsTopic.isPresent();
-        String name = config.getString(ProducerConfig.CLIENT_ID_CONFIG) + "-guard";
+        offsetsTopic = worker.transactionalOffsetsTopic();
+        producerConfig = worker.producerConfig();
+        Producer<byte[], byte[]> original = worker.producer();
+        String name = producerConfig.getString(ProducerConfig.CLIENT_ID_CONFIG) + "-guard";
         // The producer's settings reach the same cluster as the same principal.
-        Map<String, Object> settings = new HashMap<>(config.originals());
-        settings.put(AdminClientConfig.CLIENT_ID_CONFIG, name);
-        settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, ADMIN_TIMEOUT_MILLIS);
-        settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, ADMIN_TIMEOUT_MILLIS);
-        admin = Admin.create(settings);
+        Map<String, Object> adminSettings = new HashMap<>(producerConfig.originals());
+        adminSettings.put(AdminClientConfig.CLIENT_ID_CONFIG, name);
+        adminSettings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, ADMIN_TIMEOUT_MILLIS);
+        adminSettings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, ADMIN_TIMEOUT_MILLIS);
+        admin = Admin.create(adminSettings);
         catalog = new KafkaTopicCatalog(admin);
-        BatchLimit batchLimit = new BatchLimit(config.getInt(ProducerConfig.BATCH_SIZE_CONFIG), catalog);
-        producer = new GuardedProducer(
-                original,
-                pending,
-                batchLimit,
-                PartitionGrouping.of(config, connector, catalog, OF_WORKER::size),
-                offsetsTopic);
         // With fewer acks, an acknowledged record can be past the end that Kafka reports.
-        losses = Set.of("all", "-1").contains(config.getString(ProducerConfig.ACKS_CONFIG))
-                ? Optional.of(new LossDetector(new KafkaLogs(admin, settings)))
+        losses = Set.of("all", "-1").contains(producerConfig.getString(ProducerConfig.ACKS_CONFIG))
+                ? Optional.of(new LossDetector(new KafkaLogs(admin, adminSettings)))
                 : Optional.empty();
-        losses.ifPresent(producer::reportTo);
+        BatchLimit batchLimit = new BatchLimit(producerConfig.getInt(ProducerConfig.BATCH_SIZE_CONFIG), catalog);
+        PartitionGrouping grouping = PartitionGrouping.of(producerConfig, settings, catalog, OPEN_GUARDS::size);
+        producer = new GuardedProducer(original, batchLimit, grouping, offsetsTopic, losses);
         ThreadFactory threads = work -> {
             Thread thread = new Thread(work, name);
             thread.setDaemon(true);
             return thread;
         };
-        // Without transactions a second thread is needed, because sending collected records can block until the stall
-        // detector intervenes.
-        watchdog = Executors.newScheduledThreadPool(transactional ? 1 : 2, threads);
-        promptFlush = !transactional && PromptFlush.isNeeded(config)
+        // Without transactions, the watchdog also sends records, which can block until its second thread sees a stall.
+        watchdog = Executors.newScheduledThreadPool(isTransactional() ? 1 : 2, threads);
+        promptFlush = !isTransactional() && PromptFlush.isNeeded(producerConfig)
                 ? Optional.of(new PromptFlush(original::flush, threads))
                 : Optional.empty();
     }
 
     /**
-     * Resolves every private member of Connect that the guard needs. If one is missing, throws if {@link GuardOption} requires the guard,
-     * and otherwise reports what is off. Empty if the producer is inaccessible.
+     * Installs the producer's wrapper, and then the parts of {@link #installOutput}. If this runtime prevents one and {@link
+     * GuardOption} requires the guard, it throws. Otherwise it reports what is off. Empty if the producer is inaccessible.
      */
     public static Optional<DeliveryGuard> install(
             SourceTask task,
@@ -109,19 +112,12 @@ public final class DeliveryGuard {
         DeliveryGuard guard = null;
         try {
             WorkerTaskAccess worker = WorkerTaskAccess.of(task, context);
-            Optional<String> offsetsTopic = worker.transactionalOffsetsTopic();
-            guard = new DeliveryGuard(worker.producer(), worker.producerConfig(), settings, offsetsTopic, disabled);
-            OF_WORKER.add(guard);
-            guard.watch(offsetsTopic, settings);
-            OutputLimits limits = new OutputLimits(
-                    // The producer rejects a record that exceeds either of these limits.
-                    (int) Math.min(
-                            worker.producerConfig().getInt(ProducerConfig.MAX_REQUEST_SIZE_CONFIG),
-                            worker.producerConfig().getLong(ProducerConfig.BUFFER_MEMORY_CONFIG)),
-                    GuardOption.maxRejections(settings),
-                    guard.catalog);
+            guard = new DeliveryGuard(worker, settings, disabled);
+            OPEN_GUARDS.add(guard);
+            guard.startWatchdog();
             worker.replaceProducer(guard.producer.proxy(guard::close));
-            guard.installOutput(worker, settings, limits, history);
+            // From here on Connect closes the guard, so the DeliveryException of the next call needs no cleanup.
+            guard.installOutput(worker, history);
             return Optional.of(guard);
         } catch (ReflectiveOperationException
                 | InaccessibleObjectException
@@ -160,23 +156,24 @@ public final class DeliveryGuard {
     }
 
     /** Returns an event as Connect is to send it, or null if a later transform drops it. */
-    public @Nullable SourceRecord event(SourceRecord event, boolean expanded) throws RejectedException {
-        SourceRecord sent = chain.isPresent() ? chain.get().finishEvent(event, expanded) : event;
+    public @Nullable SourceRecord finishEvent(SourceRecord event, boolean schemaIsInferred) throws RejectedException {
+        SourceRecord sent = chain.isPresent() ? chain.get().finishEvent(event, schemaIsInferred) : event;
         if (sent != null) {
             catalog.awaitCreatable(sent.topic());
         }
         return sent;
     }
 
-    public SourceRecord letter(SourceRecord letter) {
+    /** Returns a dead letter as Connect is to send it. */
+    public SourceRecord finishLetter(SourceRecord letter) {
         SourceRecord sent = chain.isPresent() ? chain.get().finishLetter(letter) : letter;
         catalog.awaitCreatable(sent.topic());
         return sent;
     }
 
-    /** How many writes Kafka has answered. For any thread. */
+    /** How many writes Kafka has answered. */
     public long answeredWrites() {
-        return pending.answered();
+        return producer.pending().answered();
     }
 
     public TopicCatalog topics() {
@@ -188,7 +185,7 @@ public final class DeliveryGuard {
     }
 
     public boolean isTransactional() {
-        return transactional;
+        return offsetsTopic.isPresent();
     }
 
     public Optional<OutageWait> outageWait() {
@@ -200,27 +197,33 @@ public final class DeliveryGuard {
         producer.beforeCommit(action);
     }
 
-    private void installOutput(
-            WorkerTaskAccess worker, Map<String, String> settings, OutputLimits limits, RejectionHistory history) {
+    /** Installs the wait that suspends the task during an outage, and the chain that checks each record before it is sent. */
+    private void installOutput(WorkerTaskAccess worker, RejectionHistory history) {
         try {
-            outageWait = Optional.of(worker.outageWait(transactional));
+            outageWait = Optional.of(worker.outageWait(isTransactional()));
             catalog.beforeCreation(TopicCreationWait.of(admin, settings, outageWait.get())::await);
         } catch (ReflectiveOperationException | RuntimeException e) {
-            unavailable(Safeguard.OUTAGE_WAIT, e, settings);
+            failOrDisable(Safeguard.OUTAGE_WAIT, e);
         }
+        // The producer rejects a record that exceeds either of these limits.
+        int maxBytes = (int) Math.min(
+                producerConfig.getInt(ProducerConfig.MAX_REQUEST_SIZE_CONFIG),
+                producerConfig.getLong(ProducerConfig.BUFFER_MEMORY_CONFIG));
+        OutputLimits limits = new OutputLimits(maxBytes, GuardOption.maxRejections(settings), catalog);
+        OutageWait neverRetry = delay -> false;
         try {
             chain = ChainInstaller.install(
                     worker,
                     settings.getOrDefault("transforms", ""),
                     disabled,
                     (stages, converters) ->
-                            new GuardedChain(stages, converters, limits, outageWait.orElse(delay -> false), history));
+                            new GuardedChain(stages, converters, limits, outageWait.orElse(neverRetry), history));
         } catch (ReflectiveOperationException | RuntimeException e) {
-            unavailable(Safeguard.OUTPUT_GUARD, e, settings);
+            failOrDisable(Safeguard.OUTPUT_GUARD, e);
         }
     }
 
-    private void unavailable(Safeguard safeguard, Exception cause, Map<String, String> settings) {
+    private void failOrDisable(Safeguard safeguard, Exception cause) {
         if (GuardOption.isRequired(settings)) {
             throw new DeliveryException(
                     TaskCode.DELIVERY_GUARD_UNAVAILABLE,
@@ -231,25 +234,25 @@ public final class DeliveryGuard {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // close() cancels it
-    private void watch(Optional<String> offsetsTopic, Map<String, String> settings) {
-        String fixedBrokerVersion = GuardOption.fixedBrokerVersion(settings);
-        offsetsTopic.ifPresent(topic -> watchdog.execute(() -> OffsetsCompaction.enable(admin, topic)));
-        if (transactional) {
-            watchdog.execute(() -> BrokerDefects.warn(admin, fixedBrokerVersion));
+    private void startWatchdog() {
+        if (isTransactional()) {
+            watchdog.execute(() -> OffsetsCompaction.enable(admin, offsetsTopic.orElseThrow()));
+            watchdog.execute(() -> BrokerDefects.warn(admin, GuardOption.fixedBrokerVersion(settings)));
+            // The cluster's size and version decide whether a transaction writes to one broker after another.
             watchdog.scheduleWithFixedDelay(() -> producer.turns().readCluster(admin), 0, 5, TimeUnit.MINUTES);
         } else {
             watchdog.scheduleWithFixedDelay(
                     producer::releaseIfIdle, RELEASE_MILLIS, RELEASE_MILLIS, TimeUnit.MILLISECONDS);
         }
-        StallDetector detector =
-                new StallDetector(pending, topics -> TopicHealth.read(admin, topics), HeartbeatTopic.of(settings));
+        StallDetector detector = new StallDetector(
+                producer.pending(), topics -> TopicHealth.read(admin, topics), StallDetector.heartbeatTopic(settings));
         long interval = StallDetector.INTERVAL.toMillis();
         watchdog.scheduleWithFixedDelay(
                 () -> detector.check().ifPresent(producer::fail), interval, interval, TimeUnit.MILLISECONDS);
     }
 
     private void close() {
-        OF_WORKER.remove(this);
+        OPEN_GUARDS.remove(this);
         watchdog.shutdownNow();
         promptFlush.ifPresent(PromptFlush::close);
         admin.close(Duration.ZERO);

@@ -13,7 +13,6 @@ public final class DisabledSafeguards {
     private static final Logger LOG = LoggerFactory.getLogger(DisabledSafeguards.class);
 
     private final Set<Safeguard> off = EnumSet.noneOf(Safeguard.class);
-    private String label = "";
 
     public void add(Safeguard safeguard, String cause) {
         if (off.add(safeguard)) {
@@ -23,22 +22,15 @@ public final class DisabledSafeguards {
                     cause,
                     safeguard.consequence(),
                     safeguard.fix());
-            updateLabel();
         }
     }
 
     public void remove(Safeguard safeguard) {
-        if (off.remove(safeguard)) {
-            updateLabel();
-        }
+        off.remove(safeguard);
     }
 
     /** The list for the offsets; empty while all are on. */
     public String label() {
-        return label;
-    }
-
-    private void updateLabel() {
-        label = off.stream().map(Safeguard::name).collect(Collectors.joining(","));
+        return off.stream().map(Safeguard::name).collect(Collectors.joining(","));
     }
 }

@@ -127,7 +127,7 @@ final class GroupedSends {
                 } else if (round > 0) {
                     // Flushing between rounds also frees the buffer. A send that blocked on a full buffer would wait
                     // for linger.ms.
-                    rounds.ifPresent(SendRounds::finishRound);
+                    rounds.ifPresent(sender -> sender.producer().flush());
                 }
                 plan.get(round).forEach(this::sendGroup);
             }

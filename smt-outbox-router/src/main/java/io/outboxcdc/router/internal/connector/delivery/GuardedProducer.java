@@ -1,33 +1,30 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
-import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.InvalidRecordException;
-import org.apache.kafka.common.errors.InvalidTimestampException;
-import org.apache.kafka.common.errors.RecordBatchTooLargeException;
-import org.apache.kafka.common.errors.RecordTooLargeException;
-import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Wraps the task's producer: commits only acknowledged records, counts pending writes, and names what Kafka rejects. */
+/**
+ * Wraps the task's producer. It lets a transaction commit only after Kafka has acknowledged its records, counts pending writes for
+ * the stall detector, and explains Kafka's errors. A record goes from {@link #send} to {@link GroupedSends}, which may collect
+ * records to order them by partition. When they are <em>released</em>, {@link #dispatch} hands them to the real producer.
+ *
+ * <p>Connect sends and commits on the task's thread, and callbacks run on the producer's I/O thread. The watchdog's threads call
+ * {@link #fail} and {@link #releaseIfIdle}, and any thread may call the getters.
+ */
 final class GuardedProducer {
-
-    private static final int LONGEST_ID = 64;
 
     /**
      * The producer methods that cannot commit. Any other, which a later Kafka may add, could end a transaction and is guarded
@@ -48,35 +45,35 @@ final class GuardedProducer {
             "hashCode",
             "toString");
 
-    private static final Set<String> NEEDS_EARLIER_SENDS = Set.of("send", "flush", "abortTransaction");
-
     private final Producer<byte[], byte[]> producer;
-    private final PendingWrites pending;
+    private final PendingWrites pending = new PendingWrites();
     private final BatchLimit batchLimit;
     private final BrokerTurns turns = new BrokerTurns();
-    private final PartitionGrouping grouping;
     private final GroupedSends grouped;
+    private final SendErrors errors;
     private final Optional<String> offsetsTopic;
-    private volatile @Nullable DeliveryException stall;
-    private volatile @Nullable DeliveryException rejection;
+    private final Optional<LossDetector> losses;
+    private final Optional<TransactionAcks> acks;
     private final AtomicLong sends = new AtomicLong();
-    private volatile @Nullable LossDetector losses;
-    private volatile Optional<TransactionAcks> acks = Optional.empty();
     private volatile Runnable beforeCommit = () -> {};
+    private volatile @Nullable DeliveryException stall;
 
+    /** {@code offsetsTopic} is present only with exactly-once, where this producer writes records and offsets in transactions. */
     GuardedProducer(
             Producer<byte[], byte[]> producer,
-            PendingWrites pending,
             BatchLimit batchLimit,
             PartitionGrouping grouping,
-            Optional<String> offsetsTopic) {
+            Optional<String> offsetsTopic,
+            Optional<LossDetector> losses) {
         this.producer = producer;
-        this.pending = pending;
         this.batchLimit = batchLimit;
-        this.grouping = grouping;
         this.offsetsTopic = offsetsTopic;
-        grouped = new GroupedSends(
-                grouping, turns, offsetsTopic.map(topic -> new SendRounds(producer, pending)), this::dispatch);
+        this.losses = losses;
+        boolean transactional = offsetsTopic.isPresent();
+        errors = new SendErrors(producer, transactional);
+        acks = transactional ? losses.map(detector -> new TransactionAcks(detector, grouping)) : Optional.empty();
+        Optional<SendRounds> rounds = transactional ? Optional.of(new SendRounds(producer, pending)) : Optional.empty();
+        grouped = new GroupedSends(grouping, turns, rounds, this::dispatch);
     }
 
     /** A dynamic proxy, because the methods of {@link Producer} differ between Kafka versions. */
@@ -91,22 +88,16 @@ final class GuardedProducer {
                         return invoke(method, arguments);
                     } catch (RuntimeException e) {
                         throwIfStalled();
-                        noteThrottling(e);
-                        throw Objects.requireNonNullElse(rejection, e);
+                        throw errors.explain(e);
                     }
                 });
-    }
-
-    void reportTo(LossDetector detector) {
-        losses = detector;
-        acks = offsetsTopic.map(topic -> new TransactionAcks(detector, grouping));
     }
 
     void beforeCommit(Runnable action) {
         beforeCommit = action;
     }
 
-    /** Sends the rest of the previous poll, and paces transactions. */
+    /** Sends the rest of the previous poll. It may then pause briefly, while Kafka completes the last transaction. */
     void beforePoll() {
         try {
             grouped.release();
@@ -114,6 +105,10 @@ final class GuardedProducer {
             throwIfStalled();
         }
         turns.awaitMarkers();
+    }
+
+    PendingWrites pending() {
+        return pending;
     }
 
     BrokerTurns turns() {
@@ -124,33 +119,33 @@ final class GuardedProducer {
         grouped.releaseIfIdle();
     }
 
-    /** Fails the task from another thread. Closing the producer releases a blocked send or commit. */
+    /** Fails the task for good. Closing the producer ends a blocked send or commit, and the stall replaces its error. */
     void fail(DeliveryException cause) {
         stall = cause;
         producer.close(Duration.ZERO);
     }
 
-    void throwIfStalled() {
-        DeliveryException cause = stall;
-        if (cause != null) {
-            throw cause;
+    private void throwIfStalled() {
+        if (stall != null) {
+            throw stall;
         }
     }
 
     @SuppressWarnings({"unchecked", "FutureReturnValueIgnored"}) // the proxy returns the future
     private @Nullable Object invoke(Method method, Object[] arguments) throws Throwable {
-        if (method.getName().equals("send") && arguments.length == 2) {
+        String name = method.getName();
+        if (name.equals("send") && arguments.length == 2) {
             return send((ProducerRecord<byte[], byte[]>) arguments[0], (Callback) arguments[1]);
         }
-        if (method.getName().equals("abortTransaction")) {
+        if (name.equals("abortTransaction")) {
             acks.ifPresent(TransactionAcks::abort);
         }
-        if (NEEDS_EARLIER_SENDS.contains(method.getName())) {
+        // These must not overtake collected records. Connect never sends without a callback, so that is not tracked.
+        if (name.equals("send") || name.equals("flush") || name.equals("abortTransaction")) {
             grouped.release();
         }
-        return offsetsTopic.isEmpty() || NEVER_COMMIT.contains(method.getName())
-                ? forward(method, arguments)
-                : commit(method, arguments);
+        boolean mayCommit = offsetsTopic.isPresent() && !NEVER_COMMIT.contains(name);
+        return mayCommit ? commit(method, arguments) : forward(method, arguments);
     }
 
     private @Nullable Object forward(Method method, Object[] arguments) throws Throwable {
@@ -166,14 +161,15 @@ final class GuardedProducer {
         // the offsets topic's limit.
         if (isOffset(record)) {
             grouped.releaseBefore(record);
-            return dispatch(acks.map(next -> next.labelled(record)).orElse(record), callback);
+            // Label the offset with the predicted end of each partition, to detect losses. The commit corrects it.
+            return dispatch(acks.map(labels -> labels.labelled(record)).orElse(record), callback);
         }
         if (batchLimit.startsNewBatch(record)) {
             grouped.release();
             producer.flush();
         }
         Future<RecordMetadata> result = grouped.send(record, callback);
-        acks.ifPresent(next -> next.expect(record));
+        acks.ifPresent(labels -> labels.expect(record));
         return result;
     }
 
@@ -181,10 +177,11 @@ final class GuardedProducer {
         return record.topic().equals(offsetsTopic.orElse(null));
     }
 
+    /** Calls never overlap: {@link GroupedSends} locks, and offsets come only with transactions, where no timer releases. */
     private Future<RecordMetadata> dispatch(ProducerRecord<byte[], byte[]> record, Callback callback) {
         PendingWrites.Counter write = pending.start(record.topic());
         // Offset records are not tracked, because the next start detects a lost offset anyway.
-        LossDetector detector = isOffset(record) ? null : losses;
+        LossDetector detector = isOffset(record) ? null : losses.orElse(null);
         long sequence = sends.incrementAndGet();
         try {
             return producer.send(record, (metadata, error) -> {
@@ -195,7 +192,7 @@ final class GuardedProducer {
                 // Suppress callbacks after a stall. With errors.tolerance=all, Connect would skip the records that
                 // fail() aborts.
                 if (stall == null) {
-                    callback.onCompletion(metadata, error == null ? null : explained(record, error));
+                    callback.onCompletion(metadata, error == null ? null : errors.explain(record, error));
                 }
             });
         } catch (RuntimeException e) {
@@ -216,7 +213,7 @@ final class GuardedProducer {
             producer.flush();
             throwIfStalled();
             // Do not commit if Kafka has lost earlier records, which this transaction would overtake.
-            Optional.ofNullable(losses).ifPresent(LossDetector::throwIfLost);
+            losses.ifPresent(LossDetector::throwIfLost);
             acks.ifPresent(this::correctOffsets);
             long start = System.nanoTime();
             Object result = forward(method, arguments);
@@ -233,37 +230,5 @@ final class GuardedProducer {
             dispatch(offset, (metadata, error) -> {});
             producer.flush();
         }
-    }
-
-    private Exception explained(ProducerRecord<byte[], byte[]> record, Exception error) {
-        boolean tooLarge = error instanceof RecordTooLargeException || error instanceof RecordBatchTooLargeException;
-        if (!(tooLarge || error instanceof InvalidRecordException || error instanceof InvalidTimestampException)) {
-            noteThrottling(error);
-            return Objects.requireNonNullElse(rejection, error);
-        }
-        DeliveryException explained = new DeliveryException(
-                tooLarge ? TaskCode.RECORD_TOO_LARGE_FOR_KAFKA : TaskCode.RECORD_REFUSED,
-                "Kafka rejected " + name(record) + " for topic "
-                        + record.topic() + " (" + error
-                        + "). Relax the limit, or grant DescribeConfigs on the topic so that the"
-                        + " router can dead-letter such rows. Then restart the task.");
-        // Keep the first rejection, because Kafka fails the transaction's other records with the same error.
-        if (rejection == null && offsetsTopic.isPresent()) {
-            rejection = explained;
-        }
-        return Objects.requireNonNullElse(rejection, explained);
-    }
-
-    private void noteThrottling(Exception error) {
-        if (rejection == null && offsetsTopic.isPresent()) {
-            Throttling.explain(error, producer).ifPresent(explained -> rejection = explained);
-        }
-    }
-
-    private static String name(ProducerRecord<byte[], byte[]> record) {
-        Header id = record.headers().lastHeader("id");
-        return id == null || id.value() == null || id.value().length > LONGEST_ID
-                ? "a record"
-                : "event " + new String(id.value(), StandardCharsets.UTF_8).replaceAll("\\p{C}", "?");
     }
 }

@@ -46,10 +46,6 @@ record SendRounds(Producer<byte[], byte[]> producer, PendingWrites pending) {
         return rounds;
     }
 
-    void finishRound() {
-        producer.flush();
-    }
-
     /**
      * Sends the round, and waits at most this long for its acknowledgements. Only a flush sends before {@code linger.ms}, and only an
      * interrupt ends a flush early. The records stay in flight, and the flush before the commit waits for them.

@@ -42,6 +42,17 @@ final class StallDetector {
         this.kafka = kafka;
     }
 
+    /** The topic of Debezium's heartbeats, which carries no events. */
+    static String heartbeatTopic(Map<String, String> connector) {
+        String name = connector.getOrDefault("topic.heartbeat.name", "").strip();
+        if (!name.isEmpty()) {
+            return name;
+        }
+        return connector.getOrDefault("topic.heartbeat.prefix", "__debezium-heartbeat")
+                + connector.getOrDefault("topic.delimiter", ".")
+                + connector.getOrDefault("topic.prefix", "");
+    }
+
     Optional<DeliveryException> check() {
         Set<String> stalled = pending.stalled();
         // Check all topics, not only the stalled ones: a transaction waits until the previous one has ended in each of

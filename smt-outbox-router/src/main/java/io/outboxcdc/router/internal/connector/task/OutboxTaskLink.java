@@ -118,7 +118,7 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
     public <R extends ConnectRecord<R>> @Nullable R publish(R event, Verdict.Publish verdict, boolean expanded)
             throws RejectedException {
         // This comes first, because it may commit the open transaction, which lacks this event.
-        R sent = guard.isPresent() ? (R) guard.get().event((SourceRecord) event, expanded) : event;
+        R sent = guard.isPresent() ? (R) guard.get().finishEvent((SourceRecord) event, expanded) : event;
         // Release a kept row only with transactions, because only a commit proves that Kafka has the event.
         if (sent != null && deferred && keptRows.isPresent()) {
             keptRows.get().published(verdict.event());
@@ -142,7 +142,7 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
     @Override
     @SuppressWarnings("unchecked") // a source task has only SourceRecords
     public <R extends ConnectRecord<R>> R publishDeadLetter(R letter) {
-        return guard.isPresent() ? (R) guard.get().letter((SourceRecord) letter) : letter;
+        return guard.isPresent() ? (R) guard.get().finishLetter((SourceRecord) letter) : letter;
     }
 
     @Override

@@ -84,10 +84,10 @@ class GroupedSendsTest {
     private final List<ProducerRecord<byte[], byte[]>> written = new ArrayList<>();
     private final GuardedProducer guarded = new GuardedProducer(
             kafka,
-            new PendingWrites(),
             new BatchLimit(16_384, catalog),
             new PartitionGrouping(catalog, () -> maxBatches),
-            Optional.of("offsets"));
+            Optional.of("offsets"),
+            Optional.empty());
     private final Producer<byte[], byte[]> producer = guarded.proxy(() -> {});
 
     @Test

@@ -27,9 +27,9 @@ class GuardedProducerTest {
             new MockProducer<>(false, null, new ByteArraySerializer(), new ByteArraySerializer());
     private final GuardedProducer guarded = new GuardedProducer(
             kafka,
-            new PendingWrites(),
             new BatchLimit(16_384, TopicCatalog.UNKNOWN),
             PartitionGrouping.never(),
+            Optional.empty(),
             Optional.empty());
     private final Producer<byte[], byte[]> producer = guarded.proxy(() -> {});
     private final List<Exception> completions = new ArrayList<>();
@@ -69,10 +69,10 @@ class GuardedProducerTest {
         };
         Producer<byte[], byte[]> transactional = new GuardedProducer(
                         kafka,
-                        new PendingWrites(),
                         new BatchLimit(16_384, catalog),
                         PartitionGrouping.never(),
-                        Optional.of("offsets"))
+                        Optional.of("offsets"),
+                        Optional.empty())
                 .proxy(() -> {});
 
         for (String topic : List.of("events", "offsets")) {
@@ -87,10 +87,10 @@ class GuardedProducerTest {
     void aMethodThatTheGuardDoesNotKnowCannotOvertakeARecord() {
         Producer<byte[], byte[]> transactional = new GuardedProducer(
                         kafka,
-                        new PendingWrites(),
                         new BatchLimit(16_384, TopicCatalog.UNKNOWN),
                         PartitionGrouping.never(),
-                        Optional.of("offsets"))
+                        Optional.of("offsets"),
+                        Optional.empty())
                 .proxy(() -> {});
         Future<RecordMetadata> earlier = send();
 

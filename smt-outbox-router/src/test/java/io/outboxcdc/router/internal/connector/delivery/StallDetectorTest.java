@@ -60,7 +60,7 @@ class StallDetectorTest {
         "topic.heartbeat.name, beats, beats"
     })
     void theHeartbeatTopicFollowsDebeziumsSettings(String setting, String value, String topic) {
-        assertThat(HeartbeatTopic.of(Map.of("topic.prefix", "shop", setting, value)))
+        assertThat(StallDetector.heartbeatTopic(Map.of("topic.prefix", "shop", setting, value)))
                 .isEqualTo(topic);
     }
 

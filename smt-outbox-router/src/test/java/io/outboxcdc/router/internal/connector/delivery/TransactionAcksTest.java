@@ -50,15 +50,14 @@ class TransactionAcksTest extends MockProducer<byte[], byte[]> implements Logs {
     private final LossDetector detector = new LossDetector(this);
     private final GuardedProducer guarded = new GuardedProducer(
             this,
-            new PendingWrites(),
             new BatchLimit(16_384, TopicCatalog.UNKNOWN),
             PartitionGrouping.never(),
-            Optional.of("offsets"));
+            Optional.of("offsets"),
+            Optional.of(detector));
     private final Producer<byte[], byte[]> producer = guarded.proxy(() -> {});
 
     @BeforeEach
     void start() {
-        guarded.reportTo(detector);
         writeReceipt();
     }
 
