@@ -47,13 +47,13 @@ public record QuietPositions(List<Long> listed) {
     }
 
     /** A slot never returns to before its {@code restart_lsn}, even in a crash. */
-    QuietPositions from(long slotRestart) {
+    QuietPositions notBefore(long slotRestart) {
         return new QuietPositions(
                 listed.stream().filter(position -> position >= slotRestart).toList());
     }
 
     /** Lists a keepalive if there is room. Most room is kept for an idle server, where others wait for the slot to reach the WAL's end. */
-    QuietPositions offered(long keepalive, boolean idle) {
+    QuietPositions plusIfRoom(long keepalive, boolean idle) {
         return listed.size() < (idle ? MAX : MAX_WHILE_BUSY)
                 ? new QuietPositions(
                         Stream.concat(listed.stream(), Stream.of(keepalive)).toList())
