@@ -41,14 +41,17 @@ import java.util.ServiceConfigurationError;
 /**
  * The task of {@link OutboxConnector}. Before it reads, it establishes that no event lies between its offset and its slot. It fails
  * with the cause where Debezium's task would skip events or stall. Only Kafka Connect or Debezium's engine creates and calls it.
+ *
+ * <p>Debezium stops and restarts the same instance after a retriable error. Each start replaces {@code stream}, and the other fields
+ * last as long as the task. The task's thread starts and polls it. The runtime can commit and stop on other threads.
  */
 public final class OutboxConnectorTask extends PostgresConnectorTask {
 
     private final ContinuityGuard continuity = new ContinuityGuard();
     private final DisabledSafeguards disabled = new DisabledSafeguards();
-    private final OutboxTaskLink link = new OutboxTaskLink(disabled);
+    private final OutboxTaskLink smtLink = new OutboxTaskLink(disabled);
     private final StreamErrors errors = new StreamErrors(System::nanoTime);
-    private final CommitThrottle commits = new CommitThrottle(System::nanoTime);
+    private final CommitThrottle confirmThrottle = new CommitThrottle(System::nanoTime);
     private volatile Optional<TaskDelivery> delivery = Optional.empty();
     private volatile Optional<TaskStream> stream = Optional.empty();
     private volatile boolean hasConnected;
@@ -68,11 +71,12 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
     public ChangeEventSourceCoordinator<PostgresPartition, PostgresOffsetContext> start(Configuration stored) {
         Configuration config = continuity.effective(TaskExtensions.addTo(stored));
         if (delivery.isEmpty()) {
-            TaskDelivery installed = new TaskDelivery(this, context, config.asMap(), link, disabled);
+            TaskDelivery installed = new TaskDelivery(this, context, config.asMap(), smtLink, disabled);
             continuity.deliverTo(
                     installed.guard().flatMap(DeliveryGuard::losses), installed.acksEntry(), installed.isExactlyOnce());
             delivery = Optional.of(installed);
         }
+        // Connect shows an SMT only its own options, so it looks these up in a static map.
         StockTaskLink.registerSignalTables(config.asMap());
         // Debezium can retry a failed start without a stop.
         stream.ifPresent(TaskStream::close);
@@ -92,7 +96,10 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         return started;
     }
 
-    /** Debezium calls this at every start and reconnect, before it creates or reads the slot. */
+    /**
+     * Runs the continuity check, and replaces Debezium's offset in {@code offsets} with the start that it chooses. This method is the
+     * hook because Debezium calls it at every start and reconnect, before it creates or reads the slot.
+     */
     @Override
     @SuppressWarnings("rawtypes") // as Debezium declares it
     protected void validateSchemaHistory(
@@ -105,20 +112,18 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         PostgresPartition partition = offsets.getTheOnlyPartition();
         delivery.orElseThrow().storeUnder(partition.getSourcePartition());
         ContinuityGuard.Start start =
-                stream.orElseThrow().check(postgres, snapshotter, link).orElse(null);
+                stream.orElseThrow().check(postgres, snapshotter, smtLink).orElse(null);
         if (start == null) {
+            // The task only takes a snapshot, and reads no slot.
             super.validateSchemaHistory(config, validator, offsets, schema, snapshotter);
             return;
         }
-        // If the start check trusted the slot without evidence, fall back on Debezium's weaker check of the stored
-        // offset.
+        // If the check trusted the slot without evidence, fall back on Debezium's weaker check of the stored offset.
         boolean available = start.established() || validator.validate(partition, offsets.getTheOnlyOffset(), config);
-        offsets.getOffsets()
-                .put(
-                        partition,
-                        start.offset().isEmpty()
-                                ? null
-                                : new PostgresOffsetContext.Loader(postgres).load(start.offset()));
+        // To Debezium, null means that there is no offset.
+        PostgresOffsetContext chosen =
+                start.offset().isEmpty() ? null : new PostgresOffsetContext.Loader(postgres).load(start.offset());
+        offsets.getOffsets().put(partition, chosen);
         super.validateSchemaHistory(
                 config, (anyPartition, anyOffset, anyConfig) -> available, offsets, schema, snapshotter);
     }
@@ -149,7 +154,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
             super.doStop();
         } finally {
             stream.ifPresent(TaskStream::close);
-            link.stop();
+            smtLink.stop();
             continuity.stop();
         }
     }
@@ -160,24 +165,24 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
             throw DebeziumSupport.unsupported("started to read without calling the continuity check");
         }
         delivery.flatMap(TaskDelivery::guard).ifPresent(DeliveryGuard::beforePoll);
-        return link.poll(this::readBatch);
+        return smtLink.poll(this::readBatch);
     }
 
     private List<SourceRecord> readBatch() throws InterruptedException {
-        List<SourceRecord> undelivered;
+        List<SourceRecord> records;
         try {
-            undelivered = stream.orElseThrow().poll(super::doPoll);
+            records = stream.orElseThrow().poll(super::doPoll);
         } catch (RuntimeException e) {
             throw errors.classify(StreamErrors.retriableIfNotReady(e));
         }
         // Only a row change counts as progress, because Debezium sends a heartbeat at every restart.
-        if (undelivered.stream().anyMatch(record -> Envelope.isChange(record.valueSchema()))) {
+        if (records.stream().anyMatch(record -> Envelope.isChange(record.valueSchema()))) {
             errors.progressed();
         }
-        if (!undelivered.isEmpty()) {
-            commits.recordsPolled();
+        if (!records.isEmpty()) {
+            confirmThrottle.recordsPolled();
         }
-        return undelivered;
+        return records;
     }
 
     /** With exactly-once, Connect calls this after the commit. A dropped record has no metadata, and its offset was not stored. */
@@ -188,15 +193,16 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         }
     }
 
+    /** Omits {@code super.commit()}, which would confirm the slot in the next poll. The confirmer's own thread does that instead. */
     @Override
     public void commit() throws InterruptedException {
         delivery.ifPresent(TaskDelivery::commit);
-        if (commits.shouldForward()) {
+        if (confirmThrottle.shouldForward()) {
             stream.flatMap(TaskStream::confirmer).ifPresent(SlotConfirmer::request);
         }
     }
 
-    /** Debezium calls this only when the task stops, because {@link #commit} never asks for it. */
+    /** Debezium calls this only when the task stops, because {@link #commit} omits the super call. */
     @Override
     public void performCommit() {
         stream.flatMap(TaskStream::confirmer).ifPresent(SlotConfirmer::finish);
