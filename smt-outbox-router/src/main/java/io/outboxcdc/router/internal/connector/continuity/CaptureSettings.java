@@ -22,12 +22,12 @@ record CaptureSettings(Configuration config) {
     }
 
     /** Whether Debezium would add the tables that pass the filters to the publication, or create it with them. */
-    boolean addsTables(boolean publicationExists) {
+    boolean autoPublishes(boolean publicationExists) {
         String mode = keyword("publication.autocreate.mode", "all_tables");
         return mode.equals("filtered") || (mode.equals("all_tables") && !publicationExists);
     }
 
-    boolean listsTables() {
+    boolean hasIncludeList() {
         return !text(TABLES).isEmpty();
     }
 

@@ -12,8 +12,8 @@ import java.util.Optional;
 
 /**
  * Refuses settings that contradict what is installed in the database, because a plain PUT bypasses the checks of {@code outboxctl
- * deploy}. It refuses only what is certain to fail or to skip events, and changes nothing. The tools of every release treat a
- * {@link ConfigException} as permanent.
+ * deploy}. It refuses only what is certain to fail or to skip events. The tools of every release treat a {@link ConfigException} as
+ * permanent. A slot is <em>installed</em> if an outbox's registry table lists it. Only the task's thread calls this, and it only queries.
  */
 record InstallationCheck(Session session, StreamSettings settings, CaptureSettings capture, RegistryTables registry) {
 
@@ -24,8 +24,8 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
     private static final String OTHER_DATABASE =
             "SELECT database FROM pg_replication_slots WHERE slot_name = ? AND database <> current_database()";
 
-    /** A shard's own slot comes first. A copy of a database on the same server lists its original's slots, which are not its own. */
-    private static final String INSTALLED = """
+    /** Lists the given publication's slots first. It omits other databases' slots, which the registry of a copied database lists. */
+    private static final String INSTALLED_SLOTS = """
             SELECT slot_name FROM %s r LEFT JOIN pg_replication_slots s USING (slot_name)
             WHERE s.slot_name IS NULL OR database = current_database()
             ORDER BY publication_name <> ?, 1""";
@@ -49,13 +49,13 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
             return;
         }
         String installed = registration.get().publication();
-        if (!installed.equals(settings.publication()) && !canReplace(installed)) {
+        if (!installed.equals(settings.publication()) && !publicationCanReplace(installed)) {
             throw new ConfigException(
                     "publication.name is %s, which would skip events of slot %s. Set publication.name to the installed value, %s."
                             .formatted(settings.publication(), settings.slot(), installed));
         }
         for (Names outbox : registry.outboxes()) {
-            if (!settings.captures().test(outbox.table()) && isOwn(outbox) && !capturesAnything()) {
+            if (!passesFilters(outbox.table()) && listsConfiguredSlot(outbox) && capturesNothing()) {
                 throw new ConfigException(
                         "With %s, the connector captures no table, and would skip the events of slot %s. Include the installed outbox, %s."
                                 .formatted(capture.filters(), settings.slot(), outbox.table()));
@@ -63,7 +63,7 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
         }
     }
 
-    /** For a slot that Debezium is about to create. It would lack the events that wait in an installed slot without a reader. */
+    /** For a slot that Debezium is about to create. It would lack the events of an installed slot that no other connector reads. */
     void beforeCreating(boolean standby, String kafkaCluster) throws SQLException {
         List<String> elsewhere = session.list(OTHER_DATABASE, row -> row.getString(1), settings.slot());
         if (!elsewhere.isEmpty()) {
@@ -72,14 +72,14 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
                             .formatted(settings.slot(), elsewhere.get(0)));
         }
         for (Names outbox : registry.outboxes()) {
-            if (!captures(outbox.table())) {
+            if (!passesFilters(outbox.table()) || !isOrWillBePublished(outbox.table())) {
                 continue;
             }
             for (String slot : session.list(
-                    INSTALLED.formatted(outbox.slots()), row -> row.getString(1), settings.publication())) {
-                // A standby's copy of a slot is never active.
-                if (wasLastReader(slot, kafkaCluster) || (!standby && isInactive(slot))) {
-                    throw beside(slot, outbox.table());
+                    INSTALLED_SLOTS.formatted(outbox.slots()), row -> row.getString(1), settings.publication())) {
+                // Activity can mislead: this connector's last WAL sender may linger, and a standby's copy is inactive.
+                if (wasLastReadByThisConnector(slot, kafkaCluster) || (!standby && isInactive(slot))) {
+                    throw wouldSkipEventsOf(slot, outbox.table());
                 }
             }
         }
@@ -92,7 +92,7 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
                         .formatted(settings.slot(), former, MOVE_PAGE));
     }
 
-    private ConfigException beside(String installed, TableId outbox) {
+    private ConfigException wouldSkipEventsOf(String installed, TableId outbox) {
         return new ConfigException(
                 ("slot.name is %s, which does not exist and would skip the undelivered events of %s. Set slot.name to the installed"
                                 + " slot %s, or see %s. For a second connector, create its slot first:"
@@ -100,8 +100,7 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
                         .formatted(settings.slot(), outbox, installed, MOVE_PAGE, capture.plugin()));
     }
 
-    /** If so, the slot has no other reader, even while the WAL sender of this connector's last task still holds it. */
-    private boolean wasLastReader(String slot, String kafkaCluster) throws SQLException {
+    private boolean wasLastReadByThisConnector(String slot, String kafkaCluster) throws SQLException {
         return registry.read(session, slot)
                 .flatMap(SlotRow::receipt)
                 .filter(receipt -> receipt.connector().equals(settings.connector()))
@@ -120,28 +119,31 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
      * Whether the connector's publication can stand in for the installed one. One that Debezium has yet to create or extend cannot,
      * because PostgreSQL decodes each row with the publication as it was when the row was written.
      */
-    private boolean canReplace(String installed) throws SQLException {
+    private boolean publicationCanReplace(String installed) throws SQLException {
         String base = ShardNames.base(settings.publication());
         boolean ofAnotherShard = !base.equals(settings.publication()) && base.equals(ShardNames.base(installed));
-        return !ofAnotherShard
-                && publicationExists()
-                && (capture.mayWantMessages()
-                        || published().stream().anyMatch(table -> isOutbox(table) || isIncluded(table)));
-    }
-
-    private boolean capturesAnything() throws SQLException {
+        if (ofAnotherShard || !publicationExists()) {
+            return false;
+        }
         return capture.mayWantMessages()
-                || (capture.addsTables(publicationExists()) ? tables(ALL_TABLES) : published())
-                        .stream().anyMatch(this::isIncluded);
+                || published().stream().anyMatch(table -> isOutbox(table) || passesFilters(table));
     }
 
-    /** Without an include list, a connector that creates its publication may be meant for other tables. */
-    private boolean captures(TableId outbox) throws SQLException {
-        return isIncluded(outbox)
-                && (published().contains(outbox) || (capture.listsTables() && capture.addsTables(publicationExists())));
+    /** A connector for logical messages needs no table. */
+    private boolean capturesNothing() throws SQLException {
+        if (capture.mayWantMessages()) {
+            return false;
+        }
+        List<TableId> candidates = capture.autoPublishes(publicationExists()) ? tables(ALL_TABLES) : published();
+        return candidates.stream().noneMatch(this::passesFilters);
     }
 
-    private boolean isIncluded(TableId table) {
+    /** Debezium's own publishing counts only with an include list. Without one, the connector may be meant for other tables. */
+    private boolean isOrWillBePublished(TableId outbox) throws SQLException {
+        return published().contains(outbox) || (capture.hasIncludeList() && capture.autoPublishes(publicationExists()));
+    }
+
+    private boolean passesFilters(TableId table) {
         return settings.captures().test(table);
     }
 
@@ -149,9 +151,8 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
         return registry.outboxes().stream().anyMatch(outbox -> outbox.table().equals(table));
     }
 
-    private boolean isOwn(Names outbox) throws SQLException {
-        return new RegistryTables(List.of(outbox))
-                .read(session, settings.slot())
+    private boolean listsConfiguredSlot(Names outbox) throws SQLException {
+        return SlotRow.read(session.jdbc(), outbox.slots(), outbox.log(), settings.slot())
                 .isPresent();
     }
 
