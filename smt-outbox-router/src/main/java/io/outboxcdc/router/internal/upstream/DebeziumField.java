@@ -58,4 +58,14 @@ public enum DebeziumField implements PrivateField {
     public List<String> names() {
         return names;
     }
+
+    /** Whether the installed version has the field. */
+    public boolean exists() {
+        try {
+            in(Class.forName(owner));
+            return true;
+        } catch (ReflectiveOperationException e) {
+            return false;
+        }
+    }
 }

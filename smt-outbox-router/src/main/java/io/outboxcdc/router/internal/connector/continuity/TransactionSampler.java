@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
+import io.outboxcdc.router.internal.connector.DaemonThreads;
 import io.outboxcdc.router.internal.smt.decode.Envelope;
 import io.outboxcdc.sql.internal.task.PassedTransactions;
 import io.outboxcdc.sql.internal.task.PassedTransactions.Bound;
@@ -56,11 +57,8 @@ final class TransactionSampler {
         this.settings = settings;
         this.server = check.server().startedAt();
         this.routing = PassedTransactions.routingOf(config);
-        this.executor = Executors.newSingleThreadScheduledExecutor(work -> {
-            Thread thread = new Thread(work, "outbox-sampler-" + settings.slot());
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.executor =
+                Executors.newSingleThreadScheduledExecutor(new DaemonThreads("outbox-sampler-" + settings.slot()));
         boolean maySkip = settings.slotMayLead()
                 || config.getOrDefault("errors.tolerance", "").strip().equalsIgnoreCase("all");
         if (maySkip || settings.embedded() || check.server().standby() || server.isEmpty()) {

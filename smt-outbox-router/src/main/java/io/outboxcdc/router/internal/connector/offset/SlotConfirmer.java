@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.offset;
 
+import io.outboxcdc.router.internal.connector.DaemonThreads;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -7,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -28,19 +30,10 @@ public final class SlotConfirmer {
     public SlotConfirmer(String name, Supplier<Map<String, ?>> confirmable, Consumer<Map<String, ?>> slot) {
         this.confirmable = confirmable;
         this.slot = slot;
+        DaemonThreads threads = new DaemonThreads("outbox-slot-confirmer-" + name);
         // Queue one request and discard further ones, because each confirms the latest offset when it runs.
         executor = new ThreadPoolExecutor(
-                1,
-                1,
-                0,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(1),
-                work -> {
-                    Thread thread = new Thread(work, "outbox-slot-confirmer-" + name);
-                    thread.setDaemon(true);
-                    return thread;
-                },
-                new ThreadPoolExecutor.DiscardPolicy());
+                1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1), threads, new DiscardPolicy());
     }
 
     /** Requests a confirmation of the latest offset. Never blocks. */

@@ -7,18 +7,18 @@ import io.debezium.connector.postgresql.connection.WalPositionLocator;
 import io.debezium.connector.postgresql.spi.SlotCreationResult;
 import io.debezium.jdbc.JdbcConnection;
 import io.outboxcdc.router.internal.connector.continuity.SlotAttachment;
-import io.outboxcdc.router.internal.upstream.DebeziumField;
-import io.outboxcdc.sql.internal.task.OffsetKey;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** Debezium's replication connection, whose streams it makes {@linkplain ResumableStream resumable} and watches for stalls. */
+/**
+ * Wraps Debezium's replication connection. A {@link StallWatch} can disconnect each of its streams, which then reconnects at its
+ * next read. The task's thread creates the slot, Debezium's reader thread starts and reads the streams, and either may close this.
+ */
 public final class ResumableConnection implements ReplicationConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(ResumableConnection.class);
@@ -26,23 +26,15 @@ public final class ResumableConnection implements ReplicationConnection {
     private final ReplicationConnection debezium;
     private final SlotAttachment slot;
     private final LongSupplier acknowledged;
+
+    /** The current stream's watch. Before Debezium starts another stream, it calls {@link #reconnect}, which stops this one. */
     private volatile Optional<StallWatch> watch = Optional.empty();
 
-    /** {@code acknowledged} changes while Kafka takes records that make room in Debezium's queue. */
+    /** {@code acknowledged} counts Kafka's answers to streamed records, which make room in Debezium's queue. */
     public ResumableConnection(ReplicationConnection debezium, SlotAttachment slot, LongSupplier acknowledged) {
         this.debezium = debezium;
         this.slot = slot;
         this.acknowledged = acknowledged;
-    }
-
-    /** The entry that tells tools, in every offset, whether the task can follow keepalives. */
-    public static Map<String, Object> offsetLabel() {
-        try {
-            DebeziumField.DRIVER_STREAM.in(Class.forName(DebeziumField.DRIVER_STREAM.owner()));
-            return Map.of(OffsetKey.KEEPALIVES.key, true);
-        } catch (ReflectiveOperationException e) {
-            return Map.of(OffsetKey.KEEPALIVES.key, false);
-        }
     }
 
     public JdbcConnection jdbc() {
@@ -51,16 +43,16 @@ public final class ResumableConnection implements ReplicationConnection {
 
     @Override
     public ReplicationStream startStreaming(WalPositionLocator locator) throws SQLException, InterruptedException {
-        return watched(() -> debezium.startStreaming(locator));
+        return startWatched(() -> debezium.startStreaming(locator));
     }
 
     @Override
     public ReplicationStream startStreaming(Lsn offset, WalPositionLocator locator)
             throws SQLException, InterruptedException {
-        return watched(() -> debezium.startStreaming(offset, locator));
+        return startWatched(() -> debezium.startStreaming(offset, locator));
     }
 
-    private ReplicationStream watched(StreamStart start) throws SQLException, InterruptedException {
+    private ReplicationStream startWatched(StreamStart start) throws SQLException, InterruptedException {
         ResumableStream stream = new ResumableStream(StreamStart.withoutReadTimeout(jdbc(), start), this::resume);
         slot.attached(stream::quiet);
         watch = Optional.of(new StallWatch(stream, slot, acknowledged));
@@ -69,16 +61,17 @@ public final class ResumableConnection implements ReplicationConnection {
     }
 
     /**
-     * Starts at the slot's position rather than the reader's. A driver that confirms keepalives by itself must see the unconfirmed
-     * changes again, or it would confirm those that are still queued.
+     * Reconnects for a read of the current stream, which keeps its watch. It resumes at the slot's position, but not before the stream's
+     * start, and fails if the slot has passed what was received. Resuming at {@code receivedLsn} would let a driver that confirms
+     * keepalives by itself confirm changes that are still queued.
      */
-    private OpenStream resume(long earliest, long latest) throws SQLException, InterruptedException {
+    private OpenStream resume(long startLsn, long receivedLsn) throws SQLException, InterruptedException {
         debezium.reconnect();
-        Connection checked = jdbc().connection(false);
-        Lsn from = Lsn.valueOf(Math.max(earliest, slot.resumePosition(checked, latest)));
+        Connection connection = jdbc().connection(false);
+        Lsn from = Lsn.valueOf(Math.max(startLsn, slot.resumePosition(connection, receivedLsn)));
         OpenStream stream =
                 StreamStart.withoutReadTimeout(jdbc(), () -> debezium.startStreaming(from, new WalPositionLocator()));
-        slot.requireResumed(checked, latest);
+        slot.requireResumed(connection, receivedLsn);
         LOG.info("Reconnected to slot {} at {}", slot.name(), from.asString());
         return stream;
     }

@@ -2,6 +2,7 @@ package io.outboxcdc.router.internal.connector.stream;
 
 import io.debezium.connector.postgresql.connection.Lsn;
 import io.debezium.connector.postgresql.connection.ReplicationStream;
+import io.outboxcdc.router.internal.connector.DaemonThreads;
 import io.outboxcdc.router.internal.connector.offset.QuietRange;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ final class ResumableStream implements ReplicationStream {
     @FunctionalInterface
     interface Reconnection {
         /** Opens a stream that starts between the two positions. */
-        OpenStream between(long earliest, long latest) throws SQLException, InterruptedException;
+        OpenStream between(long startLsn, long receivedLsn) throws SQLException, InterruptedException;
     }
 
     private final Reconnection reconnection;
@@ -26,7 +27,7 @@ final class ResumableStream implements ReplicationStream {
     private final ReadProgress progress;
     private volatile OpenStream current;
     private volatile @Nullable Lsn confirmed;
-    private volatile boolean released;
+    private volatile boolean disconnected;
 
     /** Whether the reader is waiting for the server, as opposed to Debezium's queue. */
     private volatile boolean receiving;
@@ -48,23 +49,23 @@ final class ResumableStream implements ReplicationStream {
         return reads;
     }
 
-    boolean isReleased() {
-        return released;
+    boolean isDisconnected() {
+        return disconnected;
     }
 
     /** Closes the connection if the reader has not returned to it since {@link #reads} had this value. */
-    synchronized boolean releaseIfBlockedAt(long read) throws SQLException {
-        if (released || receiving || reads != read) {
+    synchronized boolean disconnectIfBlockedAt(long read) throws SQLException {
+        if (disconnected || receiving || reads != read) {
             return false;
         }
-        release();
+        close();
         return true;
     }
 
     /** Closes a connection that the server has lost. That also ends a read that waits for the rest of a message. */
-    synchronized void abandon() throws SQLException {
-        if (!released) {
-            release();
+    synchronized void disconnect() throws SQLException {
+        if (!disconnected) {
+            close();
         }
     }
 
@@ -72,7 +73,7 @@ final class ResumableStream implements ReplicationStream {
     public boolean readPending(ReplicationMessageProcessor processor) throws SQLException, InterruptedException {
         boolean first = beginRead() == 1;
         try {
-            if (released) {
+            if (disconnected) {
                 resume();
             }
             // Debezium confirms nothing before its first message, which a quiet slot never sends.
@@ -99,7 +100,7 @@ final class ResumableStream implements ReplicationStream {
             }
             return received;
         } catch (SQLException e) {
-            if (released && receiving) {
+            if (disconnected && receiving) {
                 // The message was not counted, so the next connection delivers it.
                 return false;
             }
@@ -112,16 +113,11 @@ final class ResumableStream implements ReplicationStream {
         return ++reads;
     }
 
-    private void release() throws SQLException {
-        released = true;
-        current.abort();
-    }
-
     private void resume() throws SQLException, InterruptedException {
         current = reconnection.between(start.asLong(), progress.position());
         progress.reconnectedAt(current.stream().startLsn().asLong());
-        startKeepAlive(Executors.newSingleThreadExecutor(StallWatch.daemons("outbox-keep-alive")));
-        released = false;
+        startKeepAlive(Executors.newSingleThreadExecutor(new DaemonThreads("outbox-keep-alive")));
+        disconnected = false;
         Lsn pending = confirmed;
         if (pending != null) {
             current.stream().flushLsn(pending);
@@ -143,7 +139,7 @@ final class ResumableStream implements ReplicationStream {
             open.stream().flushLsn(lsn);
         } catch (SQLException e) {
             // The next connection confirms it.
-            if (!released && open.equals(current)) {
+            if (!disconnected && open.equals(current)) {
                 throw e;
             }
         }
@@ -169,8 +165,10 @@ final class ResumableStream implements ReplicationStream {
         current.stream().stopKeepAlive();
     }
 
+    /** Closes only the connection, so a later read reconnects. */
     @Override
     public synchronized void close() throws SQLException {
-        release();
+        disconnected = true;
+        current.abort();
     }
 }

@@ -22,8 +22,8 @@ final class StallTimer {
     private long unobservedFor;
     private boolean serverWaits;
 
-    /** Takes the current counts of the reader's reads and of Kafka's acknowledgements. */
-    synchronized boolean hasStalled(long reads, long acknowledged) {
+    /** Counts one second, given the totals of reads and of Kafka's acknowledgements. Returns whether the reader has stalled. */
+    synchronized boolean tick(long reads, long acknowledged) {
         blockedFor = reads == lastReads ? blockedFor + 1 : 0;
         unacknowledgedFor = acknowledged == lastAcknowledged ? unacknowledgedFor + 1 : 0;
         unobservedFor++;
@@ -40,7 +40,7 @@ final class StallTimer {
     }
 
     /** Takes the server's answer: whether a shutdown or the WAL limit needs the WAL sender to exit. */
-    synchronized void observed(boolean waits) {
+    synchronized void setServerWaits(boolean waits) {
         serverWaits = waits;
         unobservedFor = 0;
     }

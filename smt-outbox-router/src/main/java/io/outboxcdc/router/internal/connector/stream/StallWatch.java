@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.stream;
 
+import io.outboxcdc.router.internal.connector.DaemonThreads;
 import io.outboxcdc.router.internal.connector.continuity.Session;
 import io.outboxcdc.router.internal.connector.continuity.SlotAttachment;
 import io.outboxcdc.router.internal.connector.continuity.SlotAttachment.Condition;
@@ -10,19 +11,23 @@ import org.slf4j.LoggerFactory;
 import java.sql.SQLException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Closes a stream's connection when its reader stalls. A WAL sender whose socket is full cannot exit, and Debezium's keepalives prevent
- * {@code wal_sender_timeout}. A shutdown would wait for it, and so would the checkpointer at {@code max_slot_wal_keep_size}.
+ * Disconnects a stream whose reader has stalled, or whose connection the server has lost. The stream reconnects at its next read.
+ * Otherwise a shutdown, or a checkpoint at {@code max_slot_wal_keep_size}, would wait for the WAL sender: it cannot exit while its
+ * socket is full, and Debezium's keepalives prevent {@code wal_sender_timeout}.
+ *
+ * <p>The reader is <em>blocked</em> if it has not read for a few seconds, and has <em>stalled</em> once {@link StallTimer} finds that
+ * it must not wait longer. The clock thread ticks that timer. The database thread samples the slot, which also frees retained WAL,
+ * or announces the stall while the stream is disconnected. Both share the thread-safe timer, stream and slot. Any thread may stop this.
  */
 final class StallWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(StallWatch.class);
-    private static final int SECONDS_BETWEEN_SAMPLES = 30;
-    private static final int SECONDS_BETWEEN_SAMPLES_WHILE_BLOCKED = 3;
+    private static final int SECONDS_BETWEEN_VISITS = 30;
+    private static final int SECONDS_BETWEEN_VISITS_IF_BLOCKED = 3;
     private static final String SHUTTING_DOWN = "57P03";
 
     private final ResumableStream stream;
@@ -31,34 +36,28 @@ final class StallWatch {
     private final StallTimer timer = new StallTimer();
     private final ScheduledExecutorService clock;
 
-    /** Has the only access to the fields below. A slow server must not delay the clock. */
+    /** A second thread, so that a slow server cannot delay the clock. Only it uses the fields below. */
     private final ScheduledExecutorService database;
 
     private final RetainedWal retained = new RetainedWal();
-    private @Nullable Session stallNotice;
-    private boolean wasReleased;
+    private boolean wasDisconnected;
     private long seconds;
+
+    /** An idle session whose name tells monitoring that the task has disconnected on purpose, and has not crashed. */
+    private @Nullable Session stallNotice;
 
     StallWatch(ResumableStream stream, SlotAttachment slot, LongSupplier acknowledged) {
         this.stream = stream;
         this.slot = slot;
         this.acknowledged = acknowledged;
-        clock = Executors.newSingleThreadScheduledExecutor(daemons("outbox-stall-watch-" + slot.name()));
-        database = Executors.newSingleThreadScheduledExecutor(daemons("outbox-slot-sampler-" + slot.name()));
-    }
-
-    static ThreadFactory daemons(String name) {
-        return work -> {
-            Thread thread = new Thread(work, name);
-            thread.setDaemon(true);
-            return thread;
-        };
+        clock = Executors.newSingleThreadScheduledExecutor(new DaemonThreads("outbox-stall-watch-" + slot.name()));
+        database = Executors.newSingleThreadScheduledExecutor(new DaemonThreads("outbox-slot-sampler-" + slot.name()));
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // stop() cancels them
     void start() {
-        clock.scheduleWithFixedDelay(this::releaseIfStalled, 0, 1, TimeUnit.SECONDS);
-        database.scheduleWithFixedDelay(this::visitServer, 1, 1, TimeUnit.SECONDS);
+        clock.scheduleWithFixedDelay(this::disconnectIfStalled, 0, 1, TimeUnit.SECONDS);
+        database.scheduleWithFixedDelay(this::visitServerIfDue, 1, 1, TimeUnit.SECONDS);
     }
 
     synchronized void stop() {
@@ -69,10 +68,11 @@ final class StallWatch {
         }
     }
 
-    private void releaseIfStalled() {
+    private void disconnectIfStalled() {
         try {
             long reads = stream.reads();
-            if (timer.hasStalled(reads, acknowledged.getAsLong()) && stream.releaseIfBlockedAt(reads)) {
+            boolean stalled = timer.tick(reads, acknowledged.getAsLong());
+            if (stalled && stream.disconnectIfBlockedAt(reads)) {
                 LOG.info("Disconnected from slot {} until the task can take more changes", slot.name());
             }
         } catch (SQLException | RuntimeException e) {
@@ -81,27 +81,27 @@ final class StallWatch {
         }
     }
 
-    private void visitServer() {
-        boolean released = stream.isReleased();
-        boolean changed = released != wasReleased;
-        wasReleased = released;
-        int interval = timer.isBlocked() && !released ? SECONDS_BETWEEN_SAMPLES_WHILE_BLOCKED : SECONDS_BETWEEN_SAMPLES;
+    private void visitServerIfDue() {
+        boolean disconnected = stream.isDisconnected();
+        boolean changed = disconnected != wasDisconnected;
+        wasDisconnected = disconnected;
+        int interval = timer.isBlocked() && !disconnected ? SECONDS_BETWEEN_VISITS_IF_BLOCKED : SECONDS_BETWEEN_VISITS;
         if (++seconds % interval != 0 && !changed) {
             return;
         }
         try {
-            if (released) {
+            if (disconnected) {
                 // Replace the notice, because a restart or a timeout may have ended its session.
                 Session renewed = slot.announceStall();
                 closeNotice();
                 stallNotice = renewed;
-                return;
+            } else {
+                closeNotice();
+                sampleSlot();
             }
-            closeNotice();
-            sampleSlot();
         } catch (SQLException | RuntimeException e) {
             if (e instanceof SQLException refusal && SHUTTING_DOWN.equals(refusal.getSQLState())) {
-                timer.observed(true);
+                timer.setServerWaits(true);
             }
             LOG.debug("Cannot reach the server of slot {}.", slot.name(), e);
         }
@@ -110,13 +110,14 @@ final class StallWatch {
     private void sampleSlot() throws SQLException {
         try (Session session = slot.visit()) {
             Condition condition = slot.condition(session);
-            // No timeout tells the reader of a dropped connection. One that still runs notices another server itself.
+            // Reads have no timeout, so the reader misses a silently dropped connection. GONE can mean a restart or a
+            // failover, which a reader that is not blocked notices by itself.
             boolean lost = condition == Condition.INACTIVE || (condition == Condition.GONE && timer.isBlocked());
-            if (lost && !stream.isReleased()) {
+            if (lost && !stream.isDisconnected()) {
                 LOG.warn("Reconnecting to slot {}, because the server has lost the task's connection", slot.name());
-                stream.abandon();
+                stream.disconnect();
             }
-            timer.observed(condition == Condition.OVER_LIMIT);
+            timer.setServerWaits(condition == Condition.OVER_LIMIT);
             if (condition == Condition.ACTIVE || condition == Condition.OVER_LIMIT) {
                 retained.free(session, slot.name());
             }

@@ -2,6 +2,7 @@ package io.outboxcdc.router.internal.connector.stream;
 
 import io.debezium.connector.postgresql.connection.ReplicationStream;
 import io.debezium.jdbc.JdbcConnection;
+import io.outboxcdc.router.internal.connector.DaemonThreads;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -27,7 +28,7 @@ interface StreamStart {
         int limitMillis = first.getNetworkTimeout();
         first.setNetworkTimeout(Runnable::run, 0);
         ScheduledExecutorService deadline =
-                Executors.newSingleThreadScheduledExecutor(StallWatch.daemons("outbox-stream-start"));
+                Executors.newSingleThreadScheduledExecutor(new DaemonThreads("outbox-stream-start"));
         ReplicationStream stream;
         try {
             if (limitMillis > 0) {

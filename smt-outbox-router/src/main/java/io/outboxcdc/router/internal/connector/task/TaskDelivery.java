@@ -10,7 +10,7 @@ import io.outboxcdc.router.internal.connector.hold.HoldOptions;
 import io.outboxcdc.router.internal.connector.offset.CommittedOffset;
 import io.outboxcdc.router.internal.connector.offset.EngineOffsets;
 import io.outboxcdc.router.internal.connector.offset.IdentityRecord;
-import io.outboxcdc.router.internal.connector.stream.ResumableConnection;
+import io.outboxcdc.router.internal.upstream.DebeziumField;
 import io.outboxcdc.sql.internal.task.AcksEntry;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -58,7 +58,7 @@ public final class TaskDelivery {
             guard = Optional.empty();
         } else {
             labels.putAll(DeliveryMode.offsetLabels(task, context));
-            labels.putAll(ResumableConnection.offsetLabel());
+            OffsetKey.KEEPALIVES.put(labels, DebeziumField.DRIVER_STREAM.exists());
             guard = DeliveryGuard.install(task, context, config, link, disabled);
         }
         OffsetKey.DELIVERY_GUARD.put(labels, guard.isPresent());

@@ -27,9 +27,9 @@ class StallTimerTest {
         assertThat(IntStream.range(0, 200)
                         .filter(second -> {
                             if (second % perAnswer == 0) {
-                                timer.observed(waits);
+                                timer.setServerWaits(waits);
                             }
-                            return timer.hasStalled(second / perRead, second / perAcknowledgement);
+                            return timer.tick(second / perRead, second / perAcknowledgement);
                         })
                         .findFirst()
                         .orElse(-1))
