@@ -127,7 +127,7 @@ final class CheckedStream {
         if (!verified) {
             return Map.of();
         }
-        if (new OffsetLabels(labels).isOfSameStream(stored)) {
+        if (OffsetKey.STREAM.text(stored).equals(OffsetKey.STREAM.text(labels))) {
             lastStored = stored;
         }
         long position =

@@ -12,6 +12,7 @@ import io.outboxcdc.router.internal.connector.offset.StoredPosition;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition.Kind;
 import io.outboxcdc.sql.internal.task.GapRule;
 import io.outboxcdc.sql.internal.task.ListPosition;
+import io.outboxcdc.sql.internal.task.OffsetFacts;
 import io.outboxcdc.sql.internal.task.Receipt;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
@@ -22,13 +23,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides where reading skips no event. An LSN means something only within one server history, so the offset is used only as far
- * as the server confirms it. In doubt a duplicate is better than a gap. Changes nothing.
+ * Decides where a starting task can read its slot without skipping an event. In doubt, it prefers a duplicate to a gap. {@link Resume}
+ * delivers exactly what follows the stored offset. {@link StartAt} delivers all that follows an LSN, which can repeat events.
+ * {@link TrustSlot} starts at a slot that <em>leads</em>, that is, has passed the offset, without evidence that nothing lies between.
  *
- * @param stored empty if Connect has no offset
- * @param deliveredUpTo see {@link DeliveredExtent#upTo}
- * @param slotMayLead whether the settings let the slot pass the offset
- * @param contents empty if the output plugin is not pgoutput
+ * <p>After a failover or restore, the same LSN can name other WAL, so the offset counts only as far as the server confirms it. The
+ * <em>fork</em> is where the server left the offset's timeline. Only the task's thread calls this. It writes nothing.
+ *
+ * @param stored the stored offset; empty if Connect has none
+ * @param deliveredUpTo no wholly delivered transaction ends after this LSN; {@link Long#MAX_VALUE} if that is unknown
+ * @param slotMayLead whether the current settings let the slot lead
+ * @param contents decodes the slot on demand, and only once; empty if the output plugin is not pgoutput
  */
 record Continuity(
         String connector,
@@ -39,6 +44,8 @@ record Continuity(
         KafkaEvidence kafka,
         boolean slotMayLead,
         Optional<SlotOutline> contents) {
+
+    private static final long NO_OFFSET = 0;
 
     Decision decide() throws SQLException {
         if (server.slot().filter(Slot::lost).isPresent()) {
@@ -53,18 +60,18 @@ record Continuity(
         return decision;
     }
 
-    /** The offset that a cleanly stopped task left in its receipt, if that can replace the one that Connect lacks; otherwise empty. */
+    /** The offset that a cleanly stopped task left in its receipt, if that can replace a missing one; otherwise empty. */
     Map<String, ?> offsetOfReceipt() {
         return server.slot()
-                .filter(slot -> stored.isEmpty())
-                .flatMap(slot -> rule(slot.confirmed(), 0, false)
+                .flatMap(slot -> gapRule(slot.confirmed(), NO_OFFSET, /* mayLead= */ false)
                         .receipt()
                         .filter(receipt -> slot.confirmed() <= receipt.position()))
                 .<Map<String, ?>>map(receipt -> ReceiptJson.of(receipt).offset())
                 .orElse(Map.of());
     }
 
-    Continuity with(Map<String, ?> offset) {
+    /** Another offset against the same slot. How far its task has delivered is unknown. */
+    Continuity withStored(Map<String, ?> offset) {
         return new Continuity(connector, slotName, offset, Long.MAX_VALUE, server, kafka, slotMayLead, contents);
     }
 
@@ -96,114 +103,97 @@ record Continuity(
         if (slot.active()) {
             return new Wait(TaskCode.SLOT_IN_USE, "the slot is active for another client");
         }
-        OffsetLabels labels = new OffsetLabels(stored);
-        if (labels.isOfAnotherSystem(server)) {
+        if (new OffsetFacts(stored).isOfAnotherSystem(server.systemId())) {
             return new Fail(
                     TaskCode.OFFSET_OF_ANOTHER_SERVER,
                     "is on system " + server.systemId() + ", but the stored offset is from another PostgreSQL cluster");
         }
-        Optional<StoredPosition> offset = StoredPosition.of(stored);
-        if (offset.isEmpty()) {
+        StoredPosition offset = StoredPosition.of(stored).orElse(null);
+        if (offset == null) {
             return withoutOffset(slot.confirmed());
         }
-        if (server.standby() && offset.get().farthest() > server.end()) {
+        if (server.standby() && offset.farthest() > server.end()) {
             return new Wait(
                     TaskCode.SERVER_READ_ONLY, "the server is a standby that has not replayed the stored offset yet");
         }
-        if (startsEmptyList(offset.get()) && slot.confirmed() < offset.get().commit()) {
+        if (isStartOfEmptyRecovery(offset) && slot.confirmed() < offset.commit()) {
             return new Fail(
                     TaskCode.OFFSET_GAP,
                     "is older than the slot that the last recovery created, so that recovery may have run on a copy of this server");
         }
-        Decision decision = withOffset(slot.confirmed(), offset.get(), labels.fork(server));
-        return labels.slotOtherThan(slotName).isPresent()
-                ? withoutSkipping(
-                        decision, slot.confirmed(), labels.fork(server).isPresent())
-                : decision;
+        OffsetLabels labels = new OffsetLabels(stored);
+        Decision decision = withOffset(slot.confirmed(), offset, labels);
+        boolean ofOtherSlot = labels.slotOtherThan(slotName).isPresent();
+        return ofOtherSlot ? withOffsetOfOtherSlot(decision, slot.confirmed(), labels) : decision;
     }
 
     /**
-     * The decision for an offset of another slot, which may have begun later than this one or had another publication. A gap
-     * remains a gap. Only a fork shows lost history, because this slot's contents cannot be expected to match the offset.
+     * Whether the offset is the start of the slot that a recovery created, and that recovery listed no missing events. A list with
+     * events needs no such check, because the task must find it in this database.
      */
-    private Decision withoutSkipping(Decision decision, long slot, boolean forked) {
-        if (decision instanceof StartAt start) {
-            return startAt(slot, start.abandoned().filter(range -> forked || range.to() > server.end()));
-        }
-        return decision instanceof Resume ? startAt(slot, Optional.empty()) : decision;
-    }
-
-    /** Such an offset is the start of a recovery's new slot. A list with events must also be found in this database. */
-    private boolean startsEmptyList(StoredPosition offset) {
+    private boolean isStartOfEmptyRecovery(StoredPosition offset) {
         return offset.kind() == Kind.START
                 && ListPosition.of(stored).filter(list -> list.events() == 0).isPresent();
     }
 
-    private Decision withoutOffset(long slot) {
+    private Decision withoutOffset(long slotLsn) {
         // If tasks cannot record their position, a slot that has moved was most likely read by an earlier task.
-        GapRule rule = rule(slot, 0, (slotMayLead || !server.recordable()) && server.decoded());
-        return rule.result() == GapRule.Result.GAP ? gap(rule) : startAt(slot, Optional.empty());
+        boolean mayLead = (slotMayLead || !server.recordable()) && server.decoded();
+        GapRule rule = gapRule(slotLsn, NO_OFFSET, mayLead);
+        return rule.result() == GapRule.Result.GAP ? gap(rule) : startAt(slotLsn, Optional.empty());
     }
 
-    private Decision withOffset(long slot, StoredPosition offset, Optional<Long> fork) throws SQLException {
-        long shared = Math.min(offset.commit(), fork.orElse(server.end()));
-        GapRule rule = rule(slot, shared, shared == offset.commit() && mayLeadOffset());
-        if (rule.kafka() == GapRule.Kafka.LOST) {
-            return gap(rule);
+    private Decision withOffset(long slotLsn, StoredPosition offset, OffsetLabels labels) throws SQLException {
+        if (kafka.kafka() == GapRule.Kafka.LOST) {
+            return lostByKafka(kafka.loss());
         }
-        SkippedRange skipped = new SkippedRange(contents.orElse(upTo -> Optional.empty()), offset, slot, shared);
-        if (slot > shared) {
-            return skipped.precedesOffsetTransaction(server.end()) ? new Resume(slot) : slotAhead(rule);
+        Optional<Long> fork = labels.fork(server);
+        // The server can share the task's WAL only up to the fork, or without one, up to the end of its own WAL.
+        long sharedLsn = Math.min(offset.commit(), fork.orElse(server.end()));
+        boolean reachesOffset = sharedLsn == offset.commit();
+        SkippedRange skipped = new SkippedRange(contents, offset, slotLsn, sharedLsn);
+
+        // 1. The slot leads. That is harmless if its next transaction is the partly delivered one.
+        if (slotLsn > sharedLsn) {
+            return skipped.precedesOffsetTransaction(server.end())
+                    ? new Resume(slotLsn)
+                    : whenSlotLeads(gapRule(slotLsn, sharedLsn, reachesOffset && mayLeadOffset(labels)));
         }
-        // If the offset is inside a transaction, its commit may have followed the timeline switch, and so be missing on
-        // this server.
-        boolean mayBeAbandoned = fork.isPresent() && offset.kind() == Kind.IN_TRANSACTION;
-        boolean matches = matches(skipped, offset, slot, fork.isPresent());
-        if (shared == offset.commit()
-                && ((matches && !mayBeAbandoned) || skipped.precedesOffsetTransaction(server.end()))) {
-            return new Resume(shared);
+        // 2. An ordinary restart: the slot holds what the task read, or the partly delivered transaction is next.
+        // The task did not choose the position of a promoted standby's slot, or of one that its driver confirms.
+        boolean matches = skipped.matchesOffset(/* movedByOthers= */ fork.isPresent() || labels.slotMayLead());
+        // The commit of a partly delivered transaction can have followed the fork, and so be missing here.
+        boolean commitMayBeLost = fork.isPresent() && offset.kind() == Kind.IN_TRANSACTION;
+        if (reachesOffset && ((matches && !commitMayBeLost) || skipped.precedesOffsetTransaction(server.end()))) {
+            return new Resume(sharedLsn);
         }
-        // Timeline ids are reused after a restore, so trust the position of the timeline switch only if the commit
-        // times agree with it.
-        if (fork.isPresent() && !skipped.hasLaterCommit() && (shared < offset.commit() || matches)) {
-            Abandoned abandoned = new Abandoned(fork.get(), Math.max(fork.get(), offset.farthest()));
-            boolean onlyKeepalives = matches && deliveredUpTo <= fork.get() && fork.get() < offset.commit();
+        // 3. A failover. Timeline ids are reused after a restore, so the slot's contents must agree with the fork.
+        if (fork.isPresent() && !skipped.hasLaterCommit() && (!reachesOffset || matches)) {
+            // If keepalives alone moved the offset past the fork, the server lacks no delivered event.
+            boolean lacksNoEvent = matches && deliveredUpTo <= fork.get() && fork.get() < offset.commit();
+            Abandoned lost = new Abandoned(fork.get(), Math.max(fork.get(), offset.farthest()));
             return new StartAt(
-                    shared, skipped.latestCommitMicros(), onlyKeepalives ? Optional.empty() : Optional.of(abandoned));
+                    sharedLsn, skipped.latestCommitMicros(), lacksNoEvent ? Optional.empty() : Optional.of(lost));
         }
+        // 4. A restore. The slot lacks nothing if it is older than the offset, or reached its position by being read.
         if (skipped.beginsBeforeOffset()
-                || server.registration().filter(known -> known.wasReadTo(slot)).isPresent()) {
-            return startAt(slot, Optional.of(new Abandoned(slot, offset.farthest())));
+                || server.registration().filter(row -> row.wasReadTo(slotLsn)).isPresent()) {
+            return startAt(slotLsn, Optional.of(new Abandoned(slotLsn, offset.farthest())));
         }
         return new Fail(
                 TaskCode.OFFSET_GAP,
                 "does not contain the stored offset " + text(offset.commit())
-                        + ", as after a restore, and nothing shows that the events before its position " + text(slot)
+                        + ", as after a restore, and nothing shows that the events before its position " + text(slotLsn)
                         + " were delivered");
     }
 
-    /** The settings explain only why a slot has passed its own offset, not why another slot begins later. */
-    private boolean mayLeadOffset() {
-        OffsetLabels labels = new OffsetLabels(stored);
+    /** The settings, now or when the offset was stored, explain only why a slot leads its own offset, not another slot's. */
+    private boolean mayLeadOffset(OffsetLabels labels) {
         return (slotMayLead || labels.slotMayLead())
                 && labels.slotOtherThan(slotName).isEmpty();
     }
 
-    /** Whether the slot's contents up to the offset are what the task read before it stored that offset. */
-    private boolean matches(SkippedRange skipped, StoredPosition offset, long slot, boolean forked) {
-        if (offset.kind() == Kind.START || contents.isEmpty()) {
-            return !skipped.hasLaterCommit();
-        }
-        if (offset.quiet().isEmpty()) {
-            return skipped.endsAtOffset();
-        }
-        // The task has not chosen the position of a promoted standby's copy, or of a slot that its driver confirms.
-        StoredPosition.Quiet quiet = offset.quiet().get();
-        boolean sameSlot = forked || new OffsetLabels(stored).slotMayLead() || quiet.explains(slot);
-        return sameSlot && skipped.endsQuietly(quiet);
-    }
-
-    private Decision slotAhead(GapRule rule) {
+    private Decision whenSlotLeads(GapRule rule) {
         return switch (rule.result()) {
             case COVERED -> startAt(rule.slot(), Optional.empty());
             case TRUSTED -> new TrustSlot(rule.slot());
@@ -211,12 +201,24 @@ record Continuity(
         };
     }
 
-    private GapRule rule(long slot, long offset, boolean mayLead) {
-        return new GapRule(connector, slot, offset, server.registration(), kafka.kafka(), mayLead);
+    /**
+     * Makes a start skip nothing, because the offset's slot may have begun later than this one or had another publication. This
+     * slot's contents need not match the offset, so only a fork or a shorter WAL shows lost history. A gap remains a gap.
+     */
+    private Decision withOffsetOfOtherSlot(Decision decision, long slotLsn, OffsetLabels labels) {
+        if (decision instanceof StartAt start) {
+            boolean forked = labels.fork(server).isPresent();
+            return startAt(slotLsn, start.abandoned().filter(range -> forked || range.to() > server.end()));
+        }
+        return decision instanceof Resume ? startAt(slotLsn, Optional.empty()) : decision;
     }
 
-    private Decision startAt(long slot, Optional<Abandoned> abandoned) {
-        return new StartAt(slot, server.nowMicros(), abandoned);
+    private GapRule gapRule(long slotLsn, long offsetLsn, boolean mayLead) {
+        return new GapRule(connector, slotLsn, offsetLsn, server.registration(), kafka.kafka(), mayLead);
+    }
+
+    private Decision startAt(long slotLsn, Optional<Abandoned> abandoned) {
+        return new StartAt(slotLsn, server.nowMicros(), abandoned);
     }
 
     private Decision gap(GapRule rule) {

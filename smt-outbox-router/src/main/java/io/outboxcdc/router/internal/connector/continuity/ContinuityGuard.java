@@ -99,26 +99,23 @@ public final class ContinuityGuard {
                         || !check.registry().takesReceipts());
         OffsetLabels previous = new OffsetLabels(check.stored());
         Map<String, Object> stored = previous.removed();
-        long position = 0;
+        Decision decision = check.decision();
+        long position = decision.position();
         long time = check.server().nowMicros();
         Optional<Abandoned> abandoned = Optional.empty();
         Optional<StoredPosition> resumed = Optional.empty();
-        if (check.decision() instanceof Resume resume) {
-            resumed = StoredPosition.of(check.stored()).filter(offset -> offset.commit() == resume.position());
-            position = resume.position();
+        if (decision instanceof Resume) {
+            resumed = StoredPosition.of(check.stored()).filter(offset -> offset.commit() == position);
             time = StoredPosition.of(stored).orElseThrow().commitMicros();
-        } else if (check.decision() instanceof TrustSlot trust) {
-            position = trust.position();
-        } else if (check.decision() instanceof StartAt start) {
-            position = start.position();
+        } else if (decision instanceof StartAt start) {
             time = start.commitMicros();
             abandoned = start.abandoned();
         }
-        report(settings, check.decision(), position, abandoned);
+        report(settings, decision, abandoned);
 
         Map<String, Object> labels = previous.next(check.server(), settings, abandoned);
         labels.putAll(otherLabels);
-        String id = new OffsetLabels(labels).stream();
+        String id = OffsetKey.STREAM.text(labels);
         extent.streamStarted(id);
         ReceiptWriter receipts = new ReceiptWriter(
                 settings,
@@ -142,23 +139,19 @@ public final class ContinuityGuard {
             overlap = Optional.of(new SnapshotOverlap(config.asMap()));
         }
         tally = new LsnTally();
-        resumePoint = !snapshot && check.decision() instanceof Resume ? ResumePoint.of(stored) : Optional.empty();
+        resumePoint = !snapshot && decision instanceof Resume ? ResumePoint.of(stored) : Optional.empty();
         // Debezium derives source.sequence from the last commit, which a keepalive must not change for a duplicate. It
         // also advances the slot to there if told to, which fails for a position before the slot.
         long lastCommit = resumed.filter(offset -> !parsed.slotSeekToKnownOffsetOnStart())
                 .map(StoredPosition::lastMessageEnd)
                 .orElse(position);
+        long storedLsn = StoredPosition.of(stored).map(StoredPosition::commit).orElse(0L);
         return new Start(
                 snapshot || position == 0 ? stored : SourceOffset.startingAt(stored, position, lastCommit, time),
-                !(check.decision() instanceof TrustSlot),
+                !(decision instanceof TrustSlot),
                 check.stored(),
                 position,
-                !(check.decision() instanceof Resume)
-                        && (position == 0
-                                || position
-                                        > StoredPosition.of(stored)
-                                                .map(StoredPosition::commit)
-                                                .orElse(0L)));
+                !(decision instanceof Resume) && (position == 0 || position > storedLsn));
     }
 
     /** For the replication connection of the last start; empty if Debezium has not called the check. */
@@ -175,11 +168,8 @@ public final class ContinuityGuard {
     public static ConnectException gap(StreamSettings settings, String problem) throws SQLException {
         try (Session session = Session.plain(settings)) {
             RegistryTables registry = RegistryTables.find(session, settings);
-            return StartCheck.failure(
-                    settings,
-                    new Decision.Fail(TaskCode.OFFSET_GAP, problem),
-                    registry,
-                    registry.read(session, settings.slot()));
+            Decision.Fail gap = new Decision.Fail(TaskCode.OFFSET_GAP, problem);
+            return StartCheck.failure(settings, gap, registry, registry.read(session, settings.slot()));
         }
     }
 
@@ -188,8 +178,7 @@ public final class ContinuityGuard {
         RegistryTables registry = RegistryTables.find(session, settings);
         Optional<SlotRow> registration = registry.read(session, settings.slot());
         if (registration.isPresent()) {
-            registry.markReplayPending(
-                    session, settings.slot(), registration.get().registered());
+            registry.markReplayPending(session, settings.slot(), registration.get());
         }
     }
 
@@ -260,8 +249,7 @@ public final class ContinuityGuard {
         return snapshot.snapshotPart(polled);
     }
 
-    private static void report(
-            StreamSettings settings, Decision decision, long position, Optional<Abandoned> abandoned) {
+    private static void report(StreamSettings settings, Decision decision, Optional<Abandoned> abandoned) {
         abandoned.ifPresent(range -> LOG.warn(
                 "HISTORY_DIVERGED: After a failover or restore, the server lacks WAL that was delivered between {} and {}. To list the events"
                         + " that only Kafka has, run: outboxctl verify --connector {}",
@@ -274,8 +262,8 @@ public final class ContinuityGuard {
                             + " offset.mismatch.strategy can rule out a gap.",
                     settings.slot());
         }
-        LOG.info(
-                "Reading slot {} from {}", settings.slot(), position == 0 ? "its creation" : Continuity.text(position));
+        String from = decision.position() == 0 ? "its creation" : Continuity.text(decision.position());
+        LOG.info("Reading slot {} from {}", settings.slot(), from);
     }
 
     private static RetriableException unchecked(SQLException cause) {

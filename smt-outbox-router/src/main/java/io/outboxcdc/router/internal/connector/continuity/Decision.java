@@ -7,6 +7,11 @@ import java.util.Optional;
 /** What the task does at a start. */
 sealed interface Decision {
 
+    /** Where reading starts; 0 if the task does not read an existing slot. */
+    default long position() {
+        return 0;
+    }
+
     /** The offset lies on this server's history: deliver exactly what follows it. */
     record Resume(long position) implements Decision {}
 

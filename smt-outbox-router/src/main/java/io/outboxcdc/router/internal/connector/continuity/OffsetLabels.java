@@ -1,6 +1,5 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
-import io.outboxcdc.sql.internal.task.OffsetFacts;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 
 import java.time.Duration;
@@ -26,10 +25,6 @@ record OffsetLabels(Map<String, ?> offset) {
             OffsetKey.PASSED_XMAX);
     private static final Duration REPORTED_FOR = Duration.ofDays(7);
 
-    boolean isOfAnotherSystem(ServerSnapshot server) {
-        return new OffsetFacts(offset).isOfAnotherSystem(server.systemId());
-    }
-
     /** Where the server left the offset's timeline, if it did. */
     Optional<Long> fork(ServerSnapshot server) {
         return Optional.ofNullable(server.forks().get(OffsetKey.TIMELINE.number(offset)));
@@ -44,20 +39,12 @@ record OffsetLabels(Map<String, ?> offset) {
         return OffsetKey.SLOT_MAY_LEAD.isIn(offset);
     }
 
-    String stream() {
-        return OffsetKey.STREAM.text(offset);
-    }
-
     /**
      * The acknowledgements that this offset lists. Empty if the offset's stream is older than {@code receiptStream}, because the
      * receipt either includes those acknowledgements or has dropped them after a recovery.
      */
     String acksSince(String receiptStream) {
-        return stream().compareTo(receiptStream) >= 0 ? OffsetKey.ACKS.text(offset) : "";
-    }
-
-    boolean isOfSameStream(Map<String, ?> other) {
-        return stream().equals(OffsetKey.STREAM.text(other));
+        return OffsetKey.STREAM.text(offset).compareTo(receiptStream) >= 0 ? OffsetKey.ACKS.text(offset) : "";
     }
 
     /** The labels of the stream that follows this offset. */

@@ -1,9 +1,11 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
+import io.outboxcdc.router.internal.connector.DaemonThreads;
 import io.outboxcdc.router.internal.connector.acks.AcksLabel;
 import io.outboxcdc.router.internal.connector.acks.IdleAcks;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.router.internal.connector.acks.TopicMarks;
+import io.outboxcdc.sql.internal.task.SlotRow;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,11 +60,8 @@ final class ReceiptWriter {
                 .flatMap(
                         store -> detector.map(kafka -> new IdleAcks(kafka, this::hasEvents, store, Clock.systemUTC())));
         // Reading the entry can block, which must not delay the checks.
-        executor = Executors.newScheduledThreadPool(idle.isPresent() ? 2 : 1, work -> {
-            Thread thread = new Thread(work, "outbox-receipt-" + settings.slot());
-            thread.setDaemon(true);
-            return thread;
-        });
+        executor = Executors.newScheduledThreadPool(
+                idle.isPresent() ? 2 : 1, new DaemonThreads("outbox-receipt-" + settings.slot()));
         labelOffsetsSince(Map.of());
     }
 
@@ -189,9 +188,9 @@ final class ReceiptWriter {
     private void write(Session session, Content content) throws SQLException {
         try {
             if (content.lossJson.isPresent()) {
-                long registered = check.server().registration().orElseThrow().registered();
-                check.registry().recordLoss(session, settings.slot(), registered, content.lossJson.get());
-                check.registry().markReplayPending(session, settings.slot(), registered);
+                SlotRow registration = check.server().registration().orElseThrow();
+                check.registry().recordLoss(session, settings.slot(), registration, content.lossJson.get());
+                check.registry().markReplayPending(session, settings.slot(), registration);
             } else {
                 Map<String, TopicMarks> marks = marks();
                 String receipt = ReceiptJson.text(author, content.position, content.offset, marks);

@@ -112,25 +112,23 @@ record RegistryTables(List<Names> outboxes) {
      * Records Kafka's data loss in the receipt, so that later tasks fail too until it is disproved or the slot is recovered. New
      * records could hide the loss from those tasks' own checks.
      */
-    void recordLoss(Session session, String slot, long registeredAt, String lossJson) throws SQLException {
+    void recordLoss(Session session, String slot, SlotRow registration, String lossJson) throws SQLException {
         prepareWrite(session);
         for (Names names : outboxes) {
             if (names.writable().contains("receipt")) {
-                session.execute(LOSS.formatted(names.slots()), lossJson, slot, Continuity.text(registeredAt));
+                session.execute(
+                        LOSS.formatted(names.slots()), lossJson, slot, Continuity.text(registration.registered()));
             }
         }
     }
 
     /** Suspends retention until the slot is recovered. */
-    void markReplayPending(Session session, String slot, long registeredAt) throws SQLException {
+    void markReplayPending(Session session, String slot, SlotRow registration) throws SQLException {
         prepareWrite(session);
         for (Names names : outboxes) {
             if (!names.keepEvents().isEmpty()) {
-                session.ifAllowed(
-                        "SELECT " + names.keepEvents() + "(?::name, ?::pg_lsn, NULL::pg_lsn)",
-                        row -> true,
-                        slot,
-                        Continuity.text(registeredAt));
+                String sql = "SELECT " + names.keepEvents() + "(?::name, ?::pg_lsn, NULL::pg_lsn)";
+                session.ifAllowed(sql, row -> true, slot, Continuity.text(registration.registered()));
             }
         }
     }

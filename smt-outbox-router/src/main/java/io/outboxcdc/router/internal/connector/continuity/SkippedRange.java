@@ -14,7 +14,7 @@ final class SkippedRange {
     /** A transaction takes its commit time before it writes the record, so times are only nearly in commit order. */
     private static final long COMMIT_SKEW_MICROS = 2_000_000;
 
-    private final SlotOutline contents;
+    private final Optional<SlotOutline> contents;
     private final StoredPosition offset;
     private final long from;
     private long reached;
@@ -24,13 +24,13 @@ final class SkippedRange {
     private long latestCommit;
     private Optional<Mark> following = Optional.empty();
 
-    SkippedRange(SlotOutline contents, StoredPosition offset, long from, long to) throws SQLException {
+    SkippedRange(Optional<SlotOutline> contents, StoredPosition offset, long from, long to) throws SQLException {
         this.contents = contents;
         this.offset = offset;
         this.from = from;
         reached = from;
         while (reached < to) {
-            Mark mark = contents.next(to).orElse(null);
+            Mark mark = contents.isPresent() ? contents.get().next(to).orElse(null) : null;
             if (mark instanceof Begin begin && begin.commitStart() < to) {
                 endsInCommit = true;
                 lastCommit = begin.commitMicros();
@@ -47,15 +47,22 @@ final class SkippedRange {
     }
 
     /**
-     * Whether the range ends at the offset, by position and commit time. Equal LSNs alone prove nothing, because a restored
-     * server under the same load repeats them.
+     * Whether the range is what the task read before it stored the offset, by position and commit time. Equal LSNs alone prove
+     * nothing, because a restored server under the same load repeats them.
+     *
+     * @param movedByOthers whether the slot can be at a position that the task did not confirm
      */
-    boolean endsAtOffset() {
-        return reached == offset.commit() && lastCommit <= offset.commitMicros();
+    boolean matchesOffset(boolean movedByOthers) {
+        if (offset.kind() == StoredPosition.Kind.START || contents.isEmpty()) {
+            return !hasLaterCommit();
+        }
+        return offset.quiet()
+                .map(quiet -> (movedByOthers || quiet.explains(from)) && endsQuietly(quiet))
+                .orElse(reached == offset.commit() && lastCommit <= offset.commitMicros());
     }
 
-    /** Like {@link #endsAtOffset}, for a keepalive's offset: the range must have nothing after the last message that was read. */
-    boolean endsQuietly(StoredPosition.Quiet quiet) {
+    /** For a keepalive's offset, the range must have nothing after the last message that was read. */
+    private boolean endsQuietly(StoredPosition.Quiet quiet) {
         long expected = Math.max(from, quiet.since());
         return !endsInCommit
                 && (quiet.afterMessage()
@@ -82,8 +89,8 @@ final class SkippedRange {
         if (offset.kind() != StoredPosition.Kind.IN_TRANSACTION) {
             return false;
         }
-        if (following.isEmpty()) {
-            following = contents.next(walEnd);
+        if (following.isEmpty() && contents.isPresent()) {
+            following = contents.get().next(walEnd);
         }
         return following.orElse(null) instanceof Begin begin
                 && begin.transaction() == offset.transaction()

@@ -58,7 +58,7 @@ record StartCheck(
                     settings.pgoutput() ? Optional.of(probe) : Optional.empty());
             // With a snapshot mode, deleting the offset asks for another snapshot.
             if (stored.isEmpty() && !snapshotter.shouldSnapshotData(false, false)) {
-                continuity = continuity.with(continuity.offsetOfReceipt());
+                continuity = continuity.withStored(continuity.offsetOfReceipt());
             }
             Optional<Decision> cutover = ShardCutover.read(session, settings.publication(), registry)
                     .obstacle(StoredPosition.of(continuity.stored())
@@ -68,7 +68,7 @@ record StartCheck(
             Decision decision = cutover.isPresent() ? cutover.get() : continuity.decide();
             Optional<String> former = new OffsetLabels(stored).slotOtherThan(settings.slot());
             if (former.isPresent() && isFailure(decision, TaskCode.OFFSET_GAP)) {
-                decision = new SlotChange(former.get(), settings, capture, registry)
+                decision = new FormerSlotCheck(former.get(), settings, capture, registry)
                         .reconsider(continuity)
                         .orElse(decision);
             }
@@ -78,7 +78,7 @@ record StartCheck(
                     && decision instanceof Fail
                     && server.registration().isEmpty()
                     && (snapshotter.shouldSnapshotOnDataError() || settings.trustsSlot())) {
-                continuity = continuity.with(Map.of());
+                continuity = continuity.withStored(Map.of());
                 decision = continuity.decide();
             }
             if (decision instanceof Decision.CreateSlot) {
@@ -129,24 +129,22 @@ record StartCheck(
                     waiting + "Kafka has not answered for every partition that it was delivered to.");
         }
         if (decision instanceof Fail fail) {
-            boolean recorded = server.registration()
+            Optional<SlotRow> registration = server.registration();
+            boolean recorded = registration
                     .flatMap(SlotRow::receipt)
                     .filter(receipt -> receipt.loss().equals(kafka.loss()))
                     .isPresent();
             if (kafka.kafka() == GapRule.Kafka.LOST
-                    && server.registration().isPresent()
+                    && registration.isPresent()
                     && registry.takesReceipts()
                     && !recorded
                     && fail.code() != TaskCode.OFFSET_OF_ANOTHER_SERVER) {
                 try (Session session = Session.plain(settings)) {
-                    registry.recordLoss(
-                            session,
-                            settings.slot(),
-                            server.registration().orElseThrow().registered(),
-                            ReceiptJson.loss(kafka.cluster(), kafka.loss(), shortfalls));
+                    String loss = ReceiptJson.loss(kafka.cluster(), kafka.loss(), shortfalls);
+                    registry.recordLoss(session, settings.slot(), registration.get(), loss);
                 }
             }
-            throw failure(settings, fail, registry, server.registration());
+            throw failure(settings, fail, registry, registration);
         }
     }
 
@@ -160,8 +158,7 @@ record StartCheck(
                 && fail.code() != TaskCode.OFFSET_OF_ANOTHER_SERVER
                 && fail.code() != TaskCode.SHARD_CUTOVER_GAP) {
             try (Session session = Session.plain(settings)) {
-                registry.markReplayPending(
-                        session, settings.slot(), registration.get().registered());
+                registry.markReplayPending(session, settings.slot(), registration.get());
             }
         }
         return failure(settings, fail);

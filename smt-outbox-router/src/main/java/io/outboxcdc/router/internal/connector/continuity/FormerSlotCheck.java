@@ -1,8 +1,6 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
-import io.outboxcdc.router.internal.connector.continuity.Decision.Resume;
 import io.outboxcdc.router.internal.connector.continuity.Decision.StartAt;
-import io.outboxcdc.router.internal.connector.continuity.Decision.TrustSlot;
 import io.outboxcdc.router.internal.connector.continuity.Decision.Wait;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.common.config.ConfigException;
@@ -11,10 +9,10 @@ import java.sql.SQLException;
 import java.util.Optional;
 
 /**
- * A change of {@code slot.name}. Only the former slot, which the stored offset is from, can show whether events lie between that
- * offset and the configured slot. Confirms nothing.
+ * Checks a start after a change of {@code slot.name}. Only the former slot, which the stored offset is from, can show whether events
+ * lie between that offset and the configured slot. Only the task's thread calls it, and it confirms nothing.
  */
-record SlotChange(String former, StreamSettings settings, CaptureSettings capture, RegistryTables registry) {
+record FormerSlotCheck(String former, StreamSettings settings, CaptureSettings capture, RegistryTables registry) {
 
     /**
      * PostgreSQL decodes each row with the publication as it was when the row was written, so one that has changed since the slot's
@@ -45,8 +43,10 @@ record SlotChange(String former, StreamSettings settings, CaptureSettings captur
         if (decision instanceof Wait wait && wait.code() == TaskCode.SLOT_IN_USE) {
             return Optional.of(new Wait(wait.code(), "the stored offset is from slot " + former + ", which is active"));
         }
-        long delivered = deliveredUpTo(decision);
-        if (delivered == 0 || (delivered < target && !decodable)) {
+        boolean lostHistory =
+                decision instanceof StartAt start && start.abandoned().isPresent();
+        long delivered = decision.position();
+        if (delivered == 0 || lostHistory || (delivered < target && !decodable)) {
             return Optional.empty();
         }
         if (delivered < target && hasEvent(delivered, target)) {
@@ -55,17 +55,6 @@ record SlotChange(String former, StreamSettings settings, CaptureSettings captur
                             .formatted(settings.slot(), former, InstallationCheck.MOVE_PAGE));
         }
         return Optional.of(new StartAt(target, configured.server().nowMicros(), Optional.empty()));
-    }
-
-    /** Where a task would continue on the former slot; 0 if it could not, or if the server has lost history. */
-    private static long deliveredUpTo(Decision decision) {
-        if (decision instanceof Resume resume) {
-            return resume.position();
-        }
-        if (decision instanceof TrustSlot trust) {
-            return trust.position();
-        }
-        return decision instanceof StartAt start && start.abandoned().isEmpty() ? start.position() : 0;
     }
 
     private boolean hasEvent(long from, long to) throws SQLException {
