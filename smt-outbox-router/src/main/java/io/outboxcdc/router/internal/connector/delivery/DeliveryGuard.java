@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
+import io.outboxcdc.router.internal.connector.DaemonThreads;
 import io.outboxcdc.router.internal.connector.acks.KafkaLogs;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.router.internal.connector.output.GuardedChain;
@@ -31,7 +32,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -86,11 +86,7 @@ public final class DeliveryGuard {
         BatchLimit batchLimit = new BatchLimit(producerConfig.getInt(ProducerConfig.BATCH_SIZE_CONFIG), catalog);
         PartitionGrouping grouping = PartitionGrouping.of(producerConfig, settings, catalog, OPEN_GUARDS::size);
         producer = new GuardedProducer(original, batchLimit, grouping, offsetsTopic, losses);
-        ThreadFactory threads = work -> {
-            Thread thread = new Thread(work, name);
-            thread.setDaemon(true);
-            return thread;
-        };
+        DaemonThreads threads = new DaemonThreads(name);
         // Without transactions, the watchdog also sends records, which can block until its second thread sees a stall.
         watchdog = Executors.newScheduledThreadPool(isTransactional() ? 1 : 2, threads);
         promptFlush = !isTransactional() && PromptFlush.isNeeded(producerConfig)

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 
 /**
  * Runs transactions on the hold tables of one slot, which store the events that wait for an earlier dead letter. It connects on
- * demand. Only the task's thread calls it.
+ * demand. Only the task's thread calls it, except that the thread that stores offsets reads {@link #version}.
  *
  * <p>{@link #list}, {@link #exists} and {@link #execute} do not commit, so call them inside {@link #transaction}, {@link #fenced}
  * or {@link #write}. In their SQL, {@code {held}} names the table {@code <outbox>_held}, and {@code {slot}} is the slot's name.
@@ -50,7 +50,7 @@ final class HoldSession implements AutoCloseable {
     // The fencing token, as stored in the slot's row of <outbox>_hold_reader. Each stream starts with a higher
     // firstStep, which reveals a takeover. The version counts writes, which reveals one that a failover has lost.
     private long firstStep;
-    private long version;
+    private volatile long version;
 
     HoldSession(StreamSettings settings, OutboxObjects tables) {
         this.settings = settings;
