@@ -108,7 +108,7 @@ public final class ListWriter {
     }
 
     /** Removes from {@code later} the rows whose keys were appended with {@code listed}. */
-    public void removeListed(ReplayQueue later, ReplayQueue listed) throws SQLException {
+    public void removeListedFrom(ReplayQueue later, ReplayQueue listed) throws SQLException {
         Sql.execute(
                 connection,
                 REMOVE_LISTED.formatted(later.table(), listed.table(), Sql.isAnyOf(targetsWithTimes, "int")));

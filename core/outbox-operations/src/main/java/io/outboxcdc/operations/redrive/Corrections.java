@@ -4,7 +4,7 @@ import io.outboxcdc.admin.catalog.CatalogTable.Column;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.ColumnRole;
 import io.outboxcdc.operations.OperationException;
-import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.replay.EventTable;
 import io.outboxcdc.operations.table.MappedTable;
 
 import java.sql.SQLException;
@@ -41,7 +41,7 @@ public record Corrections(Map<String, String> values, List<String> nulls) {
     void validate(LetterSource source) throws SQLException {
         for (String target : Sql.texts(source.connection(), "SELECT DISTINCT target FROM letter WHERE selected")) {
             MappedTable table = source.tables().get(Integer.parseInt(target));
-            List<String> settable = ReplayQueue.settableColumns(table);
+            List<String> settable = EventTable.settableColumns(table);
             for (String column : columns()) {
                 if (!settable.contains(column)) {
                     throw new InvalidException("--set: cannot set " + column + " in " + table.name() + ". Choose from "

@@ -5,6 +5,7 @@ import io.outboxcdc.admin.deadletter.DeadLetter;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.checkpoint.Checkpoints;
+import io.outboxcdc.operations.replay.EventTable;
 import io.outboxcdc.operations.replay.ReplayPlan;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrigins;
@@ -17,9 +18,15 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Reinserts the rows of dead letters. Each batch resolves its letters in the same transaction, so that a rerun duplicates nothing. */
+/**
+ * Publishes the events of dead letters again, by reinserting their outbox rows. Each batch resolves its letters in the same
+ * transaction, so that a rerun duplicates nothing. One thread calls {@link #select}, {@link #plan} and {@link #apply}, in that order.
+ *
+ * <p>The state is in the temporary table {@code plan}, which {@link RedrivePlanner} creates with a row for each selected event.
+ * There, {@code number} is the event's turn, and {@code outcome} is its {@link RedriveOutcome}. {@code target} is the index of its
+ * outbox, {@code event} identifies its letters, and {@code event_id} is its id after corrections.
+ */
 public final class Redrive {
-
     /** A query for the corrected aggregate types of the planned events. */
     public static final String TYPES = "SELECT DISTINCT aggregate_type FROM plan WHERE outcome = 'REDRIVE'";
 
@@ -29,10 +36,13 @@ public final class Redrive {
     private static final String PLANNED_ROWS =
             "(SELECT from_relid, place FROM plan WHERE outcome = 'REDRIVE') AS planned";
 
-    private static final int SIZE = 2_000;
+    private static final int BATCH_SIZE = 2_000;
 
-    /** Queues the existing rows in the order of the plan. Each row's original position is kept for later repairs. */
-    private static final String QUEUE = """
+    /**
+     * Queues the events whose rows exist. {@code entry} is such a row as a {@link ReplayQueue} has selected it, in text form. The
+     * columns on the second line carry its original position, which later repairs need.
+     */
+    private static final String EXISTING_ROWS = """
             (target, id, aggregate_type, aggregate_id, created_at, turn, place, from_relid,
                 first_xact, written, nth, first_place, row_key, restored)
             SELECT plan.target, found.id, plan.aggregate_type, plan.aggregate_id, found.created_at, number, plan.place, plan.from_relid,
@@ -41,9 +51,9 @@ public final class Redrive {
 
     /**
      * Queues the rows that are rebuilt from their dead letters. They get the current time, because the original time's partition
-     * may be gone. Later repairs order them by their first dead letter's time, rounded up.
+     * may be gone. Later repairs order them by their first dead letter's time ({@code millis}), rounded up.
      */
-    private static final String REBUILD = """
+    private static final String REBUILT_ROWS = """
             (target, id, aggregate_type, aggregate_id, created_at, turn, nth, written, data)
             SELECT target, event_id, aggregate_type, aggregate_id, now(), number, number, to_timestamp((millis + 1) / 1000.0), ROW(%s)::text
             FROM plan WHERE entry IS NULL AND target = %s AND %s""";
@@ -77,25 +87,25 @@ public final class Redrive {
         if (!start.isEmpty()) {
             notes.accept(start.note());
         }
-        WalEstimate.requireRoom(source.connection(), PLANNED_ROWS, SIZE, slots);
+        WalEstimate.requireRoom(source.connection(), PLANNED_ROWS, BATCH_SIZE, slots);
         return planner.summary();
     }
 
     /** Returns the number of redriven events. If that is less than planned, {@link #outcomes} has the reasons. */
-    public long apply(RedrivePlan plan, Consumer<String> progress) throws SQLException {
+    public long apply(RedrivePlan planned, Consumer<String> progress) throws SQLException {
         RowOrigins.prepare(source.connection(), source.outbox(), progress);
-        ReplayQueue queue = new ReplayQueue(source.connection(), source.tables());
-        queue.insert(QUEUE.formatted(queue.table(), "outcome = 'REDRIVE'"));
-        queue.savePositions();
+        // Even a failed batch damages its rows' positions, so all positions are committed first.
+        queueExistingRows("outcome = 'REDRIVE'").savePositions();
         letters.journal();
         letters.resolve("delivered", "SELECT target, event FROM plan WHERE outcome = 'DELIVERED'");
         source.connection().commit();
-        long events =
-                plan.groups().stream().mapToLong(RedrivePlan.Group::events).sum();
+        // The plan numbers the events of all outcomes, so a batch can have fewer to redrive than its size.
+        long lastNumber =
+                planned.groups().stream().mapToLong(RedrivePlan.Group::events).sum();
         long redriven = 0;
-        for (long done = 0; done < events; done += SIZE) {
-            redriven += redriveBatch(done, progress);
-            progress.accept("Redriven: " + redriven + " of " + plan.count(RedriveOutcome.REDRIVE));
+        for (long after = 0; after < lastNumber; after += BATCH_SIZE) {
+            redriven += redriveBatch(after, progress);
+            progress.accept("Redriven: " + redriven + " of " + planned.count(RedriveOutcome.REDRIVE));
         }
         return redriven;
     }
@@ -105,22 +115,20 @@ public final class Redrive {
     }
 
     private long redriveBatch(long after, Consumer<String> progress) throws SQLException {
-        String due = "outcome = 'REDRIVE' AND number > %s AND number <= %s".formatted(after, after + SIZE);
-        ReplayQueue queue = new ReplayQueue(source.connection(), source.tables());
-        queue.insert(QUEUE.formatted(queue.table(), due));
+        String due = "outcome = 'REDRIVE' AND number > %s AND number <= %s".formatted(after, after + BATCH_SIZE);
+        ReplayQueue queue = queueExistingRows(due);
         if (options.rebuild()) {
             for (MappedTable table : source.tables()) {
-                queue.insert(REBUILD.formatted(rebuiltValues(queue, table), planner.target(table), due));
+                queue.insert(REBUILT_ROWS.formatted(rebuiltValues(table), planner.target(table), due));
             }
         }
         queue.loadReplacing(options.corrections()::expressions).stream()
                 .map(ReplayQueue.Refusal::reason)
                 .distinct()
                 .forEach(reason -> progress.accept("Rejected: " + reason));
-        if (planner.mark(
-                        RedrivePlan.Fact.INSERT_FAILED,
-                        due + " AND number NOT IN (SELECT turn FROM " + queue.table() + ")")
-                > 0) {
+        String notLoaded = due + " AND number NOT IN (SELECT turn FROM " + queue.table() + ")";
+        if (planner.mark(RedrivePlan.Fact.INSERT_FAILED, notLoaded) > 0) {
+            // A failure can hold back later events of its aggregate. Their outcome changes, so they are no longer due.
             planner.decide();
             queue.removeIf("turn NOT IN (SELECT number FROM plan WHERE " + due + ")");
         }
@@ -131,12 +139,18 @@ public final class Redrive {
         return redriven;
     }
 
+    private ReplayQueue queueExistingRows(String condition) throws SQLException {
+        ReplayQueue queue = new ReplayQueue(source.connection(), source.tables());
+        queue.insert(EXISTING_ROWS.formatted(queue.table(), condition));
+        return queue;
+    }
+
     /**
-     * SQL for a rebuilt row's values. A column that the dead letter lacks was added later or is not captured, and gets its
-     * default.
+     * SQL for a rebuilt row's values, from the dead letter's copy in {@code body}. A column that the copy lacks was added later or
+     * is not captured, and gets its default.
      */
-    private String rebuiltValues(ReplayQueue queue, MappedTable table) throws SQLException {
-        Map<String, String> values = queue.defaults(table);
+    private String rebuiltValues(MappedTable table) throws SQLException {
+        Map<String, String> values = EventTable.defaults(source.connection(), table);
         values.replaceAll(
                 (column, fallback) -> "CASE WHEN body -> %1$s IS NULL THEN (%2$s)::text ELSE body ->> %1$s END"
                         .formatted(Sql.literal(column), fallback));

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -33,7 +34,7 @@ public record EventTable(MappedTable outbox, String name, boolean detached, bool
             ORDER BY range_from DESC""";
 
     /** The value for a column that was added later; NULL if it needs one and has no default. */
-    static final String DEFAULT = """
+    private static final String DEFAULT = """
             SELECT coalesce(pg_get_expr(adbin, adrelid), pg_get_expr(typdefaultbin, 0),
                 'nextval(' || quote_literal(pg_get_serial_sequence(attrelid::regclass::text, attname)) || ')',
                 CASE WHEN NOT (attnotnull OR typnotnull) THEN 'NULL::text' END)
@@ -84,6 +85,29 @@ public record EventTable(MappedTable outbox, String name, boolean detached, bool
                 .toList();
     }
 
+    /** The columns whose values a caller can replace in a reinserted row. */
+    public static List<String> settableColumns(MappedTable outbox) {
+        return preserved(outbox).stream()
+                .filter(column -> !isCreatedAt(column))
+                .map(Column::name)
+                .toList();
+    }
+
+    /** The default expression of each preserved column, in the order of the record in a queue's {@code data}. */
+    public static Map<String, String> defaults(Connection connection, MappedTable outbox) throws SQLException {
+        Map<String, String> defaults = new LinkedHashMap<>();
+        for (Column column : preserved(outbox)) {
+            defaults.put(
+                    column.name(), defaultOf(connection, outbox, column.name()).orElse("NULL"));
+        }
+        return defaults;
+    }
+
+    static Optional<String> defaultOf(Connection connection, MappedTable outbox, String column) throws SQLException {
+        return Sql.texts(connection, DEFAULT, outbox.id().sql(), column).stream()
+                .findFirst();
+    }
+
     /** Whether this is the shipped time column, the only one whose value a replay may adjust. */
     static boolean isCreatedAt(Column column) {
         return column.name().equals("created_at") && MappedTable.hasTimeZone(column);
@@ -132,8 +156,7 @@ public record EventTable(MappedTable outbox, String name, boolean detached, bool
                                     + " Make them match (ALTER TABLE %1$s RENAME COLUMN, or DROP COLUMN) and retry.")
                             .formatted(name, String.join(", ", surplus), column));
         }
-        return Sql.texts(connection, DEFAULT, outbox.id().sql(), column).stream()
-                .findFirst()
+        return defaultOf(connection, outbox, column)
                 .orElseThrow(() -> new SQLException(
                         ("Detached partition %1$s holds events to replay, but lacks the outbox's NOT NULL column %2$s."
                                         + " Add it (ALTER TABLE %1$s ADD COLUMN ... DEFAULT ...) and retry.")

@@ -51,7 +51,7 @@ public record InsertOrder(String table, Basis basis, String column) {
             return new InsertOrder(table.name(), Basis.SEQUENCE, id);
         }
         String time = table.timeColumn().map(CatalogTable.Column::name).orElse("");
-        if (Sql.texts(connection, EventTable.DEFAULT, table.id().sql(), time).stream()
+        if (EventTable.defaultOf(connection, table, time).stream()
                 .anyMatch(value -> value.contains("clock_timestamp()"))) {
             return new InsertOrder(table.name(), Basis.CLOCK, time);
         }

@@ -68,15 +68,10 @@ final class QueuePositions {
 
     void restore() throws SQLException {
         for (int target = 0; target < outboxes.size(); target++) {
-            if (origins(target).isPresent()) {
-                origins(target)
-                        .get()
-                        .restore(
-                                connection,
-                                queue,
-                                target,
-                                order(outboxes.get(target), false),
-                                insertOrders.get(target));
+            Optional<RowOrigins> recorded = origins(target);
+            if (recorded.isPresent()) {
+                RowOrder order = order(outboxes.get(target), false);
+                recorded.get().restore(connection, queue, target, order, insertOrders.get(target));
             }
         }
         if (commitTimes && Sql.isTrue(connection, "EXISTS (SELECT FROM " + queue + " WHERE " + UNRECORDED + ")")) {

@@ -7,6 +7,7 @@ import io.outboxcdc.operations.table.ReplayCount;
 import io.outboxcdc.operations.topic.HeaderText;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
+import java.util.Map;
 import java.util.Optional;
 
 /** The header that names a replay. It stays in the row's headers column, where it also records the replay's progress. */
@@ -30,14 +31,16 @@ public record ReplayMarker(String name) {
                 .formatted(headers(table), HeaderText.REPLAY, Sql.literal(name));
     }
 
-    String addedTo(MappedTable table) {
-        return "%s || jsonb_strip_nulls(jsonb_build_object('%s', %s, '%s', (nullif(%s, 0) + 1)::text))"
+    /** The name of the headers column, and SQL for its value with this marker. */
+    Map<String, String> markedHeaders(MappedTable table) {
+        String value = "%s || jsonb_strip_nulls(jsonb_build_object('%s', %s, '%s', (nullif(%s, 0) + 1)::text))"
                 .formatted(
                         headers(table),
                         HeaderText.REPLAY,
                         Sql.literal(name),
                         ReplayCount.HEADER,
                         ReplayCount.of(table));
+        return Map.of(table.column(ColumnRole.HEADERS).name(), value);
     }
 
     private static String headers(MappedTable table) {

@@ -1,6 +1,5 @@
 package io.outboxcdc.operations.replay;
 
-import io.outboxcdc.admin.catalog.CatalogTable.Column;
 import io.outboxcdc.admin.deadletter.DeadLetterJournal;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.ColumnRole;
@@ -10,23 +9,24 @@ import io.outboxcdc.operations.table.ReplayCount;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
 /**
- * The rows to replay, in a temporary table. A row's own columns are stored as one record
- * literal, so tables of any shape share one order and no column name can clash. Not thread-safe.
+ * The outbox rows to replay, in a temporary table. The caller adds rows with {@link #select} or {@link #insert}, and removes those
+ * that it skips. To reinsert the rest, it calls {@link #load} and then {@link #move} in the same transaction.
+ *
+ * <p>A row's own columns are stored as one record literal, so tables of any shape share one order and no column name can clash.
+ * Only the thread that uses the connection calls it.
  */
 public final class ReplayQueue {
     /** An event that the outbox no longer accepts, and the constraint that rejects it. */
     public record Refusal(String id, String reason) {}
 
-    /** The queue of the current transaction. */
+    /** The name of every queue that can be moved. */
     static final String TABLE = "replay_queue";
 
     private static final String CREATE = """
@@ -44,13 +44,13 @@ public final class ReplayQueue {
                 row_time timestamptz,    -- its creation time
                 commit_time timestamptz, -- NULL if the server does not know it
                 row_key uuid,            -- its key in RowOrigins
-                -- The original position of the event: see RowOrder.
+                -- The original position of the event. These columns only sort the rows: see RowOrder.
                 turn bigint, committed timestamptz, written timestamptz, serial bigint, nth bigint, first_place tid, first_xact xid,
                 restored boolean,        -- that position comes from RowOrigins
                 -- The row to insert.
                 created_at timestamptz,
-                data text,
-                refusal text             -- why it is skipped
+                data text,               -- the record literal, NULL until it is loaded
+                refusal text             -- why it is left out: a Skipped.Reason, or the error of a constraint
             )""";
 
     private static final String SELECT = """
@@ -59,55 +59,64 @@ public final class ReplayQueue {
 
     /** Loads the queued rows' values. It compares the id too, in case a physical position was reused since the row was selected. */
     private static final String LOAD = """
-            UPDATE replay_queue SET data = event.data
+            UPDATE %s AS queued SET data = event.data
             FROM (SELECT tableoid, ctid, %s, ROW(%s)::text FROM %s) AS event (relid, place, id, data)
-            WHERE event.relid = replay_queue.from_relid AND event.place = replay_queue.place AND event.id IS NOT DISTINCT FROM replay_queue.id""";
+            WHERE event.relid = queued.from_relid AND event.place = queued.place AND queued.id IS NOT DISTINCT FROM event.id""";
 
     /**
-     * Marks the rows of discarded events. It excludes a row written after the discard, which is a new attempt, and rows that
-     * share an id, which a dead letter cannot tell apart.
+     * Marks the rows of discarded events. It excludes a row whose transaction is younger than the discard's, which is a new
+     * attempt, and rows that share an id, which a dead letter cannot tell apart.
      */
     private static final String MARK_DISCARDED = """
-            UPDATE %3$s AS queued SET refusal = 'DISCARDED' FROM %1$s AS letter
+            UPDATE %s AS queued SET refusal = 'DISCARDED' FROM %s AS letter
             WHERE letter.state = 'discarded' AND letter.event_id = queued.id
                 AND target = ? AND age(letter.xmin) BETWEEN 0 AND age(row_xact)
-                AND queued.id NOT IN (SELECT id FROM (%2$s) AS every_row GROUP BY id HAVING count(*) > 1)""";
+                AND queued.id NOT IN (SELECT id FROM (%s) AS every_row GROUP BY id HAVING count(*) > 1)""";
 
     private final Connection connection;
     private final String name;
     private final List<MappedTable> outboxes;
     private final List<EventTable> sources;
     private final QueuePositions positions;
-    private final List<RowWriter> writers = new ArrayList<>();
-    private boolean savesPositions = true;
+    private final boolean savesPositions;
 
-    /** Creates an empty queue, once per transaction. */
+    /** One for each outbox. The first {@link #load} creates them. */
+    private final List<RowWriter> writers = new ArrayList<>();
+
+    /** Creates an empty queue, which the commit drops. A transaction can have only one. */
     public ReplayQueue(Connection connection, List<MappedTable> outboxes) throws SQLException {
-        this(connection, outboxes, TABLE);
-        // Fail rather than skip the rows that a policy hides.
-        Sql.execute(connection, "SET LOCAL row_security = off");
-        Sql.execute(connection, CREATE.formatted(name) + " ON COMMIT DROP");
+        this(connection, outboxes, TABLE, true);
+        createUntilCommit();
     }
 
-    private ReplayQueue(Connection connection, List<MappedTable> outboxes, String name) throws SQLException {
+    private ReplayQueue(Connection connection, List<MappedTable> outboxes, String name, boolean savesPositions)
+            throws SQLException {
         this.connection = connection;
         this.name = name;
         this.outboxes = outboxes;
         this.sources = EventTable.all(connection, outboxes);
         this.positions = new QueuePositions(connection, outboxes, name);
+        this.savesPositions = savesPositions;
     }
 
-    /** Creates or replaces a queue that outlasts the transaction. Its rows can be selected and ordered, but not loaded or moved. */
+    /** Like the constructor, for a caller that never calls {@link #savePositions}. Such a queue selects faster. */
+    public static ReplayQueue withoutSaving(Connection connection, List<MappedTable> outboxes) throws SQLException {
+        ReplayQueue queue = new ReplayQueue(connection, outboxes, TABLE, false);
+        queue.createUntilCommit();
+        return queue;
+    }
+
+    /** Creates or replaces a queue that outlasts the transaction. Its rows can be selected and ordered, but not reinserted. */
     public static ReplayQueue ofSession(Connection connection, List<MappedTable> outboxes, String name)
             throws SQLException {
         Sql.execute(connection, "DROP TABLE IF EXISTS pg_temp." + name + "; " + CREATE.formatted(name));
-        return new ReplayQueue(connection, outboxes, name).withoutSaving();
+        return new ReplayQueue(connection, outboxes, name, false);
     }
 
-    /** Selects faster from now on, for a caller that never calls {@link #savePositions}. */
-    public ReplayQueue withoutSaving() {
-        savesPositions = false;
-        return this;
+    private void createUntilCommit() throws SQLException {
+        // Fail rather than skip the rows that a policy hides.
+        Sql.execute(connection, "SET LOCAL row_security = off");
+        Sql.execute(connection, CREATE.formatted(name) + " ON COMMIT DROP");
     }
 
     /** Adds the rows that match each table's condition, without their payloads. */
@@ -117,27 +126,24 @@ public final class ReplayQueue {
 
     /** Like {@link #select(Function)}, with an SQL expression for the column {@code refusal}: the reason to skip a row, or NULL. */
     void select(Function<RowOrder, String> condition, Function<MappedTable, String> refusal) throws SQLException {
-
-        boolean idsMayClash = MappedTable.idsMayClash(outboxes);
         List<String> queries = new ArrayList<>();
         for (EventTable source : sources) {
             MappedTable outbox = source.outbox();
             RowOrder order = positions.order(outbox, source.reduced());
-            queries.add(
-                    "SELECT %s, %s, %s, %s, %s, (%s)::timestamptz, %s, %s, %s, tableoid, %s FROM %s AS event WHERE %s"
-                            .formatted(
-                                    outboxes.indexOf(outbox),
-                                    outbox.idText(),
-                                    idsMayClash && !outbox.hasUuids(),
-                                    outbox.text(ColumnRole.AGGREGATE_TYPE),
-                                    outbox.text(ColumnRole.KEY),
-                                    source.newCreatedAt(),
-                                    ReplayCount.of(outbox),
-                                    refusal.apply(outbox),
-                                    savesPositions ? order.key() : order.keyIfRepaired(),
-                                    order.values(positions.insertOrder(outbox)),
-                                    source.name(),
-                                    condition.apply(order)));
+            String values = String.join(
+                    ", ",
+                    outboxes.indexOf(outbox) + " AS target",
+                    outbox.idText() + " AS id",
+                    (MappedTable.idsMayClash(outboxes) && !outbox.hasUuids()) + " AS ambiguous_id",
+                    outbox.text(ColumnRole.AGGREGATE_TYPE) + " AS aggregate_type",
+                    outbox.text(ColumnRole.KEY) + " AS aggregate_id",
+                    "(" + source.newCreatedAt() + ")::timestamptz AS created_at",
+                    ReplayCount.of(outbox) + " AS replays",
+                    refusal.apply(outbox) + " AS refusal",
+                    (savesPositions ? order.key() : order.keyIfRepaired()) + " AS row_key",
+                    "tableoid AS from_relid",
+                    order.values(positions.insertOrder(outbox)));
+            queries.add("SELECT %s FROM %s AS event WHERE %s".formatted(values, source.name(), condition.apply(order)));
         }
         // One statement reads all tables in one snapshot.
         Sql.execute(connection, SELECT.formatted(name, RowOrder.VALUES, String.join(" UNION ALL ", queries)));
@@ -149,14 +155,12 @@ public final class ReplayQueue {
         return positions.ordersWithoutCommitTime();
     }
 
-    /** Records the positions of the queued rows. Commit this before moving them, since a failed move damages them. */
+    /**
+     * Records the rows' original positions in {@link RowOrigins}, since even a rolled-back move damages them. The caller commits
+     * this, which drops the queue, and then moves the rows with a new queue.
+     */
     public void savePositions() throws SQLException {
         positions.save();
-    }
-
-    /** Marks the rows that meet a condition, for {@link Skipped#remove}. */
-    public void skipIf(Skipped.Reason reason, String condition) throws SQLException {
-        Sql.execute(connection, "UPDATE " + name + " SET refusal = ? WHERE " + condition, reason.name());
     }
 
     /** Sets {@code refusal} for the events whose dead letters an operator has discarded. */
@@ -164,14 +168,9 @@ public final class ReplayQueue {
         for (MappedTable outbox : outboxes) {
             DeadLetterJournal journal = DeadLetterJournal.of(connection, outbox.id());
             if (journal.exists()) {
-                Sql.execute(
-                        connection,
-                        MARK_DISCARDED.formatted(
-                                journal.table().sql(),
-                                idsAmong("SELECT event_id FROM "
-                                        + journal.table().sql() + " WHERE state = 'discarded'"),
-                                name),
-                        outboxes.indexOf(outbox));
+                String letters = journal.table().sql();
+                String rowIds = idsAmong("SELECT event_id FROM " + letters + " WHERE state = 'discarded'");
+                Sql.execute(connection, MARK_DISCARDED.formatted(name, letters, rowIds), outboxes.indexOf(outbox));
             }
         }
     }
@@ -189,46 +188,55 @@ public final class ReplayQueue {
                 .collect(Collectors.joining(" UNION ALL "));
     }
 
-    /** Loads the queued rows, and removes and returns those that today's constraints reject. Changes no outbox. */
-    public List<Refusal> load(Optional<ReplayMarker> marker) throws SQLException {
-        return loadReplacing(outbox -> marker.map(
-                        mark -> Map.of(outbox.column(ColumnRole.HEADERS).name(), mark.addedTo(outbox)))
-                .orElse(Map.of()));
+    /**
+     * Loads the rows' values, and changes no outbox. It removes and returns the rows that today's constraints reject. Rows that
+     * were updated or deleted since their selection are removed too, but not returned.
+     */
+    public List<Refusal> load() throws SQLException {
+        return loadReplacing(outbox -> Map.of());
     }
 
-    /** Like {@link #load}, with SQL expressions in place of some {@linkplain #settableColumns columns}. */
+    /** Like {@link #load}, with SQL expressions in place of some {@linkplain EventTable#settableColumns columns}. */
     public List<Refusal> loadReplacing(Function<MappedTable, Map<String, String>> replacements) throws SQLException {
         analyze();
         for (EventTable source : sources) {
-            if (!source.detached()
-                    || Sql.isTrue(
-                            connection,
-                            "SELECT EXISTS (SELECT FROM replay_queue WHERE from_relid = ?::regclass)",
-                            source.name())) {
+            // A detached partition may have outdated columns, which must fail only a replay of its own rows.
+            if (!source.detached() || hasRowsOf(source)) {
                 MappedTable outbox = source.outbox();
                 Map<String, String> values = source.values(connection);
                 replacements.apply(outbox).forEach(values::replace);
-                Sql.execute(
-                        connection, LOAD.formatted(outbox.idText(), String.join(", ", values.values()), source.name()));
+                String record = String.join(", ", values.values());
+                Sql.execute(connection, LOAD.formatted(name, outbox.idText(), record, source.name()));
             }
         }
-        Sql.execute(connection, "DELETE FROM replay_queue WHERE data IS NULL");
-        while (writers.size() < outboxes.size()) {
-            RowWriter writer = new RowWriter(
-                    outboxes.get(writers.size()), writers.size(), TABLE, positions.origins(writers.size()));
-            writer.prepare(connection);
-            writers.add(writer);
+        removeIf("data IS NULL");
+        return removeRejected();
+    }
+
+    private boolean hasRowsOf(EventTable source) throws SQLException {
+        return Sql.isTrue(
+                connection, "EXISTS (SELECT FROM " + name + " WHERE from_relid = ?::regclass)", source.name());
+    }
+
+    private List<Refusal> removeRejected() throws SQLException {
+        if (writers.isEmpty()) {
+            for (int target = 0; target < outboxes.size(); target++) {
+                RowWriter writer = new RowWriter(outboxes.get(target), target, name, positions.origins(target));
+                writer.prepare(connection);
+                writers.add(writer);
+            }
         }
         for (RowWriter writer : writers) {
             writer.markRejected(connection);
         }
         return Sql.list(
                 connection,
-                "WITH refused AS (DELETE FROM replay_queue WHERE refusal IS NOT NULL RETURNING id, refusal) SELECT * FROM refused ORDER BY id",
+                "WITH refused AS (DELETE FROM " + name
+                        + " WHERE refusal IS NOT NULL RETURNING id, refusal) SELECT * FROM refused ORDER BY id",
                 row -> new Refusal(String.valueOf(row.getString(1)), row.getString(2)));
     }
 
-    /** Deletes the loaded rows and reinserts them in their order. */
+    /** Deletes the rows from their outboxes, and reinserts them in their order. Call {@link #load} first. */
     public void move() throws SQLException {
         move(count -> {});
     }
@@ -244,7 +252,7 @@ public final class ReplayQueue {
     }
 
     public long size() throws SQLException {
-        return count("true");
+        return Sql.number(connection, "SELECT count(*) FROM " + name);
     }
 
     /** The table's name, which also names its row type, for queries that join the queue. */
@@ -257,10 +265,6 @@ public final class ReplayQueue {
         Sql.execute(connection, "INSERT INTO " + name + " " + query);
     }
 
-    public long count(String condition) throws SQLException {
-        return Sql.number(connection, "SELECT count(*) FROM " + name + " WHERE " + condition);
-    }
-
     public void removeIf(String condition) throws SQLException {
         Sql.execute(connection, "DELETE FROM " + name + " WHERE " + condition);
     }
@@ -271,25 +275,5 @@ public final class ReplayQueue {
      */
     public void analyze() throws SQLException {
         Sql.execute(connection, "ANALYZE " + name);
-    }
-
-    public static List<String> settableColumns(MappedTable outbox) {
-        return EventTable.preserved(outbox).stream()
-                .filter(column -> !EventTable.isCreatedAt(column))
-                .map(Column::name)
-                .toList();
-    }
-
-    /** The default expression of each column, in the order of the record in {@code data}. */
-    public Map<String, String> defaults(MappedTable outbox) throws SQLException {
-        Map<String, String> defaults = new LinkedHashMap<>();
-        for (Column column : EventTable.preserved(outbox)) {
-            defaults.put(
-                    column.name(),
-                    Sql.texts(connection, EventTable.DEFAULT, outbox.id().sql(), column.name()).stream()
-                            .findFirst()
-                            .orElse("NULL"));
-        }
-        return defaults;
     }
 }

@@ -11,6 +11,7 @@ import io.outboxcdc.operations.table.ReplayCount;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -144,17 +145,16 @@ public record RowOrder(
         return commitTimes ? time + " < " + tableCreated() : "false";
     }
 
-    /** Whether only command numbers may order the rows of one transaction. */
-    public static boolean needsCommandNumbers(Connection connection, MappedTable table) throws SQLException {
-        return !hasSerialIds(table)
-                && !Sql.texts(
-                                connection,
-                                EventTable.DEFAULT,
-                                table.id().sql(),
-                                table.timeColumn()
-                                        .map(CatalogTable.Column::name)
-                                        .orElse(""))
-                        .contains("clock_timestamp()");
+    /** Whether, in any of the tables, only command numbers may order the rows of one transaction. */
+    public static boolean needsCommandNumbers(Connection connection, List<MappedTable> tables) throws SQLException {
+        for (MappedTable table : tables) {
+            String time = table.timeColumn().map(CatalogTable.Column::name).orElse("");
+            if (!hasSerialIds(table)
+                    && !EventTable.defaultOf(connection, table, time).equals(Optional.of("clock_timestamp()"))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean hasSerialIds(MappedTable table) {

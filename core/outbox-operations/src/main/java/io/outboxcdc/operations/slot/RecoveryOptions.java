@@ -27,8 +27,4 @@ public record RecoveryOptions(
     boolean trustsPast() {
         return !full && !removed.equals(Optional.of(Removed.REPLAY));
     }
-
-    Instant start() {
-        return since.orElse(Instant.parse("0001-01-01T00:00:00Z"));
-    }
 }

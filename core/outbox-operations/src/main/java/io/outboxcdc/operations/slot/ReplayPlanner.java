@@ -11,7 +11,6 @@ import io.outboxcdc.operations.internal.selection.Selection;
 import io.outboxcdc.operations.internal.selection.SkipReason;
 import io.outboxcdc.operations.listing.ListSupport;
 import io.outboxcdc.operations.slot.RecoveryPlanner.Planned;
-import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.verify.CannotVerifyException;
 import io.outboxcdc.router.internal.connector.acks.KafkaLogs;
 import io.outboxcdc.router.internal.connector.continuity.KafkaEvidence;
@@ -39,7 +38,6 @@ record ReplayPlanner(
     /** With a {@code confirmed} plan, it reads only the records that arrived since, unless Kafka has lost earlier ones. */
     Planned plan(SlotContext found, RecoveryFacts facts, RecoveryPlan plan, Optional<Planned> confirmed)
             throws SQLException, InterruptedException {
-        OutboxTables tables = target.scope().tables();
         Optional<Compared> earlier = confirmed.flatMap(Planned::compared);
         Optional<Planned> valid = earlier.isPresent() && earlier.get().readNewRecords() ? confirmed : Optional.empty();
         boolean intact = kafkaKeepsAcknowledged();
@@ -47,9 +45,7 @@ record ReplayPlanner(
                 ? earlier.orElseThrow()
                 : selection.compare(intact ? passed(facts) : Optional.empty());
         MissingEvents missing = compared.missingEvents(absencePolicy(found, facts, intact));
-        SlotReplay replay =
-                new SlotReplay(connection, target.slot(), found.server().oldestOpen(), tables, options.maxWritePause());
-        replay.limitTo(missing);
+        SlotReplay replay = new SlotReplay(missing.scope(), Optional.of(missing), options.maxWritePause());
 
         Optional<String> obstacle = confirmed.flatMap(Planned::whyNotListed);
         if (obstacle.isEmpty()) {
@@ -63,9 +59,8 @@ record ReplayPlanner(
             obstacle = trial.obstacle();
             rehearsal = obstacle.isEmpty() ? Optional.of(trial.rehearsal()) : Optional.empty();
         }
-        Rehearsal result = rehearsal.isPresent()
-                ? rehearsal.get()
-                : replay.rehearse(options.start(), plan.action() == RecoveryPlan.Action.REPLAY);
+        Rehearsal result =
+                rehearsal.isPresent() ? rehearsal.get() : replay.rehearse(plan.action() == RecoveryPlan.Action.REPLAY);
         return new Planned(
                 found, facts, plan.withRehearsal(result), Optional.of(compared), Optional.of(replay), obstacle);
     }

@@ -43,18 +43,12 @@ final class ReplayTransaction {
     private long events;
     private long duplicates;
 
-    ReplayTransaction(
-            Connection connection,
-            MissingEvents missing,
-            SlotContents held,
-            SlotStream stream,
-            WritePause pause,
-            Consumer<String> progress)
+    ReplayTransaction(MissingEvents missing, SlotStream stream, WritePause pause, Consumer<String> progress)
             throws SQLException {
-        this.connection = connection;
+        this.connection = missing.scope().connection();
         this.missing = missing;
-        this.queue = new ReplayQueue(connection, missing.scope().tables()).withoutSaving();
-        this.held = held;
+        this.held = new SlotContents(missing);
+        this.queue = ReplayQueue.withoutSaving(connection, missing.scope().tables());
         this.stream = stream;
         this.pause = pause;
         this.progress = progress;
@@ -101,7 +95,7 @@ final class ReplayTransaction {
         backlog.holds().apply(connection);
         duplicates = backlog.duplicates();
         long selected = queue.size();
-        if (queue.load(Optional.empty()).size() + queue.size() != selected) {
+        if (queue.load().size() + queue.size() != selected) {
             throw new SQLException(
                     "another session updated or deleted rows that were selected for the replay. Pause that job.");
         }
@@ -124,7 +118,7 @@ final class ReplayTransaction {
 
     private Lsn replayNewRows() throws SQLException {
         Lsn position = held.queueNext(stream, queue);
-        queue.load(Optional.empty());
+        queue.load();
         keepsPosition |= held.exceedsQueue(queue, false);
         if (keepsPosition) {
             // The slot keeps its position and delivers the new rows itself. Reinsert only those whose aggregate has a

@@ -10,6 +10,7 @@ import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.internal.selection.AbsencePolicy;
 import io.outboxcdc.operations.internal.selection.Compared;
+import io.outboxcdc.operations.internal.selection.MissingEvents;
 import io.outboxcdc.operations.internal.selection.PriorEvidence;
 import io.outboxcdc.operations.internal.selection.RecoveryKafka;
 import io.outboxcdc.operations.internal.selection.Selection;
@@ -48,7 +49,7 @@ public record SlotChange(
      *
      * @param topics the event topics that were read; empty if Kafka was not given
      */
-    public record PlannedReplay(SlotReplay replay, Instant since, Rehearsal rehearsal, Optional<List<String>> topics) {}
+    public record PlannedReplay(SlotReplay replay, Rehearsal rehearsal, Optional<List<String>> topics) {}
 
     /** Plans the operation. It is passed as a function, because the target of an advance defaults to the stored offset. */
     public Plan plan(Optional<Connector> reader, Function<SlotContext, SlotOperation> request) throws SQLException {
@@ -67,15 +68,17 @@ public record SlotChange(
     public PlannedReplay planReplay(Plan plan, Instant since, Optional<RecoveryKafka> kafka, Duration maxWritePause)
             throws SQLException, InterruptedException {
         long oldestOpen = plan.found().server().oldestOpen();
-        SlotReplay replay = new SlotReplay(connection, slot, oldestOpen, tables, maxWritePause);
+        SelectionScope scope = SelectionScope.of(connection, slot, tables, Optional.of(since), oldestOpen);
+        RecoverySession.configure(connection);
+        Optional<MissingEvents> missing = Optional.empty();
         Optional<List<String>> topics = Optional.empty();
         if (kafka.isPresent()) {
-            SelectionScope scope = SelectionScope.of(connection, slot, tables, Optional.of(since), oldestOpen);
             Compared compared = new Selection(scope, kafka.get(), PriorEvidence.NONE).compare(Optional.empty());
-            replay.limitTo(compared.missingEvents(AbsencePolicy.of(AbsencePolicy.Mode.REPLAY_ALL)));
+            missing = Optional.of(compared.missingEvents(AbsencePolicy.of(AbsencePolicy.Mode.REPLAY_ALL)));
             topics = Optional.of(compared.topics());
         }
-        return new PlannedReplay(replay, since, replay.rehearse(since), topics);
+        SlotReplay replay = new SlotReplay(scope, missing, maxWritePause);
+        return new PlannedReplay(replay, replay.rehearse(), topics);
     }
 
     public static void refuse(String slot, List<String> problems) {
@@ -108,8 +111,7 @@ public record SlotChange(
         try {
             String publication = plan.found().publication().orElseThrow();
             database.perform(plan.operation(), now, plan.loss());
-            SlotReplay.Result result =
-                    replay.get().replay().perform(replay.get().since(), publication, address, progress);
+            SlotReplay.Result result = replay.get().replay().perform(publication, address, progress);
             database.register(publication);
             database.markCompared(progress);
             progress.accept(result.summary());

@@ -45,8 +45,8 @@ enum SlotCoverage {
     }
 
     private static boolean holdsAll(MissingEvents missing, SlotStream stream) throws SQLException {
-        ReplayQueue queue =
-                new ReplayQueue(missing.scope().connection(), missing.scope().tables()).withoutSaving();
+        ReplayQueue queue = ReplayQueue.withoutSaving(
+                missing.scope().connection(), missing.scope().tables());
         SlotContents contents = new SlotContents(missing);
         missing.queueCandidates(queue);
         contents.queueNext(stream, queue);

@@ -3,12 +3,11 @@ package io.outboxcdc.operations.slot;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.operations.ProgressLog;
 import io.outboxcdc.operations.internal.selection.MissingEvents;
-import io.outboxcdc.operations.internal.selection.NewRows;
 import io.outboxcdc.operations.internal.selection.Selected;
+import io.outboxcdc.operations.internal.selection.SelectionScope;
 import io.outboxcdc.operations.listing.ListSupport;
 import io.outboxcdc.operations.listing.ListWriter;
 import io.outboxcdc.operations.replay.ReplayQueue;
-import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.sql.internal.task.ListPosition;
 
 import java.sql.Connection;
@@ -17,82 +16,80 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Lists the missing events for the connector's task, which reads their rows. It changes no row and blocks no writer. The plan's rows are
- * listed before the new slot exists, so that the slot does not retain the list's WAL. Not thread-safe.
+ * Stores a recovery list: the ordered keys of the missing events, whose rows the connector's task then reads and publishes. It
+ * changes no outbox row and blocks no writer.
+ *
+ * <p>The caller calls {@link #begin}, creates the new slot, and calls {@link #complete}. Most of the list thus precedes the slot,
+ * which does not retain that WAL. One thread makes all calls, with the connection in auto-commit mode.
  */
-final class SlotListing {
-    private final Connection connection;
-    private final OutboxTables outbox;
-    private final ProgressLog progress;
-    private final MissingEvents missing;
-    private Optional<ReplayQueue> listed = Optional.empty();
-    private long duplicates;
-
-    SlotListing(MissingEvents missing, ProgressLog progress) {
-        this.connection = missing.scope().connection();
-        this.outbox = missing.scope().outbox();
-        this.progress = progress;
-        this.missing = missing;
-    }
-
+record SlotListing(MissingEvents missing, ProgressLog progress) {
     /** What would be listed, and what keeps those rows from being listed. */
     record Trial(Rehearsal rehearsal, Optional<String> obstacle) {}
 
-    /** Changes nothing. */
+    /** A list that has only the {@code planned} events, which the comparison with Kafka found missing. */
+    record Draft(ListWriter list, Selected planned, String publication) {}
+
+    /** A complete list. {@code duplicates} is how many of its events Kafka already has. */
+    record Completed(ListPosition start, long duplicates) {}
+
+    /** A dry run, which stores no list. It may cache its selection in temporary tables, for {@link #begin} to reuse. */
     Trial rehearse() throws SQLException {
-        connection.setAutoCommit(false);
+        connection().setAutoCommit(false);
         try {
             Selected selected = missing.selectCompared();
             Trial trial = new Trial(
                     Rehearsal.of(selected, Optional.empty()),
-                    new ListSupport(connection, outbox).obstacle(selected.rows()));
-            missing.keep(selected);
+                    new ListSupport(connection(), missing.scope().outbox()).obstacle(selected.rows()));
+            missing.cache(selected);
             return trial;
         } finally {
-            Sql.endTransaction(connection);
+            Sql.endTransaction(connection());
         }
     }
 
-    /** Stores the rows that the plan has selected. Call it once the connector has stopped. */
-    ListWriter begin(String publication) throws SQLException {
-        connection.setAutoCommit(false);
+    /** Stores the events that the comparison found missing. Call it once the connector has stopped. */
+    Draft begin(String publication) throws SQLException {
+        SelectionScope scope = missing.scope();
+        connection().setAutoCommit(false);
         try {
-            ListWriter list = new ListWriter(connection, outbox, missing.scope().slot(), publication);
-            Selected selected = missing.selectCompared();
-            append(list, selected);
-            listed = Optional.of(selected.rows());
-            connection.commit();
-            return list;
+            ListWriter list = new ListWriter(connection(), scope.outbox(), scope.slot(), publication);
+            Selected planned = missing.selectCompared();
+            append(list, planned);
+            connection().commit();
+            return new Draft(list, planned, publication);
         } finally {
-            Sql.endTransaction(connection);
+            Sql.endTransaction(connection());
         }
     }
 
-    /** Appends the rows that were committed between the plan and the slot's start. */
-    ListPosition complete(ListWriter list, NewSlot slot, String publication, Consumer<String> steps)
-            throws SQLException, InterruptedException {
+    /** Appends the events that were committed between the comparison and the start of the new slot. */
+    Completed complete(Draft draft, NewSlot slot, Consumer<String> steps) throws SQLException, InterruptedException {
+        SelectionScope scope = missing.scope();
         try {
-            SlotBoundary boundary = SlotBoundary.begin(connection, outbox.selected(connection), steps);
-            NewRows later = missing.readNewRows();
-            list.removeListed(later.rows(), listed.orElseThrow());
-            boundary.removeRowsOfSlot(later.rows(), missing.scope().slot(), publication);
-            append(list, later.select());
-            ListPosition start = list.complete(slot.start());
-            connection.commit();
-            return start;
+            // This turns auto-commit off.
+            SlotBoundary boundary =
+                    SlotBoundary.begin(connection(), scope.outbox().selected(connection()), steps);
+            // Of the new rows, keep those that neither the list nor the slot has.
+            ReplayQueue newRows = missing.readNewRows();
+            draft.list().removeListedFrom(newRows, draft.planned().rows());
+            boundary.removeRowsOfSlot(newRows, scope.slot(), draft.publication());
+            Selected added = missing.selectNew(newRows);
+            append(draft.list(), added);
+            ListPosition start = draft.list().complete(slot.start());
+            connection().commit();
+            return new Completed(start, draft.planned().duplicates() + added.duplicates());
         } finally {
-            Sql.endTransaction(connection);
+            Sql.endTransaction(connection());
         }
     }
 
-    /** How many of the listed events Kafka already has. */
-    long duplicates() {
-        return duplicates;
-    }
-
+    /** Lists the events, and in the same transaction deletes the hold entries that the replay makes obsolete. */
     private void append(ListWriter list, Selected selected) throws SQLException {
-        duplicates += selected.duplicates();
-        selected.holds().apply(connection);
+        selected.holds().apply(connection());
         list.append(selected.rows(), progress);
+    }
+
+    private Connection connection() {
+        return missing.scope().connection();
     }
 }

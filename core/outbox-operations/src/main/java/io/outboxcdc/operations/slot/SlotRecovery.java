@@ -6,8 +6,8 @@ import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.ProgressLog;
-import io.outboxcdc.operations.listing.ListWriter;
 import io.outboxcdc.operations.slot.RecoveryPlan.Action;
+import io.outboxcdc.operations.slot.RecoveryPlanner.Planned;
 import io.outboxcdc.sql.internal.task.ListPosition;
 
 import java.sql.Connection;
@@ -20,8 +20,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Applies a {@link RecoveryPlan}. The caller holds the target's lock. The replay stays pending until the last change, so after an
- * interruption a new plan covers what is left.
+ * Applies a {@link RecoveryPlan}: stops the connector, replays the events that Kafka lacks, resets the offset, and resumes.
+ *
+ * <p>A replay either <em>lists</em> the missing rows, so that the connector's task reads and publishes them before it streams from a new
+ * slot, or <em>reinserts</em> them, so that the slot delivers them. The replay is marked as pending first, and registering the slot
+ * clears that mark last. After an interruption, a new plan therefore covers what is left.
+ *
+ * <p>One thread calls it, while holding the target's lock.
  */
 public final class SlotRecovery {
     /** Covers the default {@code wal_sender_timeout}, after which the server disconnects a dead client. */
@@ -36,7 +41,8 @@ public final class SlotRecovery {
     private final SlotDatabase database;
     private final String slot;
     private final Consumer<String> progress;
-    private long deleted;
+    private long deletedFromEarlierList;
+    private long deletedBeforeReinsertion;
 
     public SlotRecovery(RecoveryPlanner planner, Consumer<String> progress) throws SQLException {
         this.planner = planner;
@@ -47,10 +53,10 @@ public final class SlotRecovery {
     }
 
     /** Applies the plan and resumes the connector. Returns the replay, if there was one. */
-    public Optional<SlotReplay.Result> apply(RecoveryPlanner.Planned planned)
-            throws SQLException, InterruptedException {
+    public Optional<SlotReplay.Result> apply(Planned planned) throws SQLException, InterruptedException {
         RecoveryPlan plan = planned.plan();
         SlotChange.refuse(slot, plan.refusals());
+        // Fails if this process may no longer change the connector.
         connector.confirmation().run();
         Optional<SlotReplay.Result> result = Optional.empty();
         if (plan.action().replays()) {
@@ -64,6 +70,7 @@ public final class SlotRecovery {
                 progress.accept("Setting snapshot.mode=no_data. Make the same change in the connector's file.");
                 connector.disableSnapshot();
             }
+            // The old offset tells which changes to held aggregates are final, so record that before it is replaced.
             StoredHoldSteps.commit(planner.connection(), planner.target());
             try (ProgressLog.Reminder unused = planner.progress().remind()) {
                 result = Optional.of(replay(planner.replan(planned)));
@@ -95,16 +102,16 @@ public final class SlotRecovery {
         }
     }
 
-    /** The missing events that {@link #apply} found deleted. The task counts those that are deleted from a new list. */
+    /** How many missing events {@link #apply} has found without a row. It excludes the rows of a new list, which the task counts. */
     public long deleted() {
-        return deleted;
+        return deletedFromEarlierList + deletedBeforeReinsertion;
     }
 
-    private SlotReplay.Result replay(RecoveryPlanner.Planned planned) throws SQLException, InterruptedException {
+    private SlotReplay.Result replay(Planned planned) throws SQLException, InterruptedException {
         RecoveryPlan plan = planned.plan();
         keepStopped(planned);
         SlotChange.refuse(slot, plan.refusalsOnceStarted());
-        deleted = planned.deletedFromList();
+        deletedFromEarlierList = planned.deletedFromList();
         List<String> losses = new ArrayList<>(plan.losses());
         if (plan.skipsUncertainRows()) {
             losses.add("rows whose records Kafka may have removed are skipped");
@@ -117,43 +124,45 @@ public final class SlotRecovery {
         return plan.lists() ? list(planned, loss, history) : reinsert(planned, loss, history);
     }
 
-    private SlotReplay.Result list(RecoveryPlanner.Planned planned, Loss loss, OffsetHistory history)
+    private SlotReplay.Result list(Planned planned, Loss loss, OffsetHistory history)
             throws SQLException, InterruptedException {
         String publication = planned.context().publication().orElseThrow();
-        SlotListing listing = new SlotListing(
-                planned.replay().orElseThrow().missing(planned.plan().options().start()), planner.progress());
+        SlotListing listing = new SlotListing(planned.replay().orElseThrow().missing(), planner.progress());
         NewSlot created;
-        ListPosition start;
+        SlotListing.Completed list;
         try (Connection replication =
                 RecoverySession.openReplication(planner.target().address(), SLOT_CREATION)) {
             progress.accept("Listing the missing events.");
-            ListWriter list = listing.begin(publication);
+            SlotListing.Draft draft = listing.begin(publication);
             SlotContext now = awaitIdleSlot(planned);
             progress.accept("Recreating the slot.");
             database.log(new SlotOperation.Recreate(Optional.empty()), now, loss);
             created = database.recreate(replication, now, loss);
             progress.accept("Completing the list with the events that precede the new slot.");
-            start = listing.complete(list, created, publication, progress);
+            list = listing.complete(draft, created, progress);
         } catch (SQLException e) {
             throw SlotChange.incomplete(slot, e, () -> Optional.of(connector.read()));
         }
+        ListPosition start = list.start();
         String step = "Replacing the connector's offsets. The list has " + Words.count(start.events(), "event") + ".";
         Map<String, Object> offset = history.carriedTo(
                 created.offsetAt(start), planner.target().scope().tables().pipeline(), planned.plan());
-        if (start.isFinished()) {
-            // Without a registration, only the offset records that all earlier rows are accounted for.
-            boolean registers = !database.registry().outboxes().isEmpty();
-            changeOffsets(
-                    planned, step, registers ? () -> deleteOffsets(history) : () -> connector.replaceOffsets(offset));
-            database.register(publication);
+        boolean listIsEmpty = start.events() == 0;
+        // An empty list needs no offset. But without a registry, only the offset shows that no earlier row is missing.
+        if (listIsEmpty && !database.registry().outboxes().isEmpty()) {
+            changeOffsets(planned, step, () -> clearOffsetPosition(history));
         } else {
             changeOffsets(planned, step, () -> connector.replaceOffsets(offset));
+        }
+        if (listIsEmpty) {
+            database.register(publication);
+        } else {
             database.registerAfterList(publication);
         }
-        return new SlotReplay.Result(start.events(), listing.duplicates(), Optional.of(created.start()));
+        return new SlotReplay.Result(start.events(), list.duplicates(), Optional.of(created.start()));
     }
 
-    private SlotReplay.Result reinsert(RecoveryPlanner.Planned planned, Loss loss, OffsetHistory history)
+    private SlotReplay.Result reinsert(Planned planned, Loss loss, OffsetHistory history)
             throws SQLException, InterruptedException {
         String publication = planned.context().publication().orElseThrow();
         if (planned.plan().action() == Action.RECREATE) {
@@ -161,30 +170,25 @@ public final class SlotRecovery {
         } else {
             database.log("replay", planned.context(), Optional.empty(), loss);
         }
+        SlotReplay replay = planned.replay().orElseThrow();
         SlotReplay.Result result;
         try {
-            result = planned.replay()
-                    .orElseThrow()
-                    .perform(
-                            planned.plan().options().start(),
-                            publication,
-                            planner.target().address(),
-                            progress);
+            result = replay.perform(publication, planner.target().address(), progress);
         } catch (SQLException e) {
             throw SlotChange.incomplete(slot, e, () -> Optional.of(connector.read()));
         }
-        deleted += planned.replay()
-                .orElseThrow()
-                .missing(planned.plan().options().start())
-                .countDeleted();
+        deletedBeforeReinsertion = replay.missing().countDeleted();
         progress.accept(result.summary());
-        changeOffsets(planned, "Deleting the connector's offsets.", () -> deleteOffsets(history));
+        changeOffsets(planned, "Deleting the connector's offsets.", () -> clearOffsetPosition(history));
         database.register(publication);
         return result;
     }
 
-    /** Keeps the report of a restore, in an offset without a position. Debezium's class could not read that. */
-    private void deleteOffsets(OffsetHistory history) {
+    /**
+     * Deletes the offset. If the database has lost delivered WAL, it leaves an offset with only the labels that report this
+     * divergence, unless the connector has Debezium's class, which cannot read an offset without a position.
+     */
+    private void clearOffsetPosition(OffsetHistory history) {
         Map<String, Object> labels = history.divergenceLabels();
         if (labels.isEmpty() || !connector.pipeline().usesOutboxConnector()) {
             connector.client().deleteOffsets(connector.name());
@@ -193,7 +197,7 @@ public final class SlotRecovery {
         }
     }
 
-    private void changeOffsets(RecoveryPlanner.Planned planned, String step, Runnable change)
+    private void changeOffsets(Planned planned, String step, Runnable change)
             throws SQLException, InterruptedException {
         // The connector's address may lead elsewhere by now.
         connector.veto(planner.connection(), Demand.NO_OTHER_SERVER).ifPresent(veto -> {
@@ -205,38 +209,38 @@ public final class SlotRecovery {
         try {
             change.run();
         } catch (ConnectRestException e) {
-            requireStopped(connector.read());
-            throw e;
+            SlotContext.Connector now = connector.read();
+            throw now.isStopped() ? e : wasResumed(now);
         }
     }
 
     /**
-     * Stops the connector again if it was resumed, since Strimzi could otherwise interrupt every attempt of a long unattended
-     * recovery. A task that has failed on its old offset has delivered nothing, so the plan still holds.
+     * Fails if the connector was resumed. An unattended recovery stops it again instead, since Strimzi could otherwise interrupt
+     * every attempt. A task that has failed on its old offset has delivered nothing, so the plan holds if the offset is unchanged.
      */
-    private void keepStopped(RecoveryPlanner.Planned planned) throws SQLException, InterruptedException {
-        SlotContext.Connector now = connector.read();
-        Optional<StoredOffset> offset = planned.context().connector().flatMap(SlotContext.Connector::offset);
-        if (!now.isStopped()
-                && planned.plan().options().unattended()
-                && offset.isPresent()
-                && connector.stopsAtGaps()) {
-            stopConnector();
-            if (connector.read().offset().equals(offset)) {
-                return;
-            }
+    private void keepStopped(Planned planned) throws SQLException, InterruptedException {
+        SlotContext.Connector found = connector.read();
+        if (found.isStopped()) {
+            return;
         }
-        requireStopped(now);
-    }
-
-    private static void requireStopped(SlotContext.Connector reader) {
-        if (!reader.isStopped()) {
-            throw new OperationException("Connector " + reader.name() + " was resumed during the recovery. "
-                    + SlotPreconditions.howToStop(reader) + " Then rerun the command.");
+        Optional<StoredOffset> oldOffset = planned.context().connector().flatMap(SlotContext.Connector::offset);
+        boolean mayStopAgain =
+                planned.plan().options().unattended() && oldOffset.isPresent() && connector.stopsAtGaps();
+        if (!mayStopAgain) {
+            throw wasResumed(found);
+        }
+        stopConnector();
+        if (!connector.read().offset().equals(oldOffset)) {
+            throw wasResumed(found);
         }
     }
 
-    private SlotContext awaitIdleSlot(RecoveryPlanner.Planned planned) throws SQLException, InterruptedException {
+    private static OperationException wasResumed(SlotContext.Connector reader) {
+        return new OperationException("Connector " + reader.name() + " was resumed during the recovery. "
+                + SlotPreconditions.howToStop(reader) + " Then rerun the command.");
+    }
+
+    private SlotContext awaitIdleSlot(Planned planned) throws SQLException, InterruptedException {
         OpenTransactions.await(planner.connection(), slot, progress);
         keepStopped(planned);
         SlotContext now = database.read(Optional.of(connector.read()));
@@ -244,7 +248,7 @@ public final class SlotRecovery {
         return now;
     }
 
-    private void recreateSlot(RecoveryPlanner.Planned planned, Loss loss) throws SQLException, InterruptedException {
+    private void recreateSlot(Planned planned, Loss loss) throws SQLException, InterruptedException {
         SlotContext now = awaitIdleSlot(planned);
         // Patroni recreates a permanent slot by itself, and any usable slot can carry the replay.
         if (now.slot().filter(each -> !each.lost()).isPresent()

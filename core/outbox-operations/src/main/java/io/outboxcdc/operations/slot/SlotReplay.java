@@ -16,21 +16,21 @@ import io.outboxcdc.operations.replay.RowOrigins;
 import io.outboxcdc.operations.replay.SideEffects;
 import io.outboxcdc.operations.replay.WalEstimate;
 import io.outboxcdc.operations.table.MappedTable;
-import io.outboxcdc.operations.table.OutboxTables;
 import io.outboxcdc.operations.verify.CannotVerifyException;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Replays outbox events in their order through a slot that no connector is reading. The login needs REPLICATION and the privileges
- * of the tables' owner. Not thread-safe.
+ * Replays events by reinsertion, through a slot that no connector is reading. It deletes their rows and inserts them again in order,
+ * and then advances the slot past the originals. The login needs REPLICATION and the privileges of the tables' owner.
+ *
+ * <p>One thread calls it, with the connection in auto-commit mode. Only the database and the connection's settings change.
  */
 public final class SlotReplay {
     private static final Duration CONTROL_TIMEOUT = Duration.ofSeconds(60);
@@ -49,26 +49,21 @@ public final class SlotReplay {
                 PERFORM pg_replication_slot_advance(%1$s, %2$s);
             END""";
 
+    private final SelectionScope scope;
+    private final Optional<MissingEvents> compared;
     private final Connection connection;
     private final String slot;
-    private final long oldestOpen;
     private final List<MappedTable> tables;
-    private final OutboxTables outbox;
     private final Duration maxWritePause;
-    private Optional<MissingEvents> compared = Optional.empty();
 
-    /**
-     * Uses a connection in auto-commit mode.
-     *
-     * @param oldestOpen the oldest transaction that was open when the old slot was read; its events and later ones are always selected
-     */
-    public SlotReplay(Connection connection, String slot, long oldestOpen, OutboxTables tables, Duration maxWritePause)
+    /** {@code compared} has the events that Kafka lacks. If Kafka was not read, every row in the scope counts as missing. */
+    public SlotReplay(SelectionScope scope, Optional<MissingEvents> compared, Duration maxWritePause)
             throws SQLException {
-        this.connection = connection;
-        this.slot = slot;
-        this.oldestOpen = oldestOpen;
-        this.tables = tables.selected(connection);
-        this.outbox = tables;
+        this.scope = scope;
+        this.compared = compared;
+        this.connection = scope.connection();
+        this.slot = scope.slot();
+        this.tables = scope.outbox().selected(connection);
         this.maxWritePause = maxWritePause;
         RecoverySession.configure(connection);
     }
@@ -88,29 +83,25 @@ public final class SlotReplay {
         }
     }
 
-    /** Replays only what a comparison with Kafka has selected, whose scope then replaces the time that other methods take. */
-    public void limitTo(MissingEvents missing) {
-        compared = Optional.of(missing);
+    /** Finds out what {@link #perform} would replay through a new slot, fails if it could not, and changes nothing. */
+    public Rehearsal rehearse() throws SQLException {
+        return rehearse(false);
     }
 
-    /** Finds out what {@link #perform} would replay, fails if it could not, and changes nothing. */
-    public Rehearsal rehearse(Instant since) throws SQLException {
-        return rehearse(since, false);
-    }
-
-    Rehearsal rehearse(Instant since, boolean keepsSlot) throws SQLException {
+    /** With {@code keepsSlot}, the WAL that the current slot already retains counts towards the WAL limit. */
+    Rehearsal rehearse(boolean keepsSlot) throws SQLException {
         SlotChange.refuse(slot, RecoveryRisks.unavailableStandbys(connection, slot));
         connection.setAutoCommit(false);
         try {
-            ReplayQueue queue = new ReplayQueue(connection, tables).withoutSaving();
-            Selected selected = missing(since).selectCurrent(queue);
+            ReplayQueue queue = ReplayQueue.withoutSaving(connection, tables);
+            Selected selected = missing().selectCurrent(queue);
             WalEstimate own = WalEstimate.of(connection, queue.table());
             WalEstimate wal = keepsSlot ? own.through(connection, slot) : own;
             SideEffects effects = SideEffects.read(connection, tables);
             List<ReplayQueue.Refusal> refused = List.of();
             // A trial of triggers writes as much WAL as the replay.
             if (wal.refusal().isEmpty()) {
-                refused = queue.load(Optional.empty());
+                refused = queue.load();
                 effects.rehearse(connection, queue, maxWritePause);
             }
             List<String> otherSlots = OtherSlots.read(connection, tables, List.of(slot));
@@ -124,12 +115,98 @@ public final class SlotReplay {
      * Replays the events in one transaction, then advances the slot past their originals. The caller registers the slot afterwards;
      * until then the replay counts as pending, and repeating it duplicates nothing.
      */
-    public Result perform(Instant since, String publication, DatabaseAddress address, Consumer<String> progress)
-            throws SQLException {
+    public Result perform(String publication, DatabaseAddress address, Consumer<String> progress) throws SQLException {
         try {
-            return replayAndAdvance(since, publication, address, progress);
+            prepare(progress);
+            Result result = reinsert(publication, address, progress);
+            if (result.advancedTo().isPresent()) {
+                progress.accept("Advancing the slot to the replay.");
+                String position = result.advancedTo().get().toString();
+                Sql.execute(
+                        connection, "DO " + Sql.literal(ADVANCE.formatted(Sql.literal(slot), Sql.literal(position))));
+            }
+            return result;
         } catch (SQLException e) {
             throw explainLostSlot(e, address);
+        }
+    }
+
+    /** Completes the selection, and commits the original positions of rows whose order a rolled-back replay would destroy. */
+    private void prepare(Consumer<String> progress) throws SQLException {
+        // Pruning the positions of deleted rows would read the whole outbox a second time while delivery is down.
+        boolean prune = compared.isEmpty();
+        try {
+            addNewRows();
+            // This turns auto-commit off.
+            RowOrigins.prepare(connection, scope.outbox(), prune, progress);
+            if (RowOrder.needsCommandNumbers(connection, tables)) {
+                ReplayQueue queue = new ReplayQueue(connection, tables);
+                missing().selectCurrent(queue);
+                queue.savePositions();
+                connection.commit();
+            }
+        } finally {
+            Sql.endTransaction(connection);
+        }
+    }
+
+    /**
+     * Adds the rows that were committed since the comparison. The slot has already changed, so every failure becomes an
+     * SQLException, which the caller reports as an incomplete recovery.
+     */
+    private void addNewRows() throws SQLException {
+        try {
+            if (compared.isPresent()) {
+                compared.get().addNewRows();
+            }
+        } catch (CannotVerifyException e) {
+            throw new SQLException(e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new SQLException("interrupted", e);
+        }
+    }
+
+    /** Runs the replay's transaction. After a failure, the connection can be left without a network timeout. */
+    private Result reinsert(String publication, DatabaseAddress address, Consumer<String> progress)
+            throws SQLException {
+        Duration timeout = Duration.ofMillis(connection.getNetworkTimeout());
+        boolean usesStockConnector = !scope.outbox().pipeline().usesOutboxConnector();
+        Result result;
+        try (Connection control = RecoverySession.open(address, CONTROL_TIMEOUT);
+                SlotStream stream = SlotStream.open(address, control, slot, publication, usesStockConnector)) {
+            // A large backlog can take arbitrarily long. The watchdog thread of WritePause detects a hung server.
+            RecoverySession.setTimeout(connection, Duration.ZERO);
+            connection.setAutoCommit(false);
+            result = reinsertAndCommit(control, stream, progress);
+        } finally {
+            Sql.endTransaction(connection);
+        }
+        RecoverySession.setTimeout(connection, timeout);
+        return result;
+    }
+
+    private Result reinsertAndCommit(Connection control, SlotStream stream, Consumer<String> progress)
+            throws SQLException {
+        List<String> referenced = SideEffects.read(connection, tables).referencedTables();
+        // Lock in the same order as a writer, which locks its aggregate first, to avoid a deadlock.
+        List<String> locks = Stream.concat(
+                        referenced.stream().map(table -> "LOCK TABLE " + table + " IN EXCLUSIVE MODE"),
+                        tables.stream().map(table -> "LOCK TABLE " + table.id().sql() + " IN SHARE ROW EXCLUSIVE MODE"))
+                .toList();
+        WritePause pause = WritePause.watch(connection, control, stream, locks, maxWritePause);
+        try (pause) {
+            // Serialize the shards' replays, which would deadlock on the table locks that run() takes through pause.
+            AdvisoryLock.SLOT_REPLAY.acquireForTransaction(connection);
+            // Foreign keys lock the referenced rows, so reinserting beside writers could deadlock with them.
+            boolean lockFirst = !referenced.isEmpty();
+            Result result = new ReplayTransaction(missing(), stream, pause, progress).run(lockFirst);
+            // Close the stream before the commit, or the server would start to send it the whole replay.
+            stream.abort();
+            connection.commit();
+            return result;
+        } catch (SQLException e) {
+            throw pause.explain(e);
         }
     }
 
@@ -151,100 +228,8 @@ public final class SlotReplay {
         return failure;
     }
 
-    private Result replayAndAdvance(
-            Instant since, String publication, DatabaseAddress address, Consumer<String> progress) throws SQLException {
-        Duration timeout = Duration.ofMillis(connection.getNetworkTimeout());
-        try {
-            addNewRows();
-            // Pruning would read the whole outbox once more while delivery is down.
-            RowOrigins.prepare(connection, outbox, compared.isEmpty(), progress);
-            savePositions(since);
-        } finally {
-            Sql.endTransaction(connection);
-        }
-        Result result;
-        try (Connection control = RecoverySession.open(address, CONTROL_TIMEOUT);
-                SlotStream stream = SlotStream.open(
-                        address, control, slot, publication, !outbox.pipeline().usesOutboxConnector())) {
-            // Disable the timeout, because a large backlog can take arbitrarily long. The watchdog of WritePause
-            // detects a hung server.
-            RecoverySession.setTimeout(connection, Duration.ZERO);
-            connection.setAutoCommit(false);
-            result = replay(since, control, stream, progress);
-        } finally {
-            Sql.endTransaction(connection);
-        }
-        RecoverySession.setTimeout(connection, timeout);
-        if (result.advancedTo().isPresent()) {
-            progress.accept("Advancing the slot to the replay.");
-            Sql.execute(
-                    connection,
-                    "DO "
-                            + Sql.literal(ADVANCE.formatted(
-                                    Sql.literal(slot),
-                                    Sql.literal(result.advancedTo().get().toString()))));
-        }
-        return result;
-    }
-
-    /**
-     * Adds the rows that were committed since the plan. The slot has already changed, so every failure must report an incomplete
-     * recovery.
-     */
-    private void addNewRows() throws SQLException {
-        try {
-            if (compared.isPresent()) {
-                compared.get().addNewRows();
-            }
-        } catch (CannotVerifyException e) {
-            throw new SQLException(e.getMessage(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new SQLException("interrupted", e);
-        }
-    }
-
-    /** Records the rows' original positions, so that a replay that is rolled back leaves their order intact. */
-    private void savePositions(Instant since) throws SQLException {
-        for (MappedTable table : tables) {
-            if (RowOrder.needsCommandNumbers(connection, table)) {
-                ReplayQueue queue = new ReplayQueue(connection, tables);
-                missing(since).selectCurrent(queue);
-                queue.savePositions();
-                connection.commit();
-                return;
-            }
-        }
-    }
-
-    private Result replay(Instant since, Connection control, SlotStream stream, Consumer<String> progress)
-            throws SQLException {
-        List<String> referenced = SideEffects.read(connection, tables).referencedTables();
-        // Lock in the same order as a writer, which locks its aggregate first, to avoid a deadlock.
-        List<String> locks = Stream.concat(
-                        referenced.stream().map(table -> "LOCK TABLE " + table + " IN EXCLUSIVE MODE"),
-                        tables.stream().map(table -> "LOCK TABLE " + table.id().sql() + " IN SHARE ROW EXCLUSIVE MODE"))
-                .toList();
-        WritePause pause = WritePause.watch(connection, control, stream, locks, maxWritePause);
-        try (pause) {
-            // Serialize the replays of different shards, which would otherwise deadlock on the table lock.
-            AdvisoryLock.SLOT_REPLAY.acquireForTransaction(connection);
-            MissingEvents missing = missing(since);
-            Result result = new ReplayTransaction(
-                            connection, missing, new SlotContents(missing), stream, pause, progress)
-                    .run(!referenced.isEmpty());
-            stream.abort();
-            connection.commit();
-            return result;
-        } catch (SQLException e) {
-            throw pause.explain(e);
-        }
-    }
-
-    MissingEvents missing(Instant since) throws SQLException {
-        return compared.isPresent()
-                ? compared.get()
-                : Selection.withoutKafka(
-                        new SelectionScope(connection, slot, outbox, tables, Optional.of(since), oldestOpen));
+    /** The events to replay. Without a comparison, each call starts a new selection. */
+    MissingEvents missing() throws SQLException {
+        return compared.isPresent() ? compared.get() : Selection.withoutKafka(scope);
     }
 }

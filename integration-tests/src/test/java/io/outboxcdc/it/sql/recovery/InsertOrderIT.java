@@ -6,7 +6,6 @@ import io.outboxcdc.it.fixture.PrintedAdvice;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Recovery;
 import io.outboxcdc.operations.replay.InsertOrder;
-import io.outboxcdc.operations.slot.SlotReplay;
 import io.outboxcdc.operations.table.OutboxTables;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -118,8 +117,8 @@ class InsertOrderIT extends EachPostgresVersion {
 
     private List<InsertOrder> ordersOfAPlan() throws SQLException {
         try (Connection connection = database.connect()) {
-            return new SlotReplay(connection, "outbox", 0, OutboxTables.of(Optional.empty()), Recovery.WRITE_PAUSE)
-                    .rehearse(Instant.EPOCH)
+            return Recovery.replay(connection, OutboxTables.of(Optional.empty()), Instant.EPOCH, 0)
+                    .rehearse()
                     .orders();
         }
     }

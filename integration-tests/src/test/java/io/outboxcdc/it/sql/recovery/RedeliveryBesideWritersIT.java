@@ -6,6 +6,7 @@ import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.it.sql.fixture.Recovery;
 import io.outboxcdc.it.sql.fixture.Upkeep;
+import io.outboxcdc.operations.internal.selection.SelectionScope;
 import io.outboxcdc.operations.slot.SlotReplay;
 import io.outboxcdc.operations.table.OutboxTables;
 import org.junit.jupiter.api.AfterEach;
@@ -275,8 +276,10 @@ class RedeliveryBesideWritersIT extends EachPostgresVersion {
 
     private SlotReplay.Result replay(Duration maxWritePause) throws SQLException {
         try (Connection connection = database.connect()) {
-            return new SlotReplay(connection, "outbox", Long.MAX_VALUE, tables, maxWritePause)
-                    .perform(Instant.EPOCH, "outbox", Recovery.address(database), step -> {});
+            SelectionScope scope =
+                    SelectionScope.of(connection, "outbox", tables, Optional.of(Instant.EPOCH), Long.MAX_VALUE);
+            return new SlotReplay(scope, Optional.empty(), maxWritePause)
+                    .perform("outbox", Recovery.address(database), step -> {});
         }
     }
 

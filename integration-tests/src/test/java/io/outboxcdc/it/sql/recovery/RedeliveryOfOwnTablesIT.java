@@ -151,10 +151,10 @@ class RedeliveryOfOwnTablesIT extends EachPostgresVersion {
             SlotDatabase slot = new SlotDatabase(connection, "outbox", tables.routed(connection));
             SlotContext found = slot.read(Optional.empty());
             SlotReplay redelivery =
-                    new SlotReplay(connection, "outbox", found.server().oldestOpen(), tables, Recovery.WRITE_PAUSE);
-            redelivery.rehearse(since);
+                    Recovery.replay(connection, tables, since, found.server().oldestOpen());
+            redelivery.rehearse();
             slot.perform(new SlotOperation.Recreate(Optional.of(since)), found, Loss.NONE);
-            redelivery.perform(since, "outbox", Recovery.address(database), step -> {});
+            redelivery.perform("outbox", Recovery.address(database), step -> {});
         }
     }
 }

@@ -111,7 +111,7 @@ class SequenceIdsIT extends AuditedDatabase {
         try (Connection connection = database.connect()) {
             MissingEvents missing = missing(connection, Optional.empty());
             database.run(INSERT, INSERT);
-            Selected selected = missing.readNewRows().select();
+            Selected selected = missing.selectNew(missing.readNewRows());
 
             assertThat(selected.rows().size()).isEqualTo(2);
             assertThat(selected.account().reused().ranges()).containsExactly("2-3");

@@ -34,7 +34,7 @@ public final class MissingEvents {
      * Commits the result of {@link #selectCompared}, so that the next call can return it unless Kafka has changed. It does nothing
      * with holds, which the connector changes until it stops.
      */
-    public void keep(Selected selected) throws SQLException {
+    public void cache(Selected selected) throws SQLException {
         if (!scope.outbox().pipeline().holdsAggregates() && !HeldRows.of(scope).exist()) {
             scope.connection().commit();
             search.orElseThrow().keep(selected);
@@ -61,16 +61,23 @@ public final class MissingEvents {
     }
 
     /** Reads the rows that were committed since the comparison, in one snapshot. Call it once the slot exists. */
-    public NewRows readNewRows() throws SQLException {
-        RowSearch found = search.orElseThrow();
-        return new NewRows(this, found, found.selectNewRows());
+    public ReplayQueue readNewRows() throws SQLException {
+        return search.orElseThrow().selectNewRows();
+    }
+
+    /** Selects among what the caller has left of {@link #readNewRows}. It commits the current transaction, and returns in a new one. */
+    public Selected selectNew(ReplayQueue rows) throws SQLException, InterruptedException {
+        rows.analyze();
+        scope.connection().setAutoCommit(true);
+        // An updated row looks new, but Kafka may have its event.
+        search.orElseThrow().compareNewRows();
+        scope.connection().setAutoCommit(false);
+        return select(rows);
     }
 
     /** Makes the rows that were committed since the comparison candidates. Call it in auto-commit mode, once the slot exists. */
     public void addNewRows() throws SQLException, InterruptedException {
-        if (search.isPresent()) {
-            search.get().addNewRows();
-        }
+        search.orElseThrow().addNewRows();
     }
 
     /** An empty set for the rows that a slot holds, which lasts until the transaction ends. */

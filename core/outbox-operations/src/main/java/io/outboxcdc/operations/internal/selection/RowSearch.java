@@ -218,7 +218,7 @@ final class RowSearch {
     }
 
     /** Limits the final verification to the affected rows; empty if that would exclude no row. */
-    Optional<Focus> rest() throws SQLException, InterruptedException {
+    Optional<Focus> focusOnAffected() throws SQLException, InterruptedException {
         if (!scanned) {
             compare();
         }

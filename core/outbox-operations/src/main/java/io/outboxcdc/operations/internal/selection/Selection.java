@@ -12,14 +12,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The entry point. A recovery {@linkplain #compare compares} the outbox with Kafka, gets the {@link MissingEvents} from the result,
- * and {@linkplain #verify verifies} their delivery. A session has one selection at a time. Not thread-safe.
+ * Finds the outbox rows that a recovery must publish again. The recovery {@linkplain #compare compares} the outbox with Kafka, gets
+ * the {@link MissingEvents} from the result, publishes them, and {@linkplain #verify verifies} their delivery.
+ *
+ * <p>The methods work in any order, and can be repeated. What has been read is kept in the search and in temporary tables, so a
+ * database session has one selection at a time. One thread calls it, with the connection in auto-commit mode.
  */
 public final class Selection {
     private final RowSearch search;
     private final PriorEvidence prior;
 
-    /** Needs a connection in auto-commit mode, as do the other methods. */
+    /** {@code prior} is what the audit and earlier recoveries already tell about delivery. */
     public Selection(SelectionScope scope, RecoveryKafka kafka, PriorEvidence prior)
             throws SQLException, InterruptedException {
         this.search = new RowSearch(scope, kafka, prior);
@@ -32,14 +35,19 @@ public final class Selection {
         return new MissingEvents(scope, Optional.empty(), RemovedRecords.NONE);
     }
 
-    /** Reads Kafka, and the outbox unless that has been done. {@code passed} excuses the records that Kafka has removed. */
+    /**
+     * Compares the outbox with Kafka. Each call reads Kafka again, but reuses an earlier scan of the outbox where it can.
+     *
+     * @param passed the transactions that the connector's offset has passed, whose events are not missing if Kafka has removed them
+     */
     public Compared compare(Optional<PassedEvidence> passed) throws SQLException, InterruptedException {
         search.relyOn(passed.isPresent() ? PassedRange.of(search.scope(), passed.get()) : Optional.empty());
         List<String> topics = search.compare();
-        return new Compared(search, topics, new DeletedRows(search.scope()).ofList(prior));
+        long deletedFromEarlierList = new DeletedRows(search.scope()).ofList(prior);
+        return new Compared(search, topics, deletedFromEarlierList);
     }
 
-    /** The usable checkpoints. The comparison starts from the last one. */
+    /** The audit's checkpoints that are still valid. A comparison starts from the latest of them. */
     public Checkpoints checkpoints() {
         return search.checkpoints();
     }
@@ -54,16 +62,17 @@ public final class Selection {
         return verification(options, findings).run();
     }
 
-    /** Compares only the rows whose delivery the selection has not established. */
+    /** Compares only the rows whose delivery is still in doubt, or all rows if none can be left out. */
     public VerifyResult verifyAffected(VerifyOptions options, FindingSink findings)
             throws SQLException, InterruptedException {
-        Optional<Focus> rest = search.rest();
-        return rest.isPresent()
-                ? verification(options, findings).runOnRest(search.scope().connection(), rest.get())
+        Optional<Focus> focus = search.focusOnAffected();
+        return focus.isPresent()
+                ? verification(options, findings).runOnRest(search.scope().connection(), focus.get())
                 : verify(options, findings);
     }
 
     private Verification verification(VerifyOptions options, FindingSink findings) {
-        return new Verification(options, search.progress(), findings, !search.trustsCheckpoints());
+        boolean ignoreCheckpoints = !search.trustsCheckpoints();
+        return new Verification(options, search.progress(), findings, ignoreCheckpoints);
     }
 }
