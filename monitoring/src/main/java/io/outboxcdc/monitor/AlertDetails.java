@@ -27,9 +27,10 @@ import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.LOCATION;
 
 /**
- * Diagnoses an alert or, once it is resolved, describes the current state.
+ * Builds the text of alerts. An alert's labels name its subject: a Connect cluster, a slot or a database. This class passes the alert
+ * to the class for that subject, adds the addresses of the servers, and masks secrets. Immutable; the sampling thread calls it.
  *
- * @param secrets from the configuration; they are removed
+ * @param secrets the configuration's secrets, which no text may contain
  * @param writerAge a transaction that has been open for this long is reported as a cause
  * @param servers each database's address
  * @param brokers each cluster's bootstrap servers
@@ -40,57 +41,66 @@ record AlertDetails(Set<String> secrets, Duration writerAge, Map<String, String>
     private static final String VARYING = "[0-9A-F]+/[0-9A-F]+|[0-9A-Fa-f-]*[0-9][0-9A-Fa-f-]*";
 
     AlertEngine.Details of(HealthSample sample, List<Measurement> measurements, Map<String, MaintenanceCounts> upkeep) {
-        SlotDetails slots = new SlotDetails(sample, measurements);
-        DatabaseDetails databases = new DatabaseDetails(sample, upkeep, writerAge);
+        SlotDetails slotDetails = new SlotDetails(sample, measurements);
+        DatabaseDetails databaseDetails = new DatabaseDetails(sample, upkeep, writerAge);
         return new AlertEngine.Details() {
+            /** Diagnoses a firing alert or, if its condition has ended, describes the current state. */
             @Override
-            public Diagnosis of(AlertRule rule, Map<String, String> labels, boolean over) {
-                Diagnosis found = cluster(sample, labels)
-                        .map(cluster -> cluster.of(rule, over))
+            public Diagnosis of(AlertRule rule, Map<String, String> labels, boolean ended) {
+                Diagnosis diagnosis = clusterDetails(sample, labels)
+                        .map(cluster -> cluster.of(rule, ended))
                         .orElseGet(() -> labels.containsKey("slot")
-                                ? slots.of(rule, labels, over)
-                                : databases.of(rule, labels, over));
-                Stream<String> failures = Stream.concat(
-                        slots(sample, labels)
-                                .flatMap(slot -> slot.observation().failure().stream())
-                                .map(TaskFailure::cause),
-                        cluster(sample, labels).flatMap(ClusterDetails::failure).stream());
-                return (over ? found : located(found, labels, sample))
-                        .namingEvents(failures.anyMatch(EventIdFilter::namesEvent))
+                                ? slotDetails.of(rule, labels, ended)
+                                : databaseDetails.of(rule, labels, ended));
+                // If a task's error quotes an event id, the diagnosis is marked, so that outputs can hide its details.
+                return (ended ? diagnosis : withAddresses(diagnosis, sample, labels))
+                        .namingEvents(taskErrors(sample, labels).anyMatch(EventIdFilter::namesEvent))
                         .map(AlertDetails.this::withoutSecrets);
             }
 
             @Override
             public String reason(AlertRule rule, Map<String, String> labels) {
-                Optional<String> reason =
-                        cluster(sample, labels).flatMap(ClusterDetails::failure).or(() -> slots.reason(rule, labels));
+                Optional<String> reason = clusterDetails(sample, labels)
+                        .flatMap(ClusterDetails::failure)
+                        .or(() -> slotDetails.reason(rule, labels));
                 return withoutSecrets(reason.orElse("")).replaceAll(VARYING, "");
             }
         };
     }
 
-    private static Optional<ClusterDetails> cluster(HealthSample sample, Map<String, String> labels) {
-        return sample.cluster(labels.get("cluster"))
-                .map(cluster -> new ClusterDetails(
-                        cluster, labels, slots(sample, labels).findFirst()));
+    /** Empty unless the alert's subject is a cluster. */
+    private static Optional<ClusterDetails> clusterDetails(HealthSample sample, Map<String, String> labels) {
+        Optional<SlotStatus> slot = affectedSlots(sample, labels).findFirst();
+        return sample.cluster(labels.get("cluster")).map(cluster -> new ClusterDetails(cluster, labels, slot));
     }
 
-    private static Stream<SlotStatus> slots(HealthSample sample, Map<String, String> labels) {
+    private static Stream<SlotStatus> affectedSlots(HealthSample sample, Map<String, String> labels) {
         return sample.slots().stream().filter(slot -> SlotDependencies.isAbout(labels, slot.expected()));
     }
 
-    /** An error follows the address of its source, so PostgreSQL's address comes after an error of Kafka or Connect. */
-    private Diagnosis located(Diagnosis found, Map<String, String> labels, HealthSample sample) {
-        Optional<String> server = server(labels, sample);
-        return switch (found.runbook().map(Fault::of).orElse(Fault.DATABASE_OUTAGE)) {
-            case KAFKA_OUTAGE -> found.with(LOCATION, brokers(labels, sample)).with(FINDING, server);
-            case CONNECT_OUTAGE -> found.with(FINDING, server);
-            default -> found.with(LOCATION, server);
+    private static Stream<String> taskErrors(HealthSample sample, Map<String, String> labels) {
+        Stream<String> ofSlots = affectedSlots(sample, labels)
+                .flatMap(slot -> slot.observation().failure().stream())
+                .map(TaskFailure::cause);
+        return Stream.concat(ofSlots, clusterDetails(sample, labels).flatMap(ClusterDetails::failure).stream());
+    }
+
+    /**
+     * A diagnosis prints its LOCATION, then the quoted ERROR, then its FINDINGs, so the error reads as coming from the LOCATION. If
+     * Kafka or Connect is the cause, PostgreSQL's address is therefore added as a FINDING.
+     */
+    private Diagnosis withAddresses(Diagnosis text, HealthSample sample, Map<String, String> labels) {
+        Optional<String> postgres = postgresAddress(sample, labels);
+        return switch (text.runbook().map(Fault::of).orElse(Fault.DATABASE_OUTAGE)) {
+            case KAFKA_OUTAGE ->
+                text.with(LOCATION, kafkaAddress(sample, labels)).with(FINDING, postgres);
+            case CONNECT_OUTAGE -> text.with(FINDING, postgres);
+            default -> text.with(LOCATION, postgres);
         };
     }
 
-    private Optional<String> brokers(Map<String, String> labels, HealthSample sample) {
-        return slots(sample, labels)
+    private Optional<String> kafkaAddress(HealthSample sample, Map<String, String> labels) {
+        return affectedSlots(sample, labels)
                 .findFirst()
                 .flatMap(slot -> slot.expected().connector().map(ConnectorRef::cluster))
                 .or(() -> Optional.ofNullable(labels.get("cluster")))
@@ -100,10 +110,9 @@ record AlertDetails(Set<String> secrets, Duration writerAge, Map<String, String>
     }
 
     /** Names the server and the slot's database, since the label {@code database} is only a name in the configuration. */
-    private Optional<String> server(Map<String, String> labels, HealthSample healthSample) {
+    private Optional<String> postgresAddress(HealthSample sample, Map<String, String> labels) {
         String slot = labels.getOrDefault("slot", "");
-        String database = healthSample
-                .database(labels.get("database"))
+        String database = sample.database(labels.get("database"))
                 .flatMap(DatabaseStatus::lastKnown)
                 .flatMap(facts -> databaseOf(facts, slot))
                 .map(", database "::concat)
@@ -121,10 +130,6 @@ record AlertDetails(Set<String> secrets, Duration writerAge, Map<String, String>
     }
 
     private String withoutSecrets(String text) {
-        String clean = text;
-        for (String secret : secrets) {
-            clean = clean.replace(secret, "***");
-        }
-        return clean;
+        return secrets.stream().reduce(text, (masked, secret) -> masked.replace(secret, "***"));
     }
 }

@@ -17,7 +17,7 @@ import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
 /** Diagnoses the alerts of a Connect cluster, its Kafka cluster and its connectors. */
 record ClusterDetails(ClusterStatus cluster, Map<String, String> labels, Optional<SlotStatus> slot) {
 
-    Diagnosis of(AlertRule rule, boolean over) {
+    Diagnosis of(AlertRule rule, boolean ended) {
         Diagnosis found = switch (rule) {
             case CONSUMER_STALLED ->
                 Diagnosis.of(FINDING, lag()).step("Check that its application is running, then its log.");
@@ -28,11 +28,11 @@ record ClusterDetails(ClusterStatus cluster, Map<String, String> labels, Optiona
                         ? kafka()
                         : Causes.connect(cluster.reading().reason());
             default ->
-                slot.map(SlotDetails::explained)
+                slot.map(SlotDetails::ofState)
                         .orElse(Diagnosis.NONE)
                         .quoting(failure().map(this::quotable));
         };
-        if (!over) {
+        if (!ended) {
             return found;
         }
         Diagnosis remaining = found.only(ERROR, FINDING);

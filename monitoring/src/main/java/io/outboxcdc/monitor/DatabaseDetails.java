@@ -39,10 +39,10 @@ record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts>
     private static final String OR_LIMIT =
             " If you cannot, set the WAL limit from the alert's details on the monitor's page, which can cost the slot.";
 
-    Diagnosis of(AlertRule rule, Map<String, String> labels, boolean over) {
+    Diagnosis of(AlertRule rule, Map<String, String> labels, boolean ended) {
         return healthSample
                 .database(labels.get("database"))
-                .map(database -> over
+                .map(database -> ended
                         ? Diagnosis.of(FINDING, ResolvedDatabaseDetails.of(rule, database, writerAge))
                         : found(rule, database))
                 .orElse(Diagnosis.NONE);
@@ -104,7 +104,7 @@ record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts>
                     + owner.map(" of database "::concat).orElse("") + ".";
             // A monitored slot has a known cause, and a more specific remedy.
             Optional<SlotStatus> watched = holder.slot().flatMap(name -> healthSample.slot(database.name(), name));
-            Diagnosis steps = watched.map(SlotDetails::steps).orElse(Diagnosis.NONE.with(holder.remedy()));
+            Diagnosis steps = watched.map(SlotDetails::stateSteps).orElse(Diagnosis.NONE.with(holder.remedy()));
             Optional<String> why = watched.flatMap(slot -> Causes.of(slot).first(CAUSE));
             String harm = rule.isForecast() ? "The WAL disk is filling up. " : rule.summary() + ". ";
             found = found.first(CAUSE).isPresent()

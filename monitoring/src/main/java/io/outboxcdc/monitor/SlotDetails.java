@@ -37,28 +37,35 @@ import static io.outboxcdc.monitor.alert.Diagnosis.Kind.EVENT_IDS;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FORECAST;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.STEP;
+import static io.outboxcdc.monitor.alert.Diagnosis.NONE;
 
-/** Diagnoses the alerts of a slot and its outbox: the rule's own finding and step, then those of the slot's state. */
+/**
+ * Diagnoses the alerts of a slot and its outbox from one sample. It combines two texts: that of the alert's rule ({@link #ofRule}),
+ * and that of the slot's state, such as INACTIVE or LOST ({@link #ofState}). Immutable; the sampling thread calls it.
+ *
+ * <p>A {@link Diagnosis} drops empty and duplicate parts. In {@code a.and(b)}, the operator gets the steps of {@code a} first.
+ */
 record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
 
     private static final String LIST_LETTERS = "Run outboxctl deadletters list, which shows the reasons.";
 
-    Diagnosis of(AlertRule rule, Map<String, String> labels, boolean over) {
+    /** Diagnoses a firing alert or, if its condition has ended, describes the current state. */
+    Diagnosis of(AlertRule rule, Map<String, String> labels, boolean ended) {
         return new VacuumDetails(healthSample)
-                .of(rule, labels, over)
+                .of(rule, labels, ended)
                 .or(() -> slot(labels)
-                        .map(slot -> (over ? ended(rule, slot) : found(rule, slot))
+                        .map(slot -> (ended ? ofEnded(rule, slot) : ofFiring(rule, slot))
                                 .map(CommandHints.of(slot.expected())::complete)))
-                .orElse(Diagnosis.of(FINDING, over ? "The slot was dropped, or is no longer watched." : ""));
+                .orElse(stating(ended ? "The slot was dropped, or is no longer watched." : ""));
     }
 
     /** Why the slot is in the state that the rule is about, or why it is not being recovered. */
     Optional<String> reason(AlertRule rule, Map<String, String> labels) {
-        return Fault.of(rule) == Fault.SLOT_LOSS
-                ? slot(labels).flatMap(SlotDetails::whyServiceWaits)
-                : slot(labels)
-                        .filter(any -> rule.metrics().contains(Metric.STATE))
-                        .map(slot -> slot.finding().reason());
+        if (Fault.of(rule) == Fault.SLOT_LOSS) {
+            return slot(labels).flatMap(SlotDetails::whyServiceWaits);
+        }
+        boolean isAboutState = rule.metrics().contains(Metric.STATE);
+        return isAboutState ? slot(labels).map(slot -> slot.finding().reason()) : Optional.empty();
     }
 
     private Optional<SlotStatus> slot(Map<String, String> labels) {
@@ -66,61 +73,62 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
     }
 
     /** After some faults, events can still be missing although the slot is healthy again. */
-    private static Diagnosis ended(AlertRule rule, SlotStatus slot) {
+    private static Diagnosis ofEnded(AlertRule rule, SlotStatus slot) {
         String missed = slot.observation().usesDebeziumServer()
                 ? "Events may be missing unless they were replayed. " + DebeziumServerAdvice.RECOVER
                 : "Events may be missing, including some from before this alert. Run outboxctl verify without --since"
                         + " and replay the lost events. Add --at-least-once if events were already replayed.";
         boolean lost = Fault.of(rule).losesEvents() && Fault.of(rule) != Fault.MISSING_EVENTS;
-        return Diagnosis.of(FINDING, lost && slot.expected().servesOutbox() ? missed : "")
+        return stating(lost && slot.expected().servesOutbox() ? missed : "")
                 .with(FINDING, "Now: " + slot.finding().describe())
-                .with(FINDING, held(slot))
+                .with(FINDING, retainedWal(slot))
                 .with(FINDING, slot.nextLimit().map(Forecast.Event::describe))
                 .with(slot.finding().remedy());
     }
 
-    private Diagnosis found(AlertRule rule, SlotStatus slot) {
-        Diagnosis own = own(rule, slot).with(FORECAST, slot.nextLimit().map(Forecast.Event::describe));
-        Diagnosis withState = own.with(FINDING, slot.finding().describe());
+    private Diagnosis ofFiring(AlertRule rule, SlotStatus slot) {
+        Diagnosis own = ofRule(rule, slot).with(FORECAST, slot.nextLimit().map(Forecast.Event::describe));
+        String state = slot.finding().describe();
         return switch (Fault.of(rule)) {
-            // The advice for any other state, such as to start the connector, could make the loss permanent.
-            case SLOT_LOSS, OFFSET_AHEAD -> skipsEvents(slot) ? explained(slot).and(own) : withState;
-            case PUBLICATION -> withState.with(slot.finding().remedy());
-            case CRITICAL_RETENTION, RETENTION -> own.with(FINDING, held(slot)).and(explained(slot));
-            case STANDBY, SLOT_LIMIT, STALL -> own.and(explained(slot));
+            // The steps for any other state, such as to start the connector, could make the loss permanent.
+            case SLOT_LOSS, OFFSET_AHEAD -> skipsEvents(slot) ? ofState(slot).and(own) : own.with(FINDING, state);
+            case PUBLICATION -> own.with(FINDING, state).with(slot.finding().remedy());
+            case CRITICAL_RETENTION, RETENTION ->
+                own.with(FINDING, retainedWal(slot)).and(ofState(slot));
+            case STANDBY, SLOT_LIMIT, STALL -> own.and(ofState(slot));
             default ->
                 slot.finding().state() == SlotState.OK
                         ? own
-                        : own.with(BACKGROUND, slot.finding().describe()).and(steps(slot));
+                        : own.with(BACKGROUND, state).and(stateSteps(slot));
         };
     }
 
-    /** The cause of the slot's state, the evidence and the steps. With minutes left, only a higher limit is sure to work in time. */
-    static Diagnosis explained(SlotStatus slot) {
+    /** The cause of the slot's state, the evidence and the steps. */
+    static Diagnosis ofState(SlotStatus slot) {
         Diagnosis cause = Causes.of(slot);
         // The state's text would quote the error again.
         String state = cause.first(ERROR).isPresent() ? "" : slot.finding().describe();
-        return Diagnosis.of(FINDING, state)
-                .with(BACKGROUND, held(slot))
+        return stating(state)
+                .with(BACKGROUND, retainedWal(slot))
+                // This step is first: with minutes left, only a higher WAL limit is sure to work in time.
                 .with(STEP, slot.timeAdvice())
                 .and(cause)
-                .and(steps(slot));
+                .and(stateSteps(slot));
     }
 
-    /** The steps that remove the cause of the slot's state. */
-    static Diagnosis steps(SlotStatus slot) {
-        Observation sample = slot.observation();
-        // If the slot, a pause or Kafka comes first, a restart would fail, lose events, or be refused.
-        boolean mayRestart = !skipsEvents(slot) && !sample.reported().isHalted() && !sample.isKafkaDown();
-        return whyServiceWaits(slot)
-                .filter(why -> skipsEvents(slot) && !EventIdFilter.namesEvent(why))
-                .map(why -> "Act on what the recovery service reports, because it is waiting: \"" + why + "\"")
-                .or(() -> Causes.of(slot).first(STEP))
-                .or(() -> sample.failure().filter(any -> mayRestart).map(SlotDetails::remedy))
-                .map(Diagnosis.NONE::step)
-                .orElse(Diagnosis.NONE)
+    /** The steps that remove the cause of the slot's state: the most specific one, then the state's general remedy. */
+    static Diagnosis stateSteps(SlotStatus slot) {
+        Optional<String> specific =
+                recoveryServiceStep(slot).or(() -> Causes.of(slot).first(STEP)).or(() -> failedTaskStep(slot));
+        return Diagnosis.of(STEP, specific.orElse(""))
                 .with(slot.finding().remedy())
                 .map(CommandHints.of(slot.expected())::complete);
+    }
+
+    private static Optional<String> recoveryServiceStep(SlotStatus slot) {
+        return whyServiceWaits(slot)
+                .filter(why -> skipsEvents(slot) && !EventIdFilter.namesEvent(why))
+                .map(why -> "Act on what the recovery service reports, because it is waiting: \"" + why + "\"");
     }
 
     private static Optional<String> whyServiceWaits(SlotStatus slot) {
@@ -129,13 +137,18 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
                 .map(ServiceReport::reason);
     }
 
-    private static String remedy(TaskFailure failure) {
+    private static Optional<String> failedTaskStep(SlotStatus slot) {
+        Observation sample = slot.observation();
+        // Until the slot, the pause or Kafka is dealt with, a restart would lose events, be refused, or fail.
+        if (sample.failure().isEmpty() || skipsEvents(slot) || sample.reported().isHalted() || sample.isKafkaDown()) {
+            return Optional.empty();
+        }
+        TaskFailure failure = sample.failure().get();
         String restart = failure.retriable()
                 ? "Run outboxctl restart, unless the task has been restarted by then."
                 : "Fix the task's error, then run outboxctl restart.";
-        return failure.fix()
-                .filter(any -> !failure.retriable() || failure.isAccessDenied())
-                .orElse(restart);
+        boolean needsFix = !failure.retriable() || failure.isAccessDenied();
+        return Optional.of(needsFix ? failure.fix().orElse(restart) : restart);
     }
 
     private static boolean skipsEvents(SlotStatus slot) {
@@ -143,7 +156,7 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
     }
 
     /** Empty if the state already says how much WAL the slot retains. */
-    private static String held(SlotStatus slot) {
+    private static String retainedWal(SlotStatus slot) {
         Retention retention = slot.observation().retention();
         String amount = retention.isOverdue()
                 ? retention.describe()
@@ -155,82 +168,88 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
         };
     }
 
-    /** What the slot's state does not cover. */
-    private Diagnosis own(AlertRule rule, SlotStatus slot) {
-        Optional<ServerFacts> server = healthSample.lastKnown(slot.expected());
-        AuditFacts audit =
-                server.map(facts -> facts.audits().get(slot.expected().slot())).orElse(AuditFacts.notAudited(""));
+    /** The rule's own finding and step, which the slot's state does not cover. A figure is that of the rule's first metric. */
+    private Diagnosis ofRule(AlertRule rule, SlotStatus slot) {
+        Observation sample = slot.observation();
+        AuditFacts audit = healthSample
+                .lastKnown(slot.expected())
+                .map(server -> server.audits().get(slot.expected().slot()))
+                .orElse(AuditFacts.notAudited(""));
+        Metric first = rule.metrics().iterator().next();
+        double value = Measurement.ofSlot(measurements, first, slot.expected()).orElse(0.0);
+        long count = Math.round(value);
+        SlotState state = slot.finding().state();
         return switch (rule) {
             case EVENTS_MISSING ->
-                events(
-                        "event",
-                        audit.missing(),
-                        AuditStage.loss(audit, slot.expected()).fix());
-            case EVENTS_DUPLICATED -> events("duplicated event", audit.duplicated(), "Run outboxctl doctor.");
+                events("event", audit.missing())
+                        .step(AuditStage.loss(audit, slot.expected()).fix());
+            case EVENTS_DUPLICATED ->
+                events("duplicated event", audit.duplicated()).step("Run outboxctl doctor.");
             case AUDIT_STALLED ->
-                Diagnosis.of(FINDING, "Retention keeps unaudited rows.")
+                stating("Retention keeps unaudited rows.")
                         .quoting(Optional.of(audit.obstacle()).filter(cause -> !cause.isEmpty()))
                         .step("Fix the reported cause; the monitor retries by itself.");
-            default -> Diagnosis.of(FINDING, finding(rule, slot)).step(step(rule, slot));
-        };
-    }
-
-    private static Diagnosis events(String noun, AuditFacts.Events events, String step) {
-        String ids = Remedy.inline(String.join(", ", events.ids())).replaceAll("\\p{Cf}", "?");
-        return Diagnosis.of(FINDING, "This concerns " + events.counted(noun) + ".")
-                .with(EVENT_IDS, "Event ids: " + ids + ".")
-                .step(step);
-    }
-
-    private String finding(AlertRule rule, SlotStatus slot) {
-        Observation sample = slot.observation();
-        Metric metric = rule.metrics().iterator().next();
-        double figure =
-                Measurement.ofSlot(measurements, metric, slot.expected()).orElse(0.0);
-        long value = Math.round(figure);
-        String others = slot.finding().state().flows() ? "; other rows flow." : ".";
-        return switch (rule) {
-            case DEAD_LETTERS, DEAD_LETTERS_MANY -> Words.count(value, "row") + " in the last ten minutes" + others;
-            case DEAD_LETTERS_UNRESOLVED -> Words.count(value, "letter") + " to redrive or discard.";
-            case AGGREGATES_HELD -> Words.count(value, "held aggregate") + ".";
-            case RECOVERY_SERVICE_GONE -> "A lost slot would not be recovered.";
-            case HEARTBEAT_OLD, HEARTBEAT_DEAD -> "The next heartbeat is " + Words.duration(figure) + " late.";
-            case LAG_HIGH, LAG_VERY_HIGH -> "The lag is " + Words.duration(figure) + ".";
-            case SPILL_STORM -> Words.bytes(value) + " in the last ten minutes, for large transactions.";
             case EVENTS_OWED ->
-                "Events may have been skipped. The shipped retention waits for their replay, but your own cleanup job does not.";
+                stating("Events may have been skipped. The shipped retention waits for their replay,"
+                                + " but your own cleanup job does not.")
+                        .step(sample.usesDebeziumServer() ? DebeziumServerAdvice.RECOVER : replayStep(slot));
+            case DEAD_LETTERS, DEAD_LETTERS_MANY ->
+                stating(Words.count(count, "row") + " in the last ten minutes"
+                                + (state.flows() ? "; other rows flow." : "."))
+                        .step(LIST_LETTERS);
+            case DEAD_LETTERS_UNRESOLVED ->
+                stating(Words.count(count, "letter") + " to redrive or discard.")
+                        .step(sample.usesDebeziumServer() ? DebeziumServerAdvice.REDRIVE : LIST_LETTERS);
+            case AGGREGATES_HELD ->
+                stating(Words.count(count, "held aggregate") + ".").step(LIST_LETTERS);
+            case RECOVERY_SERVICE_GONE ->
+                stating("A lost slot would not be recovered.")
+                        .step("Start outboxctl slot recover --watch again, or read its log.");
+            case HEARTBEAT_OLD, HEARTBEAT_DEAD -> stating("The next heartbeat is " + Words.duration(value) + " late.");
+            case LAG_HIGH, LAG_VERY_HIGH -> stating("The lag is " + Words.duration(value) + ".");
+            case SPILL_STORM ->
+                stating(Words.bytes(count) + " in the last ten minutes, for large transactions.")
+                        .step("Raise logical_decoding_work_mem, or use smaller transactions.");
+            case SLOT_LOST_SOON, SLOT_LOST_IN_HOURS -> {
+                boolean betweenRuns = state == SlotState.OK && !sample.isSlotActive();
+                yield Diagnosis.of(STEP, betweenRuns ? "Run its client now, or raise max_slot_wal_keep_size." : "");
+            }
             case OFFSET_AHEAD ->
-                slot.finding().state() == SlotState.OFFSET_AHEAD
-                        ? ""
-                        : sample.mismatch().skipped().map(Skipped::describe).orElse("");
+                state == SlotState.OFFSET_AHEAD
+                        ? NONE
+                        : NONE.with(FINDING, sample.mismatch().skipped().map(Skipped::describe));
             case PARTITIONS_SHORT, PARTITIONS_END_SOON ->
-                sample.outbox().map(SlotDetails::partitions).orElse("");
+                NONE.with(FINDING, sample.outbox().map(SlotDetails::partitions))
+                        .step("Run outboxctl maintain"
+                                + CommandHints.option("--table", slot.expected().table()) + ".");
             case FAILOVER_NOT_READY ->
-                sample.server().value().map(server -> failover(slot, server)).orElse("");
-            default -> "";
+                NONE.with(FINDING, sample.server().value().map(server -> failover(slot, server)))
+                        .step(Diagnosis.FOLLOW_RUNBOOK);
+            // The slot's state explains these rules.
+            case SLOT_MISSING, SLOT_LOST, SLOT_UNRESERVED, OFFSET_GAP, PUBLICATION_BROKEN, READER_MISSING -> NONE;
+            case SLOT_INACTIVE, SLOT_INACTIVE_LONG, STALLED_DOWNSTREAM, STALLED_DOWNSTREAM_LONG, HUNG_CLIENT -> NONE;
+            case RETAINED_MUCH, RETAINED_TOO_MUCH, BLOCKED_BY_STANDBY, HELD_BY_TRANSACTION -> NONE;
+            // VacuumDetails, ClusterDetails and DatabaseDetails have the text of these rules.
+            case CATALOG_XMIN_OLD, CATALOG_XMIN_VERY_OLD, TASK_FAILED, TASK_FAILS_AGAIN, CONSUMER_STALLED -> NONE;
+            case KAFKA_UNREADABLE, CONNECT_UNREADABLE, DATABASE_UNREADABLE, PREFLIGHT, UPKEEP_FAILING -> NONE;
+            case DISK_FULL_IN_MINUTES, DISK_FULL_IN_HOURS, DISK_FULL_IN_A_DAY, DISK_NEARLY_FULL, WAL_HELD_MUCH -> NONE;
+            case WAL_HELD_TOO_MUCH, ARCHIVER_FAILING, CHECKPOINT_BLOCKED, COMMITS_DELAYED -> NONE;
+            case RELAY_LATE, RELAY_VERY_LATE, INBOX_PARKED -> NONE;
         };
     }
 
-    private static String step(AlertRule rule, SlotStatus slot) {
-        Observation sample = slot.observation();
-        boolean standalone = sample.usesDebeziumServer();
-        boolean betweenRuns = slot.finding().state() == SlotState.OK && !sample.isSlotActive();
-        String recover =
-                "Run outboxctl slot recover " + slot.expected().slot() + ", which replays those that Kafka lacks.";
-        return switch (rule) {
-            case DEAD_LETTERS, DEAD_LETTERS_MANY, AGGREGATES_HELD -> LIST_LETTERS;
-            case DEAD_LETTERS_UNRESOLVED -> standalone ? DebeziumServerAdvice.REDRIVE : LIST_LETTERS;
-            case RECOVERY_SERVICE_GONE -> "Start outboxctl slot recover --watch again, or read its log.";
-            case SPILL_STORM -> "Raise logical_decoding_work_mem, or use smaller transactions.";
-            case SLOT_LOST_SOON, SLOT_LOST_IN_HOURS ->
-                betweenRuns ? "Run its client now, or raise max_slot_wal_keep_size." : "";
-            case EVENTS_OWED -> standalone ? DebeziumServerAdvice.RECOVER : RecoveryAdvice.or(recover, sample);
-            case PARTITIONS_SHORT, PARTITIONS_END_SOON ->
-                "Run outboxctl maintain"
-                        + CommandHints.option("--table", slot.expected().table()) + ".";
-            case FAILOVER_NOT_READY -> Diagnosis.FOLLOW_RUNBOOK;
-            default -> "";
-        };
+    private static Diagnosis stating(String text) {
+        return Diagnosis.of(FINDING, text);
+    }
+
+    private static Diagnosis events(String noun, AuditFacts.Events events) {
+        String ids = Remedy.inline(String.join(", ", events.ids())).replaceAll("\\p{Cf}", "?");
+        return stating("This concerns " + events.counted(noun) + ".").with(EVENT_IDS, "Event ids: " + ids + ".");
+    }
+
+    private static String replayStep(SlotStatus slot) {
+        String command = "outboxctl slot recover " + slot.expected().slot();
+        return RecoveryAdvice.or("Run " + command + ", which replays those that Kafka lacks.", slot.observation());
     }
 
     private static String failover(SlotStatus slot, ServerFacts server) {

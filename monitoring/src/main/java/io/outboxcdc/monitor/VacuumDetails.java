@@ -20,14 +20,14 @@ import static io.outboxcdc.monitor.alert.Diagnosis.Kind.STEP;
 record VacuumDetails(HealthSample healthSample) {
 
     /** Empty for any other rule, and if the slot is gone. */
-    Optional<Diagnosis> of(AlertRule rule, Map<String, String> labels, boolean over) {
+    Optional<Diagnosis> of(AlertRule rule, Map<String, String> labels, boolean ended) {
         String slot = labels.getOrDefault("slot", "");
         return healthSample
                 .database(labels.get("database"))
                 .filter(any -> rule.metrics().contains(Metric.OLDEST_XMIN_AGE_TRANSACTIONS))
                 .flatMap(DatabaseStatus::lastKnown)
                 .flatMap(server -> server.harms().horizon(slot))
-                .map(horizon -> over
+                .map(horizon -> ended
                         ? Diagnosis.of(FINDING, "The slot's oldest xmin is now " + horizon.age() + " transactions old.")
                         : found(horizon, healthSample.slot(labels.get("database"), slot)));
     }
@@ -36,7 +36,7 @@ record VacuumDetails(HealthSample healthSample) {
     private static Diagnosis found(VacuumHorizon horizon, Optional<SlotStatus> watched) {
         Diagnosis cause = Diagnosis.of(CAUSE, horizon.cause());
         return watched.filter(slot -> horizon.logical() && slot.finding().state() != SlotState.OK)
-                .map(slot -> cause.with(FINDING, slot.finding().describe()).and(SlotDetails.steps(slot)))
+                .map(slot -> cause.with(FINDING, slot.finding().describe()).and(SlotDetails.stateSteps(slot)))
                 .filter(explained -> explained.first(STEP).isPresent())
                 .orElse(cause.with(STEP, horizon.step()).with(STEP, horizon.lastResort()));
     }

@@ -86,7 +86,7 @@ public final class AlertEngine {
          *
          * @param labels what the alert is about
          */
-        Diagnosis of(AlertRule rule, Map<String, String> labels, boolean over);
+        Diagnosis of(AlertRule rule, Map<String, String> labels, boolean ended);
 
         /** The cause, for a condition whose causes have different remedies. The text must not vary while the cause stays the same. */
         default String reason(AlertRule rule, Map<String, String> labels) {
