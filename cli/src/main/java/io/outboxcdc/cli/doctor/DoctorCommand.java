@@ -14,7 +14,7 @@ import io.outboxcdc.health.internal.binding.ConnectorSearch;
 import io.outboxcdc.health.internal.verdict.StatusObserver;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.deploy.Probe;
-import io.outboxcdc.operations.doctor.Diagnosis;
+import io.outboxcdc.operations.doctor.DoctorReport;
 import io.outboxcdc.operations.internal.brokers.TransactionSupport;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -114,24 +114,24 @@ public final class DoctorCommand extends PipelineCommand {
                 kafka.areGiven() || probe != null ? Optional.of(timeout.applyTo(kafka.client())) : Optional.empty(),
                 accepted);
         failover.validate(target.database());
-        List<Diagnosis> diagnoses = file == null
-                ? Diagnosis.ofShards(
+        List<DoctorReport> reports = file == null
+                ? DoctorReport.ofShards(
                         connect.target(Set.of(), Map.of()),
                         target,
                         timeout.value().orElse(StatusObserver.OUTAGE),
                         probe == null,
                         output::say)
-                : List.of(Diagnosis.ofFile(target));
-        List<Finding> findings = new ArrayList<>(target.applyAccepted(diagnoses.stream()
+                : List.of(DoctorReport.ofFile(target));
+        List<Finding> findings = new ArrayList<>(target.applyAccepted(reports.stream()
                 .flatMap(each -> Stream.concat(
                         each.findings().stream(),
                         failover.findings(target.database(), each.pipeline(), each.findings()).stream()))
                 .distinct()
                 .toList()));
-        findings.addAll(target.applyAccepted(Diagnosis.unusedSlots(target, diagnoses)));
-        for (Diagnosis diagnosis : diagnoses) {
+        findings.addAll(target.applyAccepted(DoctorReport.unusedSlots(target, reports)));
+        for (DoctorReport report : reports) {
             if (probe != null && findings.stream().noneMatch(Finding::blocksDeployment)) {
-                new Probe(diagnosis.pipeline(), database.address(), kafka.client(), output::say, output::put)
+                new Probe(report.pipeline(), database.address(), kafka.client(), output::say, output::put)
                         .send(probe)
                         .ifPresent(findings::add);
             }

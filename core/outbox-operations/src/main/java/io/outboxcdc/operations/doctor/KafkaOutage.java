@@ -4,6 +4,7 @@ import io.outboxcdc.admin.check.Finding;
 import io.outboxcdc.admin.internal.kafka.FirstContact;
 import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.operations.deploy.DeploymentRequest;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.utils.Utils;
@@ -23,9 +24,9 @@ final class KafkaOutage {
 
     private KafkaOutage() {}
 
-    static Optional<Finding> check(Properties client) {
+    static Optional<Finding> check(DeploymentRequest request) {
         // On a busy machine, a new JVM's first TLS and SASL handshake can take the whole timeout.
-        return check(client, 2);
+        return request.kafka().flatMap(client -> check(client, 2));
     }
 
     private static Optional<Finding> check(Properties client, int attempts) {

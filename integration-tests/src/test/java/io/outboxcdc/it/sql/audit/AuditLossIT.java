@@ -8,7 +8,7 @@ import io.outboxcdc.health.internal.verdict.Health;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
-import io.outboxcdc.operations.doctor.Diagnosis;
+import io.outboxcdc.operations.doctor.DoctorReport;
 import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
@@ -58,7 +58,7 @@ class AuditLossIT extends AuditedDatabase {
 
     private List<String> errorsOfDoctor() throws InterruptedException {
         DatabaseAddress address = new DatabaseAddress(PostgresUrl.parse(database.url("outbox_monitor"), Map.of()));
-        return Diagnosis.ofFile(
+        return DoctorReport.ofFile(
                         new DeploymentRequest("outbox", connector, Optional.of(address), Optional.empty(), Set.of()))
                 .findings()
                 .stream()

@@ -1,0 +1,261 @@
+package io.outboxcdc.operations.doctor;
+
+import io.outboxcdc.admin.catalog.Catalog;
+import io.outboxcdc.admin.check.Checks;
+import io.outboxcdc.admin.check.Facts;
+import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.admin.connect.ConnectClient;
+import io.outboxcdc.admin.connect.ConnectRestException;
+import io.outboxcdc.admin.connect.TaskFailure;
+import io.outboxcdc.admin.internal.connect.ReportedState;
+import io.outboxcdc.admin.internal.health.CommandHints;
+import io.outboxcdc.admin.internal.health.ExclusionSteps;
+import io.outboxcdc.admin.internal.read.ConnectReader;
+import io.outboxcdc.admin.internal.read.ConnectTarget;
+import io.outboxcdc.admin.internal.read.InactiveSlots;
+import io.outboxcdc.admin.internal.state.ConnectorFacts;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.PostgresOnly;
+import io.outboxcdc.operations.deploy.Deployment;
+import io.outboxcdc.operations.deploy.DeploymentRequest;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * What {@code outboxctl doctor} found for one connector: the findings of {@code deploy} for an unchanged configuration, plus those of
+ * the connector's state, the audit and the recovery. Immutable. The static methods block the calling thread while they run the checks.
+ *
+ * @param pipeline has no settings if the connector's configuration is unknown
+ */
+public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
+
+    /** The timeout is long, because a Connect cluster responds slowly during a rebalance. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Set<String> NOT_READING =
+            Set.of("CONNECTOR_STOPPED", "CONNECTOR_PAUSED", "SLOT_INACTIVE", "TASK_FAILED");
+
+    /** Checks a configuration file. It is assumed to be deployed, so an active slot is expected. */
+    public static DoctorReport ofFile(DeploymentRequest request) throws InterruptedException {
+        Pipeline pipeline = Pipeline.of(request.settings());
+        PostgresOnly.require(pipeline);
+        Optional<Finding> kafkaProblem = KafkaOutage.check(request).or(() -> IdentityCheck.ofKafka(pipeline, request));
+        // The file may never have run, so a fix for excluded rows only links to the replay procedure.
+        List<Finding> findings = checkSettings(kafkaProblem.isPresent() ? withoutKafka(request) : request).stream()
+                .map(ExclusionSteps::withLink)
+                .toList();
+        return new DoctorReport(pipeline, prepend(kafkaProblem, AuditAndRecoveryCheck.addTo(findings, request)));
+    }
+
+    /** Checks the requested connector, or each of its shards. If it is not found, or an address is wrong, one report says so. */
+    public static List<DoctorReport> ofShards(
+            ConnectTarget cluster,
+            DeploymentRequest request,
+            Duration timeout,
+            boolean awaitProgress,
+            Consumer<String> status)
+            throws InterruptedException {
+        // Read Kafka and Connect concurrently, so that their timeouts do not add up.
+        CompletableFuture<Optional<Finding>> probe = CompletableFuture.supplyAsync(() -> KafkaOutage.check(request));
+        Reading<Map<String, ConnectorFacts>> listing = new ConnectReader(cluster, timeout).read();
+        Optional<Finding> kafkaOutage = probe.join();
+        DeploymentRequest reachable = kafkaOutage.isPresent() ? withoutKafka(request) : request;
+
+        List<ConnectorFacts> shards = ConnectorFacts.withShards(listing.value().orElse(Map.of()), request.name());
+        if (shards.isEmpty()) {
+            return List.of(new DoctorReport(Pipeline.of(Map.of()), prepend(kafkaOutage, notFound(reachable, listing))));
+        }
+        ConnectorFacts first = shards.get(0);
+        PostgresOnly.require(Pipeline.of(first.config()));
+        Optional<Finding> wrongAddress = IdentityCheck.ofDeployed(cluster, first, reachable);
+        if (wrongAddress.isPresent()) {
+            return List.of(new DoctorReport(first.pipeline(), prepend(kafkaOutage, List.of(wrongAddress.get()))));
+        }
+
+        boolean kafkaIsUp = request.kafka().isPresent() && kafkaOutage.isEmpty();
+        Optional<Finding> outage = kafkaOutage.or(() -> workerOutage(cluster.client(timeout), first.name(), kafkaIsUp));
+        List<DoctorReport> reports = new ArrayList<>();
+        for (ConnectorFacts shard : shards) {
+            DeploymentRequest deployed = new DeploymentRequest(
+                    shard.name(), shard.config(), reachable.database(), reachable.kafka(), reachable.accepted());
+            List<Finding> findings = outage.isPresent()
+                    ? prepend(outage, prepend(checkState(shard), checkSettings(deployed)))
+                    : checkWithWorker(cluster, shard, deployed, awaitProgress, status);
+            List<Finding> all = AuditAndRecoveryCheck.addTo(withReplaySteps(findings, deployed), deployed);
+            reports.add(new DoctorReport(Pipeline.of(shard.config()), all));
+        }
+        return reports;
+    }
+
+    /** Names the server's other inactive slots. If the connector is unknown, even a small one may be its slot. */
+    public static List<Finding> unusedSlots(DeploymentRequest request, List<DoctorReport> reports) {
+        List<String> own = reports.stream()
+                .filter(each -> !each.pipeline.settings().raw().isEmpty())
+                .flatMap(each -> each.pipeline.slot().stream())
+                .toList();
+        return request.database()
+                .map(database -> InactiveSlots.findings(database, own, slot -> own.isEmpty() || slot.retainsWal()))
+                .orElse(List.of());
+    }
+
+    /** The full check, by a deployment's plan. If the worker fails to answer, it falls back to {@link #checkSettings}. */
+    private static List<Finding> checkWithWorker(
+            ConnectTarget cluster,
+            ConnectorFacts shard,
+            DeploymentRequest deployed,
+            boolean awaitProgress,
+            Consumer<String> status)
+            throws InterruptedException {
+        Deployment deployment = new Deployment(
+                cluster.client(ConnectClient.CHANGE_TIMEOUT),
+                new ConnectReader(cluster.watching(Set.of(shard.name())), REQUEST_TIMEOUT),
+                deployed);
+        List<Finding> findings = new ArrayList<>(checkState(shard).stream().toList());
+        try {
+            Deployment.Plan plan = deployment.plan();
+            findings.addAll(plan.problems());
+            if (!plan.complete()) {
+                findings.addAll(checkSettings(deployed));
+            } else if (awaitProgress && findings.stream().noneMatch(Finding::blocksDeployment)) {
+                findings.addAll(deployment.awaitProgress(plan, status));
+            }
+        } catch (OperationException | ConnectRestException e) {
+            // Connect cannot read offsets while Kafka is down, and the other checks may show that cause.
+            findings.add(workerError(String.valueOf(e.getMessage()), "Check the brokers and the worker's log."));
+            findings.addAll(checkSettings(deployed));
+        }
+        return findings.stream().distinct().toList();
+    }
+
+    /** The reduced check, which needs no worker. It compares the settings with the request's database and Kafka. */
+    private static List<Finding> checkSettings(DeploymentRequest request) throws InterruptedException {
+        Pipeline pipeline = Pipeline.of(request.settings());
+        List<Finding> findings = new ArrayList<>();
+        Facts facts = request.facts(
+                request.settings(), List.of(new Facts.Connector(request.name(), "RUNNING", "", pipeline)), findings);
+        findings.addAll(Checks.run(pipeline, facts));
+        boolean slotIsInactive = facts.database().flatMap(Catalog::slot).stream()
+                .anyMatch(slot -> slot.activePid().isEmpty());
+        if (slotIsInactive) {
+            String slot = "slot " + pipeline.slot().orElse("");
+            findings.add(Finding.error("SLOT_INACTIVE", slot, "no connector reads " + slot, "Start the connector."));
+        }
+        return findings;
+    }
+
+    /** Makes the fixes for excluded rows end with their replay, and keeps other findings from advising a resume before it. */
+    private static List<Finding> withReplaySteps(List<Finding> findings, DeploymentRequest deployed) {
+        Predicate<Finding> excludes = finding ->
+                ExclusionSteps.excludesRows(finding) && !deployed.accepted().contains(finding.code());
+        if (findings.stream().noneMatch(excludes)) {
+            return findings;
+        }
+        CommandHints hints = CommandHints.ofConnector(deployed.name());
+        List<Finding> completed = new ArrayList<>();
+        for (Finding finding : findings) {
+            if (excludes.test(finding)) {
+                completed.add(finding.withFix(hints.complete(ExclusionSteps.of(List.of(finding)))));
+            } else if (NOT_READING.contains(finding.code())) {
+                completed.add(finding.withFix("Follow the steps of the critical findings, which end by resuming it."));
+            } else {
+                completed.add(finding);
+            }
+        }
+        return completed;
+    }
+
+    private static List<Finding> prepend(Optional<Finding> first, List<Finding> others) {
+        return Stream.concat(first.stream(), others.stream()).toList();
+    }
+
+    private static DeploymentRequest withoutKafka(DeploymentRequest request) {
+        return new DeploymentRequest(
+                request.name(), request.settings(), request.database(), Optional.empty(), request.accepted());
+    }
+
+    /**
+     * Probes the worker. It requests the offsets, because a worker without Kafka still lists its connectors. If Kafka is known to
+     * be up, a slow offset request proves nothing, so it requests the configuration instead.
+     */
+    private static Optional<Finding> workerOutage(ConnectClient connect, String connector, boolean kafkaIsUp) {
+        try {
+            connect.get(ConnectClient.path(connector) + (kafkaIsUp ? "/config" : "/offsets"));
+            return Optional.empty();
+        } catch (ConnectRestException e) {
+            String fix = (e.isTimeout() ? "If the worker is busy, raise --timeout. " : "")
+                    + "Check the brokers and the worker's log."
+                    + (kafkaIsUp ? "" : " If the offsets topic is large, pass --bootstrap-servers.");
+            boolean responded = e.status() != 0;
+            return responded ? Optional.empty() : Optional.of(workerError(String.valueOf(e.getMessage()), fix));
+        }
+    }
+
+    private static Finding workerError(String problem, String fix) {
+        return Finding.error("KAFKA_CONNECT", "worker", problem, fix);
+    }
+
+    /** Says why the connector was not found. If Connect is unavailable, it adds what the database alone shows. */
+    private static List<Finding> notFound(DeploymentRequest request, Reading<Map<String, ConnectorFacts>> listing)
+            throws InterruptedException {
+        Optional<Set<String>> names = listing.value().map(Map::keySet);
+        if (names.isPresent()) {
+            String object = "connector " + request.name();
+            String fix = "Correct --connector, or run outboxctl deploy.";
+            return List.of(
+                    Finding.error("CONNECTOR_MISSING", object, "there is no " + object + " among " + names.get(), fix));
+        }
+        String fix = "Check the worker and --connect-url, or raise --timeout if the request timed out."
+                + " --connector-config FILE also checks the settings and topics without it.";
+        Finding unavailable = workerError(listing.reason().orElse(""), fix);
+        Stream<Finding> ofDatabase = WithoutConnect.check(request).stream().map(ExclusionSteps::withLink);
+        return Stream.concat(Stream.of(unavailable), ofDatabase).toList();
+    }
+
+    private static Optional<Finding> checkState(ConnectorFacts connector) {
+        String object = "connector " + connector.name();
+        CommandHints hints = CommandHints.ofConnector(connector.name());
+        // Starting a connector whose offset or publication is wrong would skip events.
+        String last = "Fix any other errors first, then ";
+        String restart = last + hints.complete("run outboxctl restart.");
+        if (connector.reported().isHalted()) {
+            return Optional.of(Finding.error(
+                    "CONNECTOR_" + connector.state(),
+                    object,
+                    object + " is " + connector.state(),
+                    last + hints.complete("run outboxctl resume. " + ExclusionSteps.UNLESS_EXCLUDED)));
+        }
+        if (!connector.failedTasks().isEmpty()) {
+            Optional<TaskFailure> failure = connector.firstFailure();
+            String cause = failure.map(TaskFailure::cause).orElse("no cause given");
+            String fix = failure.flatMap(first -> first.fix(connector.name(), Pipeline.of(connector.config())))
+                    .map(known -> Words.sentence(known) + " ")
+                    .orElse("");
+            return Optional.of(Finding.error("TASK_FAILED", object, "the task has failed: " + cause, fix + restart));
+        }
+        ReportedState state = connector.reported();
+        if (state.isRunning()) {
+            return Optional.empty();
+        }
+        String fix = state.awaitsWorker() ? ConnectorFacts.AWAIT_WORKER : restart;
+        return Optional.of(Finding.error(
+                "TASK_NOT_RUNNING",
+                object,
+                object + " is " + state.connector()
+                        + (state.taskRuns() ? ", although its task reports RUNNING" : " and has no running task"),
+                state.awaitsWorker() && state.taskRuns()
+                        ? fix + " " + ConnectorFacts.restartAloneAdvice(connector.name())
+                        : fix));
+    }
+}
