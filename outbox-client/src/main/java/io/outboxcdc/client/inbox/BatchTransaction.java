@@ -9,25 +9,20 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Future;
 
-/** Removes stored messages and passes them to the handler, in one transaction. Thread-safe. */
-final class BatchTransaction {
+/**
+ * Deletes a batch of stored messages and passes them to the handler, in one transaction. The messages come from lanes: a lane is the
+ * queue of one topic and key, and its head is its first message. If some have used up their attempts, the transaction only sends those
+ * as dead letters, and leaves the others for a later run. Thread-safe.
+ *
+ * @param oneByOne whether a batch is a single message, which is deleted as it is read. This mode never has a dead-letter topic
+ */
+record BatchTransaction(InboxContext context, LaneLocks locks, DeadLetterSink deadLetterSink, boolean oneByOne) {
     private static final String SERIALIZATION_FAILURE = "40001";
 
-    private final InboxContext context;
-    private final MessageStore store;
-    private final LaneLocks locks;
-    private final DeadLetterSink deadLetterSink;
-    private final boolean oneByOne;
-
-    BatchTransaction(InboxContext context, DeadLetterSink deadLetterSink, boolean oneByOne) {
-        this.context = context;
-        this.store = context.store();
-        this.locks = new LaneLocks(context.inbox());
-        this.deadLetterSink = deadLetterSink;
-        this.oneByOne = oneByOne;
-    }
-
-    /** Adds each message to {@code tried} before it is passed to the handler. */
+    /**
+     * @param search names the batch's lanes and size, also on the first try. After a failure the caller narrows it, and calls again
+     * @param tried receives each message before the handler does, so that the caller can attribute a failure
+     */
     void run(FailureSearch search, List<StoredMessage> tried) throws SQLException, HandlerFailure {
         try (TransactionTraces traces = new TransactionTraces(context.handler());
                 Transaction transaction = Transaction.begin(context.dataSource())) {
@@ -45,7 +40,8 @@ final class BatchTransaction {
                 return;
             }
             if (!oneByOne) {
-                store.remove(messages).then(transaction.commitGuard()).run(transaction.connection());
+                // Only deleteHead has done this already. The guard keeps a handler's SQL from committing.
+                context.store().remove(messages).then(transaction.commitGuard()).run(transaction.connection());
             }
             Attempt attempt = new Attempt(context);
             Connection handlersView = transaction.forHandlers(traces);
@@ -64,7 +60,7 @@ final class BatchTransaction {
 
     private List<StoredMessage> acquire(Transaction transaction, FailureSearch search) throws SQLException {
         try {
-            return oneByOne ? takeHead(transaction, search) : lockBatch(transaction.connection(), search);
+            return oneByOne ? deleteHead(transaction, search) : lockBatch(transaction.connection(), search);
         } catch (SQLException e) {
             // Above READ COMMITTED, this is how PostgreSQL reports that another instance was faster.
             if (SERIALIZATION_FAILURE.equals(e.getSQLState())) {
@@ -74,10 +70,13 @@ final class BatchTransaction {
         }
     }
 
-    /** Locks, reads and removes the message in one round trip. A narrowed search has touched it itself. */
-    private List<StoredMessage> takeHead(Transaction transaction, FailureSearch search) throws SQLException {
+    /** Locks, reads and deletes the single message, and guards the commit, in one round trip. */
+    private List<StoredMessage> deleteHead(Transaction transaction, FailureSearch search) throws SQLException {
         List<StoredMessage> taken = new ArrayList<>();
-        locks.take(search.heads().get(0), search.isNarrowed(), taken)
+        // Skip a message that a rolled-back transaction had locked, because another instance may be about to record
+        // its failure. On a retry, that transaction was this search's own.
+        boolean evenAfterRollback = search.isNarrowed();
+        locks.take(search.heads().get(0), evenAfterRollback, taken)
                 .then(transaction.commitGuard())
                 .run(transaction.connection());
         return taken;
@@ -86,10 +85,11 @@ final class BatchTransaction {
     private List<StoredMessage> lockBatch(Connection connection, FailureSearch search) throws SQLException {
         List<UUID> locked = new ArrayList<>();
         locks.lock(search.heads(), locked).run(connection);
-        return locked.isEmpty()
-                ? List.of()
-                : withoutBlocked(
-                        store.first(connection, locked, Math.max(1, search.limit() / locked.size()), search.end()));
+        if (locked.isEmpty()) {
+            return List.of();
+        }
+        int perLane = Math.max(1, search.limit() / locked.size());
+        return withoutBlocked(context.store().first(connection, locked, perLane, search.end()));
     }
 
     /** Omits messages that are not due, and all later messages of their lanes. */
@@ -107,9 +107,7 @@ final class BatchTransaction {
         return free;
     }
 
-    /**
-     * Runs in a transaction without handlers, because their failure, even at commit, would duplicate the dead letters.
-     */
+    /** Runs in a transaction without handlers, because their failure, even at commit, would duplicate the dead letters. */
     private void sendDeadLetters(Transaction transaction, List<StoredMessage> deadLetters) throws SQLException {
         List<Future<?>> results = new ArrayList<>();
         for (StoredMessage letter : deadLetters) {
@@ -129,7 +127,7 @@ final class BatchTransaction {
                 context.recordFailure(transaction.connection(), deadLetters.get(i), e);
             }
         }
-        store.remove(sent).run(transaction.connection());
+        context.store().remove(sent).run(transaction.connection());
         transaction.commit();
         context.counters().deadLetters.add(sent.size());
     }

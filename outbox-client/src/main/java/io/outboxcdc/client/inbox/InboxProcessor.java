@@ -36,7 +36,7 @@ final class InboxProcessor {
     private InboxProcessor(InboxContext context, DeadLetterSink deadLetterSink, int maxMessages, Admission admission) {
         this.context = context;
         this.admission = admission;
-        this.batches = new BatchTransaction(context, deadLetterSink, maxMessages == 1);
+        this.batches = new BatchTransaction(context, new LaneLocks(context.inbox()), deadLetterSink, maxMessages == 1);
         DueLanes due = new DueLanes(context, maxMessages == 1);
         this.newLanes = new LaneScheduler(due::findNew, maxMessages, admission::accepts, System::nanoTime);
         this.failedLanes = new LaneScheduler(due::findFailed, maxMessages, admission::accepts, System::nanoTime);
