@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /**
- * The query for a batch. After the relay's own columns it returns three results for each routed column: the value unless it is too
- * large to fetch, its size in bytes if it is, and a NULL of the column's current type.
+ * Builds the SQL that reads the relay's next batch of outbox rows. Stateless, so any thread may call it. After the relay's six own
+ * columns, a row has three results for each routed column: the value unless it is too large to fetch, its size in bytes if it is, and
+ * a NULL of the column's current type, by which the caller detects a changed type.
  *
  * <p>The stored size of a compressed value says little, and measuring JSON means converting it to text. So the query converts one row
  * at a time, returns that text, and stops at the byte limit. A window function would convert the rows after the limit too.
@@ -41,12 +42,10 @@ public final class BatchQuery {
     static final String TYPE_NOT_BLOCKED =
             "coalesce(%s, '') NOT IN (SELECT unnest((SELECT ?::text[])))".formatted(TYPE);
 
-    /** OFFSET 0 keeps the planner from converting a value once for each use. */
-    private static final String ROW = """
-            SELECT seq, event, of_type, of_id, attempts, created_at, %s, %s AS bytes FROM (
-                SELECT seq, id::text AS event, %s AS of_type, %s AS of_id, attempts, created_at, %s
-                FROM %s WHERE ctid = wanted.place OFFSET 0) AS converted""";
-
+    /**
+     * Collects the candidates' ctids ({@code %1$s}) in an array, and reads the row ({@code %2$s}) at one {@code wanted.place} after
+     * another. It ends when a place has no row, as past the array's end, or after the row with which the total reaches the byte limit.
+     */
     private static final String BATCH = """
             WITH RECURSIVE candidates AS MATERIALIZED (SELECT ARRAY(%1$s) AS places), batch AS (
                 SELECT next.*, 1 AS nth, next.bytes AS total
@@ -59,22 +58,32 @@ public final class BatchQuery {
 
     private BatchQuery() {}
 
-    /** Parameters: those of {@code candidates}, which selects each row's ctid in publishing order, then the byte limit. */
+    /**
+     * The statement's parameters are those of {@code candidates}, a query that selects each row's ctid in publishing order, then the
+     * byte limit of the whole batch. {@code fetchLimit} is another limit: a single value with more bytes is not fetched.
+     */
     static String sql(TableName table, List<OutboxColumn> columns, String candidates, long fetchLimit) {
-        StringJoiner values = new StringJoiner(", ");
+        StringJoiner converted = new StringJoiner(", ");
         StringJoiner results = new StringJoiner(", ");
-        StringJoiner bytes = new StringJoiner(" + ");
+        StringJoiner rowBytes = new StringJoiner(" + ");
         for (int i = 0; i < columns.size(); i++) {
-            String name = TableName.quote(columns.get(i).name());
+            String column = TableName.quote(columns.get(i).name());
             ColumnType type = columns.get(i).type();
-            String size = "octet_length(c" + i + (type == ColumnType.BYTES ? ")" : "::text)");
-            values.add("%1$s%2$s AS c%3$s, CASE WHEN false THEN %1$s END AS type%3$s"
-                    .formatted(name, type == ColumnType.JSON ? "::text" : "", i));
-            results.add(
-                    "CASE WHEN %1$s <= %2$s THEN c%3$s END AS c%3$s, CASE WHEN %1$s > %2$s THEN %1$s END AS size%3$s, type%3$s"
-                            .formatted(size, fetchLimit, i));
-            bytes.add("coalesce(" + size + ", 0)::bigint");
+            String value = "c" + i;
+            String size = "octet_length(" + value + (type == ColumnType.BYTES ? "" : "::text") + ")";
+            String typedNull = "CASE WHEN false THEN " + column + " END";
+            converted.add(column + (type == ColumnType.JSON ? "::text" : "") + " AS " + value);
+            converted.add(typedNull + " AS type" + i);
+            results.add("CASE WHEN " + size + " <= " + fetchLimit + " THEN " + value + " END AS " + value);
+            results.add("CASE WHEN " + size + " > " + fetchLimit + " THEN " + size + " END AS size" + i);
+            results.add("type" + i);
+            rowBytes.add("coalesce(" + size + ", 0)::bigint");
         }
-        return BATCH.formatted(candidates, ROW.formatted(results, bytes, TYPE, ID, values, table.sql()));
+        // OFFSET 0 keeps the planner from converting a value once for each use.
+        String convertedRow = "SELECT seq, id::text AS event, " + TYPE + " AS of_type, " + ID + " AS of_id, attempts, "
+                + "created_at, " + converted + " FROM " + table.sql() + " WHERE ctid = wanted.place OFFSET 0";
+        String resultRow = "SELECT seq, event, of_type, of_id, attempts, created_at, " + results + ", " + rowBytes
+                + " AS bytes FROM (" + convertedRow + ") AS converted";
+        return BATCH.formatted(candidates, resultRow);
     }
 }
