@@ -7,11 +7,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A second entry in Connect's offsets, for the acknowledgements of idle partitions. It counts only for an offset that refers to it,
- * so that replacing the offset also discards it.
+ * A second entry in Connect's offsets. It holds the positions that Kafka has acknowledged, so that the connector's offset can omit
+ * the idle partitions. Immutable.
  *
- * <p>The entry and the offset are usually in different partitions, so Kafka can lose one and keep the other. An offset therefore names
- * the number of an entry that Kafka had stored. A later entry serves as well, but an earlier one shows a loss.
+ * <p>The offset's {@link OffsetKey#ACKS} then begins with a <em>reference</em>: {@code +7,orders <topic id> 0:412} means "entry 7 or a
+ * later one, plus this position". An entry counts only for an offset that refers to it, so replacing the offset also discards it.
+ * The two are usually in different Kafka partitions, so Kafka can lose the entry alone. It is then missing, or has a lower number.
  *
  * @param number grows with each write; 0 if the entry is missing or has no number
  */
@@ -24,7 +25,7 @@ public record AcksEntry(long number, String acks) {
 
     private static final String NUMBER_KEY = "outbox_acks_number";
 
-    /** Begins an {@link OffsetKey#ACKS} that omits what the entry has. Earlier releases skip the number, or the whole reference. */
+    /** Earlier releases wrote a {@code +} without a number, which accepts any entry. */
     private static final Pattern REFERENCE = Pattern.compile("\\+(\\d{0,18})");
 
     public static Map<String, String> partition(String topicPrefix) {
@@ -40,7 +41,6 @@ public record AcksEntry(long number, String acks) {
         return Map.of(NUMBER_KEY, number, OffsetKey.ACKS.key, acks);
     }
 
-    /** The start of an {@link OffsetKey#ACKS} that omits what this entry has. */
     public String reference() {
         return "+" + number;
     }
@@ -50,32 +50,32 @@ public record AcksEntry(long number, String acks) {
     }
 
     /**
-     * Whether the {@link OffsetKey#ACKS} of a {@linkplain #resolve resolved} offset shows that Kafka has lost the entry. A reference
-     * without a number does not, because such an offset could be copied to another connector alone.
+     * Returns a copy of the offset in which the reference is removed, and the entry's acknowledgements are appended. If the entry is
+     * missing or too old, the copy keeps the reference, which {@link #isLost} detects.
      */
-    public static boolean isLost(String resolvedAcks) {
-        Matcher reference = REFERENCE.matcher(resolvedAcks);
-        return reference.lookingAt() && number(reference) > 0;
-    }
-
-    /**
-     * A copy of the offset, with the entry's acknowledgements after its own. If the entry is missing, or earlier than the one that the
-     * offset names, the reference stays.
-     */
-    public static Map<String, Object> resolve(Map<String, ?> offset, Supplier<Map<String, ?>> stored) {
+    public static Map<String, Object> resolve(Map<String, ?> offset, Supplier<Map<String, ?>> storedEntry) {
         Map<String, Object> resolved = new HashMap<>(offset);
-        String own = OffsetKey.ACKS.text(offset);
-        Matcher reference = REFERENCE.matcher(own);
+        String offsetAcks = OffsetKey.ACKS.text(offset);
+        Matcher reference = REFERENCE.matcher(offsetAcks);
         if (reference.lookingAt()) {
-            AcksEntry entry = of(stored.get());
-            if (!entry.acks.isEmpty() && entry.number >= number(reference)) {
-                OffsetKey.ACKS.put(resolved, own.substring(reference.end()) + "," + entry.acks);
+            AcksEntry entry = of(storedEntry.get());
+            if (!entry.acks.isEmpty() && entry.number >= requiredNumber(reference)) {
+                OffsetKey.ACKS.put(resolved, offsetAcks.substring(reference.end()) + "," + entry.acks);
             }
         }
         return resolved;
     }
 
-    private static long number(Matcher reference) {
+    /**
+     * Whether {@link #resolve} has left a reference in this {@link OffsetKey#ACKS}, which shows that Kafka has lost the entry. A
+     * reference without a number proves no loss: its release let an operator copy the offset to another connector without the entry.
+     */
+    public static boolean isLost(String resolvedAcks) {
+        Matcher reference = REFERENCE.matcher(resolvedAcks);
+        return reference.lookingAt() && requiredNumber(reference) > 0;
+    }
+
+    private static long requiredNumber(Matcher reference) {
         return reference.group(1).isEmpty() ? 0 : Long.parseLong(reference.group(1));
     }
 }
