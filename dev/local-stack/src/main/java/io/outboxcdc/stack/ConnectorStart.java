@@ -24,8 +24,8 @@ public final class ConnectorStart {
      *
      * @throws StackException on timeout, or if the connector or a task fails; the first line then names the root cause
      */
-    public void by(Runnable cause, Duration atMost) {
-        if (!isSeenBy(cause, atMost)) {
+    public void by(Runnable startTask, Duration atMost) {
+        if (!isSeenBy(startTask, atMost)) {
             throw new StackException(
                     "Connector %s is RUNNING but has delivered nothing for %d s. Check the worker's log."
                             .formatted(name, atMost.toSeconds()));
@@ -33,16 +33,16 @@ public final class ConnectorStart {
     }
 
     /**
-     * Like {@link #by}, but tolerates a running connector that shows no progress, because it may have nothing to
-     * deliver.
+     * Runs the action and waits, as {@link #by} does; it is not a query. It tolerates a running connector that shows no
+     * progress, because that may have nothing to deliver.
      *
      * @return whether delivery was observed
      * @throws StackException if the connector is not running in time, or if it or a task fails; the first line then
      *     names the root cause
      */
-    public boolean isSeenBy(Runnable cause, Duration atMost) {
+    public boolean isSeenBy(Runnable startTask, Duration atMost) {
         Optional<String> before = sign.look();
-        cause.run();
+        startTask.run();
         connect.awaitRunning(name, atMost);
         return Poll.until(
                 () -> {
