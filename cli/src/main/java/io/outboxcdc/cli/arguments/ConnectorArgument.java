@@ -94,7 +94,8 @@ public final class ConnectorArgument extends ConnectArgument {
         if (permitted == null) {
             Supplier<PipelineChoice> finder = finder(EVIDENCE_TIMEOUT);
             PipelineChoice found = finder.get();
-            if (found.certainty() == Certainty.UNLISTED && found.certainty().permits(access) == Permission.NO) {
+            if (found.certainty() == Certainty.CONNECT_UNREAD
+                    && found.certainty().permits(access) == Permission.NO) {
                 // A change waits out a rebalance, so its choice does too.
                 client().connectors();
                 found = finder.get();

@@ -42,7 +42,8 @@ final class UnattendedChoice implements RecoveryService.Choice {
             return Optional.of(
                     argument.slotReader(choice.name(), choice.demand(Access.UNATTENDED), () -> confirm(choice)));
         }
-        boolean outage = choice.certainty() == Certainty.UNCHECKED || choice.certainty() == Certainty.UNLISTED;
+        boolean outage =
+                choice.certainty() == Certainty.EVIDENCE_UNREAD || choice.certainty() == Certainty.CONNECT_UNREAD;
         waiting.accept(choice.name(), new Update(outage ? State.RETRYING : State.WAITING, choice.doubt()));
         return Optional.empty();
     }

@@ -20,6 +20,10 @@ public record Binding(
     /** A starting worker can omit connectors from its list for some seconds. */
     static final int ABSENCES_TO_RETIRE = 6;
 
+    static Binding unconfirmed(String connector, String slot, String publication) {
+        return new Binding(connector, slot, publication, "", "", false, 0);
+    }
+
     boolean deleted() {
         return absences > 0;
     }

@@ -3,7 +3,6 @@ package io.outboxcdc.monitor.internal.discovery;
 import io.outboxcdc.admin.catalog.CatalogReader;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.health.internal.binding.Certainty;
 import io.outboxcdc.health.internal.binding.Claim;
@@ -117,7 +116,7 @@ record BindingUpdate(
         for (Claim claim : claims) {
             if (mayAct(claim)) {
                 doubted.remove(claim.name());
-            } else if (claim.standing() == Standing.DOUBTFUL
+            } else if (claim.standing() == Standing.OFFSET_MISMATCH
                     || (claim.standing() == Standing.FOREIGN && claim.hasOffset())) {
                 doubted.add(claim.name());
             }
@@ -128,16 +127,15 @@ record BindingUpdate(
     private List<String> notices(boolean nothingWatched) {
         return claims.stream()
                 .filter(claim -> switch (claim.standing()) {
-                    case DOUBTFUL, UNCONFIRMED -> true;
+                    case OFFSET_MISMATCH, AMBIGUOUS -> true;
                     case FOREIGN ->
                         isNamed(claim) || (nothingWatched && claim.name().equals(ConnectorSearch.DEFAULT));
-                    case CONFIRMED, PROVISIONAL, UNRELATED -> false;
+                    case CONFIRMED, PROVISIONAL, NAMES_ABSENT -> false;
                 })
                 .map(claim -> claim.describe() + " It is not watched."
                         + (isNamed(claim)
                                 ? " Check the connector's name and the database's URL."
-                                : " If it is yours, start the monitor with OUTBOX_CONNECTOR="
-                                        + Shard.of(claim.name()).base() + "."))
+                                : " If it is yours, start the monitor with OUTBOX_CONNECTOR=" + claim.pipeline() + "."))
                 .toList();
     }
 

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
  */
 public record Bindings(String database, List<Binding> watched, Set<String> doubted, boolean defaultTaken) {
 
-    static Bindings none(String database) {
-        return new Bindings(database, List.of(), Set.of(), false);
+    static Bindings initial(String database, List<Binding> watched) {
+        return new Bindings(database, watched, Set.of(), false);
     }
 
     Optional<Binding> of(String connector) {

@@ -42,12 +42,8 @@ record DiscoveredSlots(ExpectedSlot assumed, boolean namesConnector, String clus
         return slots;
     }
 
-    /** Whether a monitor that was started with some slots must restart for others. Its samples follow all other changes. */
-    static boolean differ(List<ExpectedSlot> running, List<ExpectedSlot> wanted) {
-        return !essentials(running).equals(essentials(wanted));
-    }
-
-    private static List<List<Object>> essentials(List<ExpectedSlot> slots) {
+    /** What a monitor must be restarted for if it changes. Its samples follow all other changes. */
+    static List<List<Object>> essentials(List<ExpectedSlot> slots) {
         return slots.stream()
                 .map(slot -> List.<Object>of(slot.slot(), slot.connector(), slot.servesOutbox()))
                 .toList();

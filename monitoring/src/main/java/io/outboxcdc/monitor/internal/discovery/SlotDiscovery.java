@@ -5,11 +5,15 @@ import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.StoredOffset;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.health.internal.binding.ConnectorSearch;
+import io.outboxcdc.health.internal.binding.ConnectorSearch.Purpose;
 import io.outboxcdc.health.internal.binding.PriorKnowledge;
 import io.outboxcdc.health.internal.read.DatabaseTarget;
 import io.outboxcdc.monitor.config.Configuration;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,17 +21,21 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Completes a configuration that names no slot with the slots of the database's outbox connectors. It takes the list of connectors
- * from the monitor's samples, so it adds no request while nothing changes. One thread searches, and any thread may read the outcome.
+ * Finds the connectors and slots to watch if the monitor's configuration lists no slot, and so has only the default slot.
+ * A search compares the {@linkplain #isEligible eligible} connectors with the database. Each one that it accepts gets a
+ * binding to its slot, and is watched for as long as later searches keep that binding. After startup, the list of
+ * connectors comes from the monitor's samples, so discovery adds no request while nothing changes.
+ *
+ * <p>The starting thread restores the bindings and calls {@link #searchNow}. After that, only the discovery thread
+ * searches. A sample's thread calls {@link #filter}, and any thread may read the outcome.
  */
 public final class SlotDiscovery implements Admission {
 
@@ -35,44 +43,50 @@ public final class SlotDiscovery implements Admission {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final Configuration given;
-    /** The default slot's connector, if the configuration file names it. */
-    private final Optional<String> configured;
 
-    private final Set<String> named;
+    /** The default slot's connector, if the configuration file names it. */
+    private final Optional<String> connectorInFile;
+
+    /** The connectors that the user named, in that file or in {@code OUTBOX_CONNECTOR}. */
+    private final Set<String> named = new HashSet<>();
+
     private final DiscoveredSlots slots;
-    private final ConnectorSearch search;
+    private final ConnectorSearch connectorSearch;
     private final SearchPace pace = new SearchPace();
-    private final AtomicReference<Optional<Map<String, ConnectorFacts>>> sampled =
-            new AtomicReference<>(Optional.empty());
+
+    /** The connectors of the latest sample, until a search takes them. */
+    private final AtomicReference<@Nullable Map<String, ConnectorFacts>> sampled = new AtomicReference<>();
+
     private volatile Discovered discovered;
 
-    private SlotDiscovery(Configuration given, boolean namesConnector, Optional<String> variable) {
+    private SlotDiscovery(Configuration given, boolean namesConnector, Map<String, String> environment) {
         DatabaseTarget database = given.databases().get(0);
         ConnectTarget cluster = given.clusters().get(0);
-        ExpectedSlot assumed = database.slots().get(0);
-        this.configured = assumed.connector().map(ConnectorRef::name).filter(any -> namesConnector);
+        ExpectedSlot defaultSlot = database.slots().get(0);
         this.given = given;
-        this.named = Stream.of(configured, variable).flatMap(Optional::stream).collect(Collectors.toSet());
-        this.slots = new DiscoveredSlots(assumed, namesConnector, cluster.name());
-        this.search = new ConnectorSearch(database.address(), cluster, TIMEOUT);
+        this.connectorInFile = defaultSlot.connector().map(ConnectorRef::name).filter(any -> namesConnector);
+        connectorInFile.ifPresent(named::add);
+        Optional.ofNullable(environment.get("OUTBOX_CONNECTOR"))
+                .map(String::strip)
+                .filter(name -> !name.isEmpty())
+                .ifPresent(named::add);
+        this.slots = new DiscoveredSlots(defaultSlot, namesConnector, cluster.name());
+        this.connectorSearch = new ConnectorSearch(Purpose.MONITOR, database.address(), cluster, TIMEOUT);
         this.discovered =
-                Discovered.remembered(Bindings.none(database.address().url().toString()));
+                Discovered.remembered(Bindings.initial(database.address().url().toString(), List.of()));
     }
 
     /**
      * Empty unless the configuration has one database and one cluster.
      *
-     * @param namesConnector whether the user named the default slot's connector
+     * @param namesConnector whether the configuration file names the default slot's connector
      */
     public static Optional<SlotDiscovery> of(
             Configuration given, boolean namesConnector, Map<String, String> environment) {
         boolean applies = given.clusters().size() == 1
                 && given.databases().size() == 1
                 && !given.databases().get(0).slots().isEmpty();
-        Optional<String> variable = Optional.ofNullable(environment.get("OUTBOX_CONNECTOR"))
-                .map(String::strip)
-                .filter(name -> !name.isEmpty());
-        return applies ? Optional.of(new SlotDiscovery(given, namesConnector, variable)) : Optional.empty();
+        return applies ? Optional.of(new SlotDiscovery(given, namesConnector, environment)) : Optional.empty();
     }
 
     public void restore(Bindings saved) {
@@ -87,18 +101,18 @@ public final class SlotDiscovery implements Admission {
         slot.connector()
                 .filter(connector ->
                         watchedSlots.contains(slot.key()) && watchedConnectors.contains(connector.toString()))
-                .map(connector -> new Binding(connector.name(), slot.slot(), slot.publication(), "", "", false, 0))
-                .ifPresent(binding -> restore(new Bindings(bindings().database(), List.of(binding), Set.of(), false)));
+                .map(connector -> Binding.unconfirmed(connector.name(), slot.slot(), slot.publication()))
+                .ifPresent(binding -> restore(Bindings.initial(bindings().database(), List.of(binding))));
     }
 
     /** Searches before the first sample. If Connect or the database is unavailable, the saved bindings apply. */
     public void searchNow() {
-        search.deployed().value().ifPresent(this::search);
+        connectorSearch.deployed().value().ifPresent(this::updateBindings);
     }
 
     /** Searches the connectors of the latest sample, if that can show anything new. */
     public void searchAgain() {
-        sampled.getAndSet(Optional.empty()).ifPresent(this::search);
+        Optional.ofNullable(sampled.getAndSet(null)).ifPresent(this::updateBindings);
     }
 
     public Bindings bindings() {
@@ -118,63 +132,54 @@ public final class SlotDiscovery implements Admission {
 
     /** Whether a monitor with this configuration lacks a slot or a connector, or has one too many. */
     public boolean outdates(Configuration running) {
-        return DiscoveredSlots.differ(running.databases().get(0).slots(), slots.of(discovered));
+        List<ExpectedSlot> watched = running.databases().get(0).slots();
+        return !DiscoveredSlots.essentials(watched).equals(DiscoveredSlots.essentials(slots.of(discovered)));
     }
 
     @Override
     public boolean admits(String connector) {
-        return configured.equals(Optional.of(connector))
-                || bindings()
-                        .of(connector)
-                        .filter(binding -> !binding.deleted())
-                        .isPresent();
+        return connectorInFile.equals(Optional.of(connector))
+                || bindings().of(connector).stream().anyMatch(binding -> !binding.deleted());
     }
 
-    /** Hides what a slot expects by name until a search has accepted it: a connector, or a provisional connector's first offset. */
+    /** Keeps a sample's connectors for the next search, and returns those that the sample may use. */
     @Override
     public Map<String, ConnectorFacts> filter(Map<String, ConnectorFacts> deployed, Set<String> expected) {
-        sampled.set(Optional.of(deployed));
-        Map<String, ConnectorFacts> admitted = new HashMap<>(deployed);
-        admitted.keySet().removeIf(name -> expected.contains(name) && !admits(name));
-        for (String name : discovered.unproven()) {
-            admitted.computeIfPresent(name, (key, connector) -> withoutOffset(connector));
+        sampled.set(deployed);
+        Map<String, ConnectorFacts> usable = new HashMap<>(deployed);
+        // A connector with the name that a slot expects may be another team's, until a search has accepted it.
+        usable.keySet().removeIf(name -> expected.contains(name) && !admits(name));
+        // These were accepted before they had an offset. If their first one is another server's, it would look like a
+        // fault of our slot, so they appear to have none until a search has checked it.
+        for (String name : discovered.unchecked()) {
+            usable.computeIfPresent(name, (key, connector) -> withNoStoredOffset(connector));
         }
-        return admitted;
+        return usable;
     }
 
-    private static ConnectorFacts withoutOffset(ConnectorFacts connector) {
-        return new ConnectorFacts(
-                connector.name(),
-                connector.version(),
-                connector.state(),
-                connector.tasks(),
-                connector.config(),
-                connector.offset().map(any -> Optional.empty()));
+    private static ConnectorFacts withNoStoredOffset(ConnectorFacts facts) {
+        Reading<Optional<StoredOffset>> none = facts.offset().map(any -> Optional.empty());
+        return new ConnectorFacts(facts.name(), facts.version(), facts.state(), facts.tasks(), facts.config(), none);
     }
 
-    private void search(Map<String, ConnectorFacts> deployed) {
+    private void updateBindings(Map<String, ConnectorFacts> deployed) {
         Bindings before = bindings();
-        List<ConnectorFacts> candidates = ConnectorSearch.withRivals(deployed, this::isProposed);
+        List<ConnectorFacts> candidates = ConnectorSearch.withRivals(deployed, this::isEligible);
         if (candidates.isEmpty() && before.watched().isEmpty()) {
-            discovered = Discovered.remembered(new Bindings(
-                    before.database(), List.of(), before.doubted(), deployed.containsKey(ConnectorSearch.DEFAULT)));
-            pace.searched(candidates, true);
+            // There is nothing to compare with the database.
+            boolean defaultNameTaken = deployed.containsKey(ConnectorSearch.DEFAULT);
+            discovered = Discovered.remembered(
+                    new Bindings(before.database(), List.of(), before.doubted(), defaultNameTaken));
+            pace.searched(candidates, /* conclusive= */ true);
             return;
         }
         if (!pace.isDue(candidates)) {
             return;
         }
-        try (Connection connection = search.connect()) {
-            ConnectorSearch.Result result = search.again(
-                    connection, candidates, new PriorKnowledge(named, before.bound(deployed), before.doubted()));
-            BindingUpdate update = new BindingUpdate(
-                    before,
-                    named,
-                    deployed,
-                    result.server(),
-                    result.claims().stream()
-                            .filter(claim -> isProposed(claim.connector()))
-                            .toList());
+        try (Connection connection = connectorSearch.openDatabase()) {
+            PriorKnowledge prior = new PriorKnowledge(named, before.bound(deployed), before.doubted());
+            ConnectorSearch.Result result = connectorSearch.run(connection, deployed, this::isEligible, prior);
+            BindingUpdate update = new BindingUpdate(before, named, deployed, result.server(), result.claims());
             discovered = update.apply(connection);
             pace.searched(candidates, update.isConclusive(bindings()));
         } catch (SQLException e) {
@@ -183,14 +188,17 @@ public final class SlotDiscovery implements Admission {
         }
     }
 
-    /** A connector with the stock router and other names may be anybody's, so it is watched only by name. */
-    private boolean isProposed(ConnectorFacts connector) {
+    /** Whether the monitor would watch the connector if it read this database. */
+    private boolean isEligible(ConnectorFacts connector) {
         if (named.contains(connector.name())
                 || named.contains(Shard.of(connector.name()).base())) {
             return true;
         }
-        return ConnectorSearch.hasDefaultName(connector)
-                ? configured.orElse(ConnectorSearch.DEFAULT).equals(ConnectorSearch.DEFAULT)
-                : connector.pipeline().routers().stream().anyMatch(router -> !router.stock());
+        if (ConnectorSearch.hasDefaultNameOrSlot(connector)) {
+            // Another connector in the configuration file replaces the default one.
+            return connectorInFile.isEmpty() || connectorInFile.get().equals(ConnectorSearch.DEFAULT);
+        }
+        // Debezium's stock router is not enough, because any team may use it.
+        return connector.pipeline().routers().stream().anyMatch(router -> !router.stock());
     }
 }

@@ -11,154 +11,149 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 import static io.outboxcdc.health.internal.binding.Standing.CONFIRMED;
-import static io.outboxcdc.health.internal.binding.Standing.DOUBTFUL;
 import static io.outboxcdc.health.internal.binding.Standing.FOREIGN;
-import static io.outboxcdc.health.internal.binding.Standing.PROVISIONAL;
-import static io.outboxcdc.health.internal.binding.Standing.UNCONFIRMED;
-import static io.outboxcdc.health.internal.binding.Standing.UNRELATED;
+import static io.outboxcdc.health.internal.binding.Standing.NAMES_ABSENT;
 
 /**
- * Decides whose connector it is. Database, slot and connector names repeat between teams, so a name only proposes a connector.
+ * Decides which connector reads each slot of this database. Teams that share a Connect cluster can use the same
+ * names, so several connectors, called rivals, can name one slot. The class is immutable and does no I/O.
  *
- * @param ownAddresses the database addresses of confirmed connectors, as the workers spell them
+ * <p>A slot goes to the rival that the user named, else to the one that is bound (confirmed by an earlier search), else
+ * by strong evidence, else by weak evidence, else by name. Strong evidence fits only this server: see {@link #strength}.
+ * Weak evidence also fits a restored copy of it, as the system identifier does, or an old receipt (the record that a
+ * connector writes to the database).
+ *
+ * @param ownAddresses the database addresses of the connectors that are confirmed for other slots
  */
 record BindingRule(PriorKnowledge prior, Set<String> ownAddresses) {
 
-    private static final String UNEXPLAINED =
-            "its offset does not fit this server, which may be a copy of the one that it reads";
-
-    /** One claim for each candidate. */
+    /** Returns one claim for each candidate. */
     static List<Claim> apply(List<Candidate> candidates, PriorKnowledge prior) {
         Map<String, List<Candidate>> bySlot =
                 candidates.stream().collect(Collectors.groupingBy(Candidate::slot, TreeMap::new, Collectors.toList()));
         List<Claim> claims = new ArrayList<>();
         List<List<Candidate>> undecided = new ArrayList<>();
-        for (List<Candidate> rivals : bySlot.values()) {
-            List<Claim> found = new BindingRule(prior, Set.of()).ofSlot(rivals);
+        for (List<Candidate> ofSlot : bySlot.values()) {
+            List<Claim> found = new BindingRule(prior, Set.of()).decideSlot(ofSlot);
             if (found.stream().anyMatch(claim -> claim.standing() == CONFIRMED)) {
                 claims.addAll(found);
             } else {
-                undecided.add(rivals);
+                undecided.add(ofSlot);
             }
         }
-        // A confirmed connector shows what the workers call this database, which settles its shards and neighbours.
+        // A confirmed connector shows the workers' address for this database, which can decide the other slots.
         Set<String> ownAddresses = claims.stream()
                 .filter(claim -> claim.standing() == CONFIRMED)
-                .map(Claim::connector)
-                .filter(connector -> connector.config().containsKey("database.hostname"))
-                .map(connector -> connector.pipeline().database())
+                .filter(claim -> claim.connector().config().containsKey("database.hostname"))
+                .map(claim -> claim.connector().database())
                 .collect(Collectors.toSet());
-        undecided.forEach(rivals -> claims.addAll(new BindingRule(prior, ownAddresses).ofSlot(rivals)));
+        undecided.forEach(ofSlot -> claims.addAll(new BindingRule(prior, ownAddresses).decideSlot(ofSlot)));
         return claims;
     }
 
-    private List<Claim> ofSlot(List<Candidate> all) {
+    private List<Claim> decideSlot(List<Candidate> candidates) {
         List<Claim> claims = new ArrayList<>();
         List<Candidate> rivals = new ArrayList<>();
-        all.forEach(candidate -> excluded(candidate).ifPresentOrElse(claims::add, () -> rivals.add(candidate)));
-        Optional<Claim> best =
-                proven(rivals).map(winner -> claim(winner, CONFIRMED, "")).or(() -> likely(rivals));
+        candidates.forEach(candidate -> ruledOut(candidate).ifPresentOrElse(claims::add, () -> rivals.add(candidate)));
+        Optional<Claim> best = only(rivals, this::isNamed)
+                .or(() -> only(rivals, this::isBound).filter(bound -> !isTakenOver(bound, rivals)))
+                .or(() -> strongest(rivals))
+                .map(winner -> winner.claim(CONFIRMED, ""))
+                .or(() -> byWeakEvidenceOrName(rivals));
         best.ifPresent(claims::add);
         rivals.stream()
-                .filter(rival ->
-                        best.filter(claim -> claim.name().equals(rival.name())).isEmpty())
-                .forEach(rival -> claims.add(runnerUp(rival, best, rivals.size())));
+                .filter(rival -> best.isEmpty() || !best.get().name().equals(rival.name()))
+                .forEach(loser -> claims.add(losingClaim(loser, best, rivals.size())));
         return claims;
     }
 
-    private Optional<Claim> excluded(Candidate candidate) {
-        if (candidate.otherDatabase().isPresent()) {
-            return Optional.of(claim(
-                    candidate,
-                    FOREIGN,
-                    "it reads database " + candidate.otherDatabase().get()));
+    /** Returns the claim of a candidate that cannot be the slot's reader, or empty for one that can. */
+    private Optional<Claim> ruledOut(Candidate candidate) {
+        Optional<String> otherDatabase = candidate.otherDatabase();
+        if (otherDatabase.isPresent()) {
+            return Optional.of(candidate.claim(FOREIGN, "it reads database " + otherDatabase.get()));
         }
-        // pg_upgrade changes the identifier. That is a fault to report if anything else shows that the connector is
-        // ours.
         if (isNamed(candidate) || isBound(candidate) || hasOwnAddress(candidate) || candidate.hasReceipt()) {
+            // It stays a rival even with another system identifier, as after pg_upgrade, so that the fault is reported.
             return Optional.empty();
         }
-        if (candidate.hasOtherIdentifier()) {
-            return Optional.of(claim(candidate, FOREIGN, "its offset is from another PostgreSQL server"));
+        if (candidate.hasOtherSystemId()) {
+            return Optional.of(candidate.claim(FOREIGN, "its offset is from another PostgreSQL server"));
         }
-        return candidate.hasNamesHere() || candidate.hasWeakEvidence()
+        return candidate.hasSlotOrPublicationHere() || candidate.hasWeakEvidence()
                 ? Optional.empty()
-                : Optional.of(claim(candidate, UNRELATED, "the database has neither that slot nor its publication"));
+                : Optional.of(candidate.claim(NAMES_ABSENT, "the database has neither that slot nor its publication"));
     }
 
-    /** The connector that is named or bound, or has the most strong evidence. */
-    private Optional<Candidate> proven(List<Candidate> rivals) {
-        Optional<Candidate> strongest = strongest(rivals);
-        Optional<Candidate> bound = only(rivals, this::isBound);
-        // A bound connector loses its slot only to one that is reading it.
-        Optional<Candidate> successor =
-                strongest.filter(candidate -> candidate.connector().reported().taskRuns()
-                        && candidate.server().isRead(candidate.slot())
-                        && bound.filter(former -> strength(former) < strength(candidate)
-                                        || !former.connector().reported().taskRuns())
-                                .isPresent());
-        return only(rivals, this::isNamed).or(() -> successor).or(() -> bound).or(() -> strongest);
+    /** A bound connector loses its slot only to the strongest rival, and only if that one can be reading it now. */
+    private boolean isTakenOver(Candidate bound, List<Candidate> rivals) {
+        return strongest(rivals)
+                .filter(successor -> successor.taskRuns() && successor.slotIsActive())
+                .filter(successor -> !bound.taskRuns() || strength(successor) > strength(bound))
+                .isPresent();
     }
 
+    /** Returns the rival with the most strong evidence. It is empty if none has any, or if there is a tie. */
     private Optional<Candidate> strongest(List<Candidate> rivals) {
-        // Of two connectors with this server's address, either is ours, so take the likelier reader.
-        Comparator<Candidate> order = Comparator.comparingLong(this::strength)
-                .thenComparing(candidate -> hasOwnAddress(candidate)
-                        && candidate.connector().reported().taskRuns())
-                .thenComparing(candidate -> hasOwnAddress(candidate) && candidate.hasInstalledName());
-        Optional<Candidate> running = only(rivals, Candidate::isFollowedBySlot);
+        // Two equally strong connectors with this server's address are both ours, so prefer the likelier reader.
+        Comparator<Candidate> rank = Comparator.comparingInt(this::strength)
+                .thenComparing(rival -> hasOwnAddress(rival) && rival.taskRuns())
+                .thenComparing(rival -> hasOwnAddress(rival) && rival.hasNameFromInit());
+        // A former reader keeps its address and its receipt, so it must not win while another is seen reading.
+        boolean readerIsKnown = only(rivals, Candidate::isReadingSlot).isPresent();
         return rivals.stream()
-                .filter(candidate -> strength(candidate) > 0)
-                // A former reader keeps its address and its receipt.
-                .filter(candidate ->
-                        running.isEmpty() || candidate.connector().reported().taskRuns())
-                .max(order)
-                .filter(top -> only(rivals, candidate -> order.compare(candidate, top) == 0)
-                        .isPresent());
+                .filter(rival -> strength(rival) > 0 && (rival.taskRuns() || !readerIsKnown))
+                .max(rank)
+                .flatMap(top -> only(rivals, rival -> rank.compare(rival, top) == 0));
     }
 
-    /** The connector with weak evidence, or else with the installed pipeline's name. */
-    private Optional<Claim> likely(List<Candidate> rivals) {
-        if (rivals.stream().anyMatch(candidate -> strength(candidate) > 0)) {
+    /** Counts the kinds of strong evidence. A receipt is fresh if it was written since this server started. */
+    private int strength(Candidate candidate) {
+        return (hasOwnAddress(candidate) ? 1 : 0)
+                + (candidate.isReadingSlot() ? 1 : 0)
+                + (candidate.hasFreshReceipt() ? 1 : 0);
+    }
+
+    private Optional<Claim> byWeakEvidenceOrName(List<Candidate> rivals) {
+        if (rivals.stream().anyMatch(rival -> strength(rival) > 0)) {
+            // Weaker evidence must not decide what strong evidence has left open.
             return Optional.empty();
         }
-        boolean weak = rivals.stream().anyMatch(Candidate::hasWeakEvidence);
-        return only(rivals, weak ? Candidate::hasWeakEvidence : Candidate::hasInstalledName)
-                .filter(candidate -> !isContested(candidate, rivals))
-                .map(candidate -> {
-                    if (candidate.seemsToReadElsewhere()
-                            || prior.doubted().contains(candidate.name())
-                            || (!weak && candidate.hasImplausibleOffset())) {
-                        return claim(candidate, rivals.size() == 1 ? DOUBTFUL : UNCONFIRMED, UNEXPLAINED);
-                    }
-                    return claim(candidate, weak && candidate.hasOffset() ? CONFIRMED : PROVISIONAL, "");
-                });
+        if (rivals.stream().anyMatch(Candidate::hasWeakEvidence)) {
+            return onlyUncontested(rivals, Candidate::hasWeakEvidence)
+                    .map(match -> mayReadAnotherServer(match)
+                            ? offsetMismatch(match, rivals)
+                            : match.claim(match.hasOffset() ? CONFIRMED : Standing.PROVISIONAL, ""));
+        }
+        return onlyUncontested(rivals, Candidate::hasNameFromInit)
+                .map(match -> mayReadAnotherServer(match) || match.hasImplausibleOffset()
+                        ? offsetMismatch(match, rivals)
+                        : match.claim(Standing.PROVISIONAL, ""));
     }
 
-    /** Whether another running connector could be the slot's client. Its next offset will tell. */
-    private static boolean isContested(Candidate candidate, List<Candidate> rivals) {
-        return candidate.server().isRead(candidate.slot())
-                && rivals.stream()
-                        .anyMatch(rival -> !rival.name().equals(candidate.name())
-                                && rival.connector().reported().taskRuns());
+    /** Returns the only match, unless another running rival could be the slot's client. Its next offset will tell. */
+    private static Optional<Candidate> onlyUncontested(List<Candidate> rivals, Predicate<Candidate> test) {
+        return only(rivals, test)
+                .filter(match -> !match.slotIsActive()
+                        || rivals.stream().filter(Candidate::taskRuns).allMatch(match::equals));
     }
 
-    private static Claim runnerUp(Candidate candidate, Optional<Claim> best, int rivals) {
+    private boolean mayReadAnotherServer(Candidate candidate) {
+        return candidate.seemsToReadElsewhere() || prior.doubted().contains(candidate.name());
+    }
+
+    private static Claim offsetMismatch(Candidate candidate, List<Candidate> rivals) {
+        String reason = "its offset does not fit this server, which may be a copy of the one that it reads";
+        return candidate.claim(rivals.size() == 1 ? Standing.OFFSET_MISMATCH : Standing.AMBIGUOUS, reason);
+    }
+
+    private static Claim losingClaim(Candidate loser, Optional<Claim> best, int rivals) {
+        String doubt = rivals > 1 ? "another connector has the same slot name" : "only the names match";
         return best.filter(claim -> claim.standing() == CONFIRMED)
-                .map(winner -> claim(candidate, FOREIGN, "connector " + winner.name() + " reads slot " + winner.slot()))
-                .orElseGet(() -> claim(
-                        candidate,
-                        UNCONFIRMED,
-                        rivals > 1 ? "another connector has the same slot name" : "only the names match"));
-    }
-
-    private long strength(Candidate candidate) {
-        return Stream.of(hasOwnAddress(candidate), candidate.isFollowedBySlot(), candidate.hasFreshReceipt())
-                .filter(Boolean::booleanValue)
-                .count();
+                .map(winner -> loser.claim(FOREIGN, "connector " + winner.name() + " reads slot " + winner.slot()))
+                .orElseGet(() -> loser.claim(Standing.AMBIGUOUS, doubt));
     }
 
     private boolean hasOwnAddress(Candidate candidate) {
@@ -175,18 +170,9 @@ record BindingRule(PriorKnowledge prior, Set<String> ownAddresses) {
         return prior.bound().contains(candidate.name());
     }
 
+    /** Returns empty if no candidate matches, or if several do. */
     private static Optional<Candidate> only(List<Candidate> candidates, Predicate<Candidate> test) {
         List<Candidate> matches = candidates.stream().filter(test).toList();
         return matches.size() == 1 ? Optional.of(matches.get(0)) : Optional.empty();
-    }
-
-    private static Claim claim(Candidate candidate, Standing standing, String reason) {
-        return new Claim(
-                candidate.connector(),
-                candidate.slot(),
-                candidate.look().isPresent(),
-                candidate.position(),
-                standing,
-                reason);
     }
 }

@@ -58,6 +58,18 @@ record Candidate(ConnectorFacts connector, Optional<OffsetLook> look, ServerEvid
         return connector.name();
     }
 
+    boolean taskRuns() {
+        return connector.reported().taskRuns();
+    }
+
+    boolean slotIsActive() {
+        return server.isRead(slot());
+    }
+
+    Claim claim(Standing standing, String reason) {
+        return new Claim(connector, slot(), look.isPresent(), position(), standing, reason);
+    }
+
     /** If a config provider hides the slot's name, the receipt or the connector's name gives it. */
     String slot() {
         return pipeline()
@@ -83,7 +95,7 @@ record Candidate(ConnectorFacts connector, Optional<OffsetLook> look, ServerEvid
                 .filter(database -> !database.equals(own));
     }
 
-    boolean hasOtherIdentifier() {
+    boolean hasOtherSystemId() {
         return server.systemIdentifier().isPresent()
                 && identifier().isPresent()
                 && !identifier().equals(server.systemIdentifier());
@@ -94,7 +106,7 @@ record Candidate(ConnectorFacts connector, Optional<OffsetLook> look, ServerEvid
     }
 
     /** Whether the database has its slot or its publication, which outlives a lost slot. */
-    boolean hasNamesHere() {
+    boolean hasSlotOrPublicationHere() {
         return server.expects(slot())
                 || pipeline()
                         .publication()
@@ -103,17 +115,17 @@ record Candidate(ConnectorFacts connector, Optional<OffsetLook> look, ServerEvid
     }
 
     /** Whether {@code outboxctl init} pairs its name with its slot, and that pipeline is installed here. */
-    boolean hasInstalledName() {
+    boolean hasNameFromInit() {
         return SlotNames.usualSlot(name()).equals(Optional.of(slot()))
                 && (server.registration(slot()).isPresent()
                         || server.publications().contains(slot()));
     }
 
     /** Whether it runs, and the slot is being read at its offset. */
-    boolean isFollowedBySlot() {
-        return connector.reported().taskRuns()
-                && server.isRead(slot())
-                && !hasOtherIdentifier()
+    boolean isReadingSlot() {
+        return taskRuns()
+                && slotIsActive()
+                && !hasOtherSystemId()
                 && look.filter(seen -> seen.equalsSlot() || seen.isJustPastSlot())
                         .isPresent();
     }
@@ -126,7 +138,7 @@ record Candidate(ConnectorFacts connector, Optional<OffsetLook> look, ServerEvid
     boolean hasFreshReceipt() {
         return hasReceipt()
                 && server.registration(slot()).filter(Registration::sinceStart).isPresent()
-                && !hasOtherIdentifier()
+                && !hasOtherSystemId()
                 && offset().filter(stored -> stored.precedes(server.timeline())).isEmpty();
     }
 
@@ -146,13 +158,13 @@ record Candidate(ConnectorFacts connector, Optional<OffsetLook> look, ServerEvid
 
     /** Whether it runs, at an offset that this server's idle slot could not resume from. A standby's slots are always idle. */
     boolean seemsToReadElsewhere() {
-        if (!connector.reported().taskRuns() || server.standby() || !hasOffset()) {
+        if (!taskRuns() || server.standby() || !hasOffset()) {
             return false;
         }
         OffsetLook seen = look.orElseThrow();
         boolean slotMayLead = offset().filter(StoredOffset::slotMayLead).isPresent();
-        return hasOtherIdentifier()
-                || (!server.isRead(slot())
+        return hasOtherSystemId()
+                || (!slotIsActive()
                         && !seen.isBetweenEndAnd(
                                 slotMayLead ? seen.confirmed().map(any -> new Lsn(0)) : seen.confirmed()));
     }

@@ -1,34 +1,35 @@
 package io.outboxcdc.health.internal.binding;
 
-import static io.outboxcdc.health.internal.binding.Certainty.Permission.IF_WORKER_CONFIRMS;
-import static io.outboxcdc.health.internal.binding.Certainty.Permission.NO;
-import static io.outboxcdc.health.internal.binding.Certainty.Permission.WARN;
-import static io.outboxcdc.health.internal.binding.Certainty.Permission.YES;
-
-/** The one table of what may be done to a connector. Its columns are those of {@link Access}: read, change and unattended. */
+/**
+ * How certain it is that a connector belongs to this database, and what that permits. The arguments are the permissions
+ * for each {@link Access}: a command that reads, a command that changes, and an unattended service. Immutable.
+ */
 public enum Certainty {
-    NAMED(YES, YES, YES),
-    CONFIRMED(YES, YES, YES),
-    /** The only candidate. Both sources have answered, and nothing contradicts it. */
-    UNCONTRADICTED(YES, YES, YES),
-    /** The only candidate, but the database or its offset could not be read. */
-    UNCHECKED(YES, YES, NO),
-    /** Only the database could be read, so the name is that of its pipeline. Connect may give it to anybody's connector. */
-    UNLISTED(YES, NO, NO),
-    /** The only candidate. It does not run, and its offset would fit this server only after a restore. */
-    UNEXPLAINED(WARN, WARN, IF_WORKER_CONFIRMS),
-    /** The only candidate. It does not run, and only its names match. */
-    NAMES_ONLY(WARN, NO, IF_WORKER_CONFIRMS),
-    /** One of several without evidence, or one that may be delivering another server's events. */
-    UNPROVEN(WARN, NO, NO),
-    /** There are several candidates, and none has the default name. */
-    UNDECIDED(NO, NO, NO),
-    FOREIGN(NO, NO, NO);
+    /** The user named the connector. */
+    NAMED(Permission.YES, Permission.YES, Permission.YES),
+    /** Evidence shows that it reads this database's slot. */
+    CONFIRMED(Permission.YES, Permission.YES, Permission.YES),
+    /** It is the only match. Connect and the database have answered, and nothing contradicts it. */
+    PROVISIONAL(Permission.YES, Permission.YES, Permission.YES),
+    /** It was chosen by name, because Connect, the database or its offset was not read, or gave no evidence. */
+    EVIDENCE_UNREAD(Permission.YES, Permission.YES, Permission.NO),
+    /** Connect did not answer, so the name is a guess. Another team's connector may have that name. */
+    CONNECT_UNREAD(Permission.YES, Permission.NO, Permission.NO),
+    /** It is the only match and does not run. Its offset would fit this server only after a restore. */
+    POSSIBLY_RESTORED(Permission.WARN, Permission.WARN, Permission.IF_WORKER_CONFIRMS),
+    /** It does not run, and only its names match. A recovery may still act, because it gets proof from the worker. */
+    NAMES_ONLY(Permission.WARN, Permission.NO, Permission.IF_WORKER_CONFIRMS),
+    /** It may be delivering another server's events, or only its default name sets it apart from other matches. */
+    POSSIBLY_FOREIGN(Permission.WARN, Permission.NO, Permission.NO),
+    /** Several connectors match, and none has the default name. */
+    ONE_OF_SEVERAL(Permission.NO, Permission.NO, Permission.NO),
+    /** It reads another database, or another connector reads the slot. */
+    FOREIGN(Permission.NO, Permission.NO, Permission.NO);
 
     public enum Permission {
         YES,
         WARN,
-        /** Only a recovery asks the worker. The monitor takes this as a refusal. */
+        /** A recovery may act if the Connect worker reports that the connector reads this server. The monitor may not. */
         IF_WORKER_CONFIRMS,
         /** A command asks for {@code --connector}, and a service waits. */
         NO
@@ -44,15 +45,14 @@ public enum Certainty {
         this.unattended = unattended;
     }
 
-    /** The row of a claim that has no equal rival. */
+    /** A running task lowers the certainty of a weak claim, because it may be reading another server. */
     public static Certainty of(Claim claim) {
-        boolean runs = claim.connector().reported().taskRuns();
         return switch (claim.standing()) {
             case CONFIRMED -> CONFIRMED;
-            case PROVISIONAL -> UNCONTRADICTED;
-            case DOUBTFUL -> runs ? UNPROVEN : UNEXPLAINED;
-            case UNCONFIRMED -> runs ? UNPROVEN : NAMES_ONLY;
-            case UNRELATED -> UNPROVEN;
+            case PROVISIONAL -> PROVISIONAL;
+            case OFFSET_MISMATCH -> claim.taskRuns() ? POSSIBLY_FOREIGN : POSSIBLY_RESTORED;
+            case AMBIGUOUS -> claim.taskRuns() ? POSSIBLY_FOREIGN : NAMES_ONLY;
+            case NAMES_ABSENT -> POSSIBLY_FOREIGN;
             case FOREIGN -> FOREIGN;
         };
     }

@@ -25,6 +25,10 @@ public record Claim(
         return offset.isPresent();
     }
 
+    boolean taskRuns() {
+        return connector.reported().taskRuns();
+    }
+
     public String name() {
         return connector.name();
     }
@@ -39,7 +43,7 @@ public record Claim(
         return switch (standing) {
             case CONFIRMED, PROVISIONAL -> "Connector " + name() + " reads slot " + slot + ".";
             case FOREIGN -> "Connector " + name() + " does not read this database: " + reason + ".";
-            case DOUBTFUL, UNCONFIRMED, UNRELATED ->
+            case OFFSET_MISMATCH, AMBIGUOUS, NAMES_ABSENT ->
                 "Cannot tell whether connector " + name() + " reads slot " + slot + " of this database: " + reason
                         + ".";
         };

@@ -23,23 +23,35 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Gathers the evidence for {@link BindingRule} from a database and a Connect cluster. Not thread-safe. */
+/**
+ * Finds out which connectors read this database's slots. It gathers evidence from the database and from Connect, and
+ * {@link BindingRule} turns that into a claim for each connector. Reading an offset can take seconds, so a search reads
+ * only those that could change its result, and caches them for later searches. Not thread-safe.
+ */
 public final class ConnectorSearch {
 
     /** The name of the shipped connector, and of its slot. */
     public static final String DEFAULT = "outbox";
 
+    public enum Purpose {
+        /** A command or a recovery needs a quick answer. */
+        COMMAND,
+        /** The monitor's bindings last, so it also reads the offset of a connector that has no rival. */
+        MONITOR
+    }
+
+    public record Result(ServerEvidence server, List<Claim> claims) {}
+
+    private final Purpose purpose;
     private final DatabaseAddress database;
     private final Set<String> addresses;
     private final ConnectReader connect;
     private final Duration timeout;
-    private final OffsetLooks looks = new OffsetLooks();
-
-    /** The result of a search. */
-    public record Result(ServerEvidence server, List<Claim> claims) {}
+    private final OffsetLooks offsetCache = new OffsetLooks();
 
     /** The timeout applies to each request to Connect or the database. */
-    public ConnectorSearch(DatabaseAddress database, ConnectTarget cluster, Duration timeout) {
+    public ConnectorSearch(Purpose purpose, DatabaseAddress database, ConnectTarget cluster, Duration timeout) {
+        this.purpose = purpose;
         this.database = database;
         this.addresses = EvidenceReader.addresses(database, cluster.url());
         this.connect = new ConnectReader(cluster.watching(Set.of()), timeout);
@@ -51,107 +63,99 @@ public final class ConnectorSearch {
         return connect.read();
     }
 
-    public Connection connect() throws SQLException {
+    public Connection openDatabase() throws SQLException {
         String seconds = Long.toString(timeout.toSeconds());
         return database.connect(Map.of("loginTimeout", seconds, "socketTimeout", seconds));
     }
 
-    /** Whether the connector has the default name, or reads the default slot. */
-    public static boolean hasDefaultName(ConnectorFacts connector) {
+    public static boolean hasDefaultNameOrSlot(ConnectorFacts connector) {
         return isDefault(connector.name())
-                || connector
-                        .pipeline()
-                        .slot()
-                        .filter(ConnectorSearch::isDefault)
-                        .isPresent();
+                || connector.pipeline().slot().stream().anyMatch(ConnectorSearch::isDefault);
     }
 
-    /** The proposed connectors, and the others with their slot names, of which one may be the true reader. */
+    /** The wanted connectors and their rivals: the others that name the same slots, and may be the true readers. */
     public static List<ConnectorFacts> withRivals(
-            Map<String, ConnectorFacts> deployed, Predicate<ConnectorFacts> proposed) {
+            Map<String, ConnectorFacts> deployed, Predicate<ConnectorFacts> wanted) {
         Set<String> slots = deployed.values().stream()
-                .filter(proposed)
+                .filter(wanted)
                 .flatMap(connector -> connector.pipeline().slot().stream())
                 .collect(Collectors.toSet());
         return deployed.values().stream()
                 .filter(connector -> !connector.pipeline().readsBinlog())
-                .filter(connector -> proposed.test(connector) || readsOneOf(connector.pipeline(), slots))
+                .filter(connector -> wanted.test(connector) || readsOneOf(connector.pipeline(), slots))
                 .sorted(Comparator.comparing(ConnectorFacts::name))
                 .toList();
     }
 
-    /** For a command. It reads no offset if the database alone confirms every claim, because that can take seconds. */
-    Result once(Connection connection, List<ConnectorFacts> connectors, PriorKnowledge prior) throws SQLException {
-        Result result = search(connection, connectors, prior, true);
-        // A recovery must not wait out a pause that has grown during a Kafka outage.
-        looks.forgetFailures();
-        return result;
-    }
-
-    /** For the monitor, which repeats the search, and whose bindings last. */
-    public Result again(Connection connection, List<ConnectorFacts> connectors, PriorKnowledge prior)
+    /** Compares the wanted connectors with their rivals, and returns the claims of the wanted ones. */
+    public Result run(
+            Connection connection,
+            Map<String, ConnectorFacts> deployed,
+            Predicate<ConnectorFacts> wanted,
+            PriorKnowledge prior)
             throws SQLException {
-        return search(connection, connectors, prior, false);
-    }
-
-    private Result search(Connection connection, List<ConnectorFacts> connectors, PriorKnowledge prior, boolean brief)
-            throws SQLException {
+        List<ConnectorFacts> connectors = withRivals(deployed, wanted);
         EvidenceReader reader = new EvidenceReader(connection);
         ServerEvidence server = reader.read(addresses);
-        looks.retain(connectors.stream().map(ConnectorFacts::name).collect(Collectors.toSet()));
-        List<Candidate> candidates = candidates(connectors, server).stream()
-                .filter(candidate -> candidate.otherDatabase().isEmpty())
+        offsetCache.retain(connectors.stream().map(ConnectorFacts::name).collect(Collectors.toSet()));
+        refreshOffsets(offsetCache.candidates(connectors, server), prior, reader);
+        // The candidates are built again, with the new offsets.
+        List<Claim> claims = BindingRule.apply(offsetCache.candidates(connectors, server), prior).stream()
+                .filter(claim -> wanted.test(claim.connector()))
                 .toList();
-        List<Claim> claims = BindingRule.apply(candidates, prior);
+        if (purpose == Purpose.COMMAND) {
+            // A recovery must not wait out a backoff that has grown during a Kafka outage.
+            offsetCache.forgetFailures();
+        }
+        return new Result(server, claims);
+    }
+
+    /** Applies the rule to the offsets that are cached so far, and reads those that could change its result. */
+    private void refreshOffsets(List<Candidate> all, PriorKnowledge prior, EvidenceReader reader) throws SQLException {
+        List<Candidate> candidates =
+                all.stream().filter(each -> each.otherDatabase().isEmpty()).toList();
+        Map<String, List<Claim>> claimsBySlot =
+                BindingRule.apply(candidates, prior).stream().collect(Collectors.groupingBy(Claim::slot));
         for (Candidate candidate : candidates) {
-            // One failure is enough: in a Kafka outage, each request would wait for its timeout.
-            if (needsOffset(candidate, claims, prior, brief) && !readOffset(candidate, reader)) {
+            List<Claim> claimsToSlot = claimsBySlot.getOrDefault(candidate.slot(), List.of());
+            // Stop at the first failure: in a Kafka outage, each request would wait for its timeout.
+            if (needsOffset(candidate, claimsToSlot, prior) && !tryReadOffset(candidate, reader)) {
                 break;
             }
         }
-        return new Result(server, BindingRule.apply(candidates(connectors, server), prior));
     }
 
-    private List<Candidate> candidates(List<ConnectorFacts> connectors, ServerEvidence server) {
-        return connectors.stream()
-                .map(connector -> looks.candidate(connector, server))
-                .toList();
-    }
-
-    private boolean needsOffset(Candidate candidate, List<Claim> claims, PriorKnowledge prior, boolean brief) {
-        if (!candidate.hasNamesHere() && !isDefault(candidate.name())) {
+    private boolean needsOffset(Candidate candidate, List<Claim> claimsToSlot, PriorKnowledge prior) {
+        if (!candidate.hasSlotOrPublicationHere() && !isDefault(candidate.name())) {
             return false;
         }
-        List<Claim> ofSlot = claims.stream()
-                .filter(claim -> claim.slot().equals(candidate.slot()))
-                .toList();
-        Optional<Claim> winner = ofSlot.stream()
+        Optional<Claim> winner = claimsToSlot.stream()
                 .filter(claim -> claim.standing() == Standing.CONFIRMED)
                 .findFirst();
         if (winner.isPresent() && prior.named().contains(winner.get().pipeline())) {
+            // No offset overrules the user.
             return false;
         }
-        boolean readByAnother = ofSlot.size() > 1
-                && candidate.server().isRead(candidate.slot())
-                && candidate.connector().reported().taskRuns()
-                && winner.filter(claim -> !claim.connector().reported().taskRuns())
-                        .isPresent();
-        if (winner.isEmpty() || readByAnother) {
-            return !candidate.hasOtherIdentifier() && looks.hasPaused(candidate, System.nanoTime());
+        boolean mayBeReading = candidate.taskRuns() && candidate.slotIsActive();
+        if (winner.isEmpty() || (mayBeReading && !winner.get().taskRuns())) {
+            // The slot's reader is unknown, and any new offset may reveal it, so poll with a backoff.
+            return !candidate.hasOtherSystemId() && offsetCache.isDue(candidate, System.nanoTime());
         }
-        boolean settled = ofSlot.size() == 1 && (brief || prior.bound().contains(candidate.name()));
-        return !settled && looks.isNew(candidate);
+        // The winner is verified with one reading of each offset, unless it has no rival and is trusted already.
+        boolean trusted = purpose == Purpose.COMMAND || prior.bound().contains(candidate.name());
+        return (claimsToSlot.size() > 1 || !trusted) && offsetCache.isNew(candidate);
     }
 
-    /** Returns whether Connect answered. */
-    private boolean readOffset(Candidate candidate, EvidenceReader reader) throws SQLException {
+    /** Caches the offset or the failure, and returns whether Connect answered. */
+    private boolean tryReadOffset(Candidate candidate, EvidenceReader reader) throws SQLException {
+        // Slot, offset, end of the WAL: in this order, concurrent progress cannot look like a mismatch.
         Optional<Lsn> confirmed =
                 Optional.ofNullable(reader.slots().get(candidate.slot())).flatMap(Slot::confirmed);
-        Optional<Optional<StoredOffset>> offset =
-                connect.offsetOf(candidate.connector()).value();
+        Reading<Optional<StoredOffset>> answer = connect.offsetOf(candidate.connector());
         Lsn end = reader.end();
-        looks.put(candidate, offset.map(stored -> new OffsetLook(confirmed, stored, end)), System.nanoTime());
-        return offset.isPresent();
+        Optional<OffsetLook> look = answer.value().map(offset -> new OffsetLook(confirmed, offset, end));
+        offsetCache.put(candidate, look, System.nanoTime());
+        return look.isPresent();
     }
 
     private static boolean readsOneOf(Pipeline pipeline, Set<String> slots) {

@@ -11,7 +11,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -96,8 +95,7 @@ record EvidenceReader(Connection connection) {
 
     private Map<String, Registration> registrations() throws SQLException {
         Map<String, Registration> registrations = new HashMap<>();
-        List<String> registries = Sql.texts(connection, REGISTRIES);
-        for (String registry : registries) {
+        for (String registry : Sql.texts(connection, REGISTRIES)) {
             Sql.forEach(
                     connection,
                     REGISTRATIONS.formatted(registry),

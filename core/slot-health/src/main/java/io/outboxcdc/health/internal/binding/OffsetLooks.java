@@ -5,6 +5,7 @@ import io.outboxcdc.health.internal.binding.Candidate.OffsetLook;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,14 +19,10 @@ final class OffsetLooks {
     private static final long FIRST_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** An offset is read again when any of this changes. */
-    private record Context(Map<String, String> config, boolean running, boolean slotRead) {
+    private record Context(Map<String, String> config, boolean running, boolean slotActive) {
 
         static Context of(Candidate candidate) {
-            ConnectorFacts connector = candidate.connector();
-            return new Context(
-                    connector.config(),
-                    connector.reported().taskRuns(),
-                    candidate.server().isRead(candidate.slot()));
+            return new Context(candidate.connector().config(), candidate.taskRuns(), candidate.slotIsActive());
         }
     }
 
@@ -34,16 +31,19 @@ final class OffsetLooks {
 
     private final Map<String, Entry> entries = new HashMap<>();
 
-    Candidate candidate(ConnectorFacts connector, ServerEvidence server) {
-        Candidate unread = new Candidate(connector, Optional.empty(), server);
-        return new Candidate(connector, entry(unread).flatMap(Entry::look), server);
+    /** The connectors, each with its cached offset if that is still valid. */
+    List<Candidate> candidates(List<ConnectorFacts> connectors, ServerEvidence server) {
+        return connectors.stream()
+                .map(connector -> new Candidate(connector, Optional.empty(), server))
+                .map(unread -> new Candidate(unread.connector(), entry(unread).flatMap(Entry::look), server))
+                .toList();
     }
 
     boolean isNew(Candidate candidate) {
         return entry(candidate).isEmpty();
     }
 
-    boolean hasPaused(Candidate candidate, long nanos) {
+    boolean isDue(Candidate candidate, long nanos) {
         return entry(candidate)
                 .map(entry ->
                         nanos - entry.lastNanos >= Math.max(FIRST_PAUSE_NANOS, entry.lastNanos - entry.firstNanos))

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
+import static io.outboxcdc.health.internal.binding.Certainty.EVIDENCE_UNREAD;
 import static io.outboxcdc.health.internal.binding.ConnectorSearch.DEFAULT;
 
 /**
@@ -27,7 +28,13 @@ public record PipelineChoice(String name, Certainty certainty, String doubt, boo
     static final String ADVICE =
             " Check --jdbc-url and --connect-url, or name the connector with --connector or OUTBOX_CONNECTOR.";
 
-    private static final Set<Standing> LIKELY = EnumSet.of(Standing.CONFIRMED, Standing.PROVISIONAL, Standing.DOUBTFUL);
+    private static final Set<Standing> LIKELY =
+            EnumSet.of(Standing.CONFIRMED, Standing.PROVISIONAL, Standing.OFFSET_MISMATCH);
+
+    /** A choice that neither the user nor the connector's address supports. */
+    static PipelineChoice inferred(String name, Certainty certainty, String doubt) {
+        return new PipelineChoice(name, certainty, doubt, true);
+    }
 
     public static PipelineChoice named(String name) {
         return new PipelineChoice(name, Certainty.NAMED, "", false);
@@ -41,41 +48,31 @@ public record PipelineChoice(String name, Certainty certainty, String doubt, boo
         return byHistory ? Demand.A_LOGIN : Demand.NO_OTHER_SERVER;
     }
 
-    static PipelineChoice unchecked(String name, String reason) {
-        return new PipelineChoice(name, Certainty.UNCHECKED, reason, true);
-    }
-
     /** {@code reason} is a sentence that says why nothing decides between them, or empty text. */
     static PipelineChoice several(List<String> names, String reason) {
-        return new PipelineChoice(
-                DEFAULT,
-                names.contains(DEFAULT) ? Certainty.UNPROVEN : Certainty.UNDECIDED,
-                ("There are several pipelines: " + String.join(", ", names)
-                                + ". Choose one with --connector or OUTBOX_CONNECTOR. " + reason)
-                        .strip(),
-                true);
+        String doubt = "There are several pipelines: " + String.join(", ", names)
+                + ". Choose one with --connector or OUTBOX_CONNECTOR. " + reason;
+        Certainty certainty = names.contains(DEFAULT) ? Certainty.POSSIBLY_FOREIGN : Certainty.ONE_OF_SEVERAL;
+        return inferred(DEFAULT, certainty, doubt.strip());
     }
 
     /** Empty if the default pipeline is meant, and no claim is its. */
     static Optional<PipelineChoice> of(List<Claim> claims, ServerEvidence server) {
         List<Claim> meant = meant(claims, server);
-        if (pipelines(meant.stream()).size() > 1) {
-            return Optional.of(several(pipelines(meant.stream()), ""));
-        }
-        return among(meant, claims, server);
+        List<String> names = pipelines(meant.stream());
+        return names.size() > 1 ? Optional.of(several(names, "")) : among(meant, claims, server);
     }
 
     /** The choice of a pipeline with these claims, one for each shard; empty if it has none. */
     static Optional<PipelineChoice> among(List<Claim> shards, List<Claim> claims, ServerEvidence server) {
         // Of equal shards, a running one has the most to lose.
         return shards.stream()
-                .min(Comparator.comparing(Claim::standing)
-                        .thenComparing(claim -> !claim.connector().reported().taskRuns()))
+                .min(Comparator.comparing(Claim::standing).thenComparing(claim -> !claim.taskRuns()))
                 .map(best -> of(best, claims, server));
     }
 
-    static boolean isProposed(ConnectorFacts connector) {
-        return ConnectorSearch.hasDefaultName(connector)
+    static boolean looksLikeOutbox(ConnectorFacts connector) {
+        return ConnectorSearch.hasDefaultNameOrSlot(connector)
                 || !connector.pipeline().routers().isEmpty();
     }
 
@@ -84,7 +81,7 @@ public record PipelineChoice(String name, Certainty certainty, String doubt, boo
             List<String> rivals = pipelines(claims.stream()
                     .filter(claim -> isPossible(claim) && claim.slot().equals(best.slot())));
             String reason = "Kafka Connect does not return the offset of connector " + best.name() + ".";
-            return rivals.size() > 1 ? several(rivals, reason) : unchecked(best.pipeline(), reason);
+            return rivals.size() > 1 ? several(rivals, reason) : inferred(best.pipeline(), EVIDENCE_UNREAD, reason);
         }
         String address = best.connector().pipeline().server().toLowerCase(Locale.ROOT);
         return new PipelineChoice(
@@ -111,7 +108,7 @@ public record PipelineChoice(String name, Certainty certainty, String doubt, boo
     }
 
     private static boolean isPossible(Claim claim) {
-        return LIKELY.contains(claim.standing()) || claim.standing() == Standing.UNCONFIRMED;
+        return LIKELY.contains(claim.standing()) || claim.standing() == Standing.AMBIGUOUS;
     }
 
     private static List<String> pipelines(Stream<Claim> claims) {

@@ -17,8 +17,14 @@ import java.util.Map;
 import java.util.Optional;
 
 import static io.outboxcdc.health.internal.binding.ConnectorSearch.DEFAULT;
+import static io.outboxcdc.health.internal.binding.ConnectorSearch.Purpose.COMMAND;
+import static io.outboxcdc.health.internal.binding.PipelineChoice.ADVICE;
 
-/** Chooses a pipeline from whichever sources answer. A service keeps its finder, which remembers what it saw. Not thread-safe. */
+/**
+ * Chooses the pipeline for a command that names no connector. A pipeline is a connector or its shards. The choice rests
+ * on evidence if both Connect and the database answer, on connector names if only Connect does, and otherwise on slot
+ * names. A service keeps its finder, whose history pins a pipeline once it is seen reading its slot. Not thread-safe.
+ */
 public final class PipelineFinder {
 
     /** A publication outlives a lost slot, and has the same name. */
@@ -28,68 +34,74 @@ public final class PipelineFinder {
     private final Optional<DatabaseAddress> database;
     private final Optional<ConnectReader> connect;
     private final Optional<ConnectorSearch> search;
-    private final boolean described;
-    private final Sightings sightings = new Sightings();
+    private final boolean slotOrTableGiven;
+    private final ConnectorHistory history = new ConnectorHistory();
 
     /**
      * @param timeout for each request
-     * @param described whether the user gave a table or slot, which need not be any connector's. Unless a connector has the default
-     *     name, none is then chosen
+     * @param slotOrTableGiven whether the user gave one. It may belong to no connector, so no other name is guessed
+     *     in place of a missing default connector
      */
     public PipelineFinder(
-            Optional<ConnectTarget> cluster, Optional<DatabaseAddress> database, Duration timeout, boolean described) {
+            Optional<ConnectTarget> cluster,
+            Optional<DatabaseAddress> database,
+            Duration timeout,
+            boolean slotOrTableGiven) {
         this.database = database;
         this.connect = cluster.map(target -> new ConnectReader(target, timeout));
-        this.search = cluster.flatMap(target -> database.map(address -> new ConnectorSearch(address, target, timeout)));
-        this.described = described;
+        this.search = cluster.flatMap(target -> database.map(db -> new ConnectorSearch(COMMAND, db, target, timeout)));
+        this.slotOrTableGiven = slotOrTableGiven;
     }
 
     public PipelineChoice find() {
         if (connect.isEmpty()) {
-            return installed(Certainty.UNCHECKED, "");
+            return bySlotNames(Certainty.EVIDENCE_UNREAD, "");
         }
         Reading<Map<String, ConnectorFacts>> listed = connect.get().read();
         if (listed.value().isEmpty()) {
-            return installed(Certainty.UNLISTED, listed.reason().orElse(""));
+            return bySlotNames(Certainty.CONNECT_UNREAD, listed.reason().orElse(""));
         }
         Map<String, ConnectorFacts> deployed = listed.value().get();
-        if (described && ConnectorFacts.withShards(deployed, DEFAULT).isEmpty()) {
+        if (slotOrTableGiven && ConnectorFacts.withShards(deployed, DEFAULT).isEmpty()) {
             return absent(DEFAULT);
         }
-        if (search.isEmpty()) {
-            return byName(deployed, "No --jdbc-url shows which is yours.", Optional.empty());
-        }
-        boolean loggedIn = false;
-        try (Connection connection = search.get().connect()) {
-            loggedIn = true;
-            return byEvidence(search.get(), connection, deployed);
+        return search.isPresent()
+                ? byEvidence(search.get(), deployed)
+                : byConnectorNames(deployed, "No --jdbc-url shows which is yours.", Optional.empty());
+    }
+
+    private PipelineChoice byEvidence(ConnectorSearch search, Map<String, ConnectorFacts> deployed) {
+        Connection connection;
+        try {
+            connection = search.openDatabase();
         } catch (SQLException e) {
-            // A pooler may accept a login without its server, and may have its own name for the database.
-            Optional<DatabaseAddress> direct = loggedIn
-                    ? Optional.empty()
-                    : database.filter(address -> !new FailedLogin(address, e).mayBeAtPooler());
-            return byName(deployed, "Database: " + SqlErrors.firstLine(e), direct.map(DatabaseAddress::database));
+            // The URL's database name can still expose a wrong connector, unless it may be a pooler's alias.
+            Optional<String> ownDatabase = database.filter(address -> !new FailedLogin(address, e).mayBeAtPooler())
+                    .map(DatabaseAddress::database);
+            return byConnectorNames(deployed, "Database: " + SqlErrors.firstLine(e), ownDatabase);
+        }
+        try (connection) {
+            history.forgetMoved(deployed);
+            ConnectorSearch.Result result =
+                    search.run(connection, deployed, PipelineChoice::looksLikeOutbox, history.knowledge());
+            return history.recordAndChoose(result.claims(), result.server()).orElseGet(() -> withoutClaim(deployed));
+        } catch (SQLException e) {
+            // A pooler may accept a login without its server, so the URL's database name proves nothing here.
+            return byConnectorNames(deployed, "Database: " + SqlErrors.firstLine(e), Optional.empty());
         }
     }
 
-    private PipelineChoice byEvidence(
-            ConnectorSearch search, Connection connection, Map<String, ConnectorFacts> deployed) throws SQLException {
-        ConnectorSearch.Result result = search.once(
-                connection,
-                ConnectorSearch.withRivals(deployed, PipelineChoice::isProposed),
-                sightings.prior(deployed));
-        List<Claim> claims = result.claims().stream()
-                .filter(claim -> PipelineChoice.isProposed(claim.connector()))
-                .toList();
-        Optional<PipelineChoice> choice = sightings.choose(claims, result.server());
-        String meant = sightings.pipeline().orElse(DEFAULT);
-        // A connector without a claim reads MySQL or MariaDB.
-        return choice.orElseGet(() -> ConnectorFacts.withShards(deployed, meant).isEmpty()
-                ? absent(meant)
-                : byName(deployed, "Connector " + meant + " does not read PostgreSQL.", Optional.empty()));
+    /** The search has no result for the pinned or default pipeline: it is missing, or it reads MySQL or MariaDB. */
+    private PipelineChoice withoutClaim(Map<String, ConnectorFacts> deployed) {
+        String name = history.pinnedPipeline().orElse(DEFAULT);
+        return ConnectorFacts.withShards(deployed, name).isEmpty()
+                ? absent(name)
+                : byConnectorNames(deployed, "Connector " + name + " does not read PostgreSQL.", Optional.empty());
     }
 
-    private PipelineChoice byName(Map<String, ConnectorFacts> deployed, String reason, Optional<String> ownDatabase) {
+    /** If {@code ownDatabase} is known, a lone connector that reads another database is marked as possibly foreign. */
+    private PipelineChoice byConnectorNames(
+            Map<String, ConnectorFacts> deployed, String reason, Optional<String> ownDatabase) {
         List<ConnectorFacts> candidates = deployed.values().stream()
                 .filter(connector -> ConnectorSearch.isDefault(connector.name())
                         || !connector.pipeline().routers().isEmpty())
@@ -99,39 +111,32 @@ public final class PipelineFinder {
                 .distinct()
                 .sorted()
                 .toList();
-        if (sightings.pipeline().isPresent() || names.isEmpty()) {
-            return PipelineChoice.unchecked(sightings.pipeline().orElse(DEFAULT), reason);
+        if (history.pinnedPipeline().isPresent() || names.isEmpty()) {
+            return PipelineChoice.inferred(history.pinnedPipeline().orElse(DEFAULT), Certainty.EVIDENCE_UNREAD, reason);
         }
         if (names.size() > 1) {
             return PipelineChoice.several(names, reason);
         }
+        String name = names.get(0);
         return ownDatabase
                 .flatMap(own -> Candidate.otherDatabase(candidates.get(0), own))
-                .map(other -> new PipelineChoice(
-                        names.get(0),
-                        Certainty.UNPROVEN,
-                        "Connector " + names.get(0) + " reads database " + other + ", not " + ownDatabase.get() + "."
-                                + PipelineChoice.ADVICE + " " + reason,
-                        true))
-                .orElseGet(() -> PipelineChoice.unchecked(names.get(0), reason));
+                .map(other -> "Connector " + name + " reads database " + other + ", not " + ownDatabase.get() + ".")
+                .map(doubt -> PipelineChoice.inferred(name, Certainty.POSSIBLY_FOREIGN, doubt + ADVICE + " " + reason))
+                .orElseGet(() -> PipelineChoice.inferred(name, Certainty.EVIDENCE_UNREAD, reason));
     }
 
-    /** Without Connect, the names are those that {@code outboxctl init} pairs with the database's slots. */
-    private PipelineChoice installed(Certainty certainty, String reason) {
-        List<String> names = sightings
-                .pipeline()
-                .map(List::of)
-                .orElseGet(() -> database.filter(any -> !described)
-                        .map(PipelineFinder::installedNames)
-                        .orElse(List.of()));
-        if (names.isEmpty() || names.contains(DEFAULT)) {
-            return new PipelineChoice(DEFAULT, certainty, reason, true);
+    private PipelineChoice bySlotNames(Certainty certainty, String reason) {
+        if (history.pinnedPipeline().isPresent() || slotOrTableGiven || database.isEmpty()) {
+            return PipelineChoice.inferred(history.pinnedPipeline().orElse(DEFAULT), certainty, reason);
         }
-        return names.size() == 1
-                ? new PipelineChoice(names.get(0), certainty, reason, true)
-                : PipelineChoice.several(names, reason);
+        List<String> names = installedNames(database.get());
+        if (names.size() > 1 && !names.contains(DEFAULT)) {
+            return PipelineChoice.several(names, reason);
+        }
+        return PipelineChoice.inferred(names.size() == 1 ? names.get(0) : DEFAULT, certainty, reason);
     }
 
+    /** The connector names that {@code outboxctl init} pairs with the database's slots; none if it cannot be read. */
     private static List<String> installedNames(DatabaseAddress database) {
         try (Connection connection = database.connect(Map.of("loginTimeout", "3", "socketTimeout", "3"))) {
             return Sql.texts(connection, NAMES).stream()
@@ -147,7 +152,7 @@ public final class PipelineFinder {
     }
 
     private static PipelineChoice absent(String name) {
-        return PipelineChoice.unchecked(
-                name, "There is no connector " + name + ". Check --connect-url and --connector.");
+        String reason = "There is no connector " + name + ". Check --connect-url and --connector.";
+        return PipelineChoice.inferred(name, Certainty.EVIDENCE_UNREAD, reason);
     }
 }

@@ -41,11 +41,7 @@ public record ServerEvidence(
     }
 
     boolean isRead(String slot) {
-        return slot(slot).filter(Slot::active).isPresent();
-    }
-
-    Optional<Slot> slot(String name) {
-        return Optional.ofNullable(slots.get(name));
+        return Optional.ofNullable(slots.get(slot)).filter(Slot::active).isPresent();
     }
 
     Optional<Registration> registration(String slot) {

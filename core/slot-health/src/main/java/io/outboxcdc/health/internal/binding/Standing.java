@@ -1,17 +1,17 @@
 package io.outboxcdc.health.internal.binding;
 
-/** Whether a connector reads a slot of this database. {@link Certainty} says what that permits. */
+/** How well the evidence shows that a connector reads a slot of this database, from best to worst. Immutable. */
 public enum Standing {
     /** The user named it, or evidence binds it to the slot. */
     CONFIRMED,
-    /** It has the name that goes with an installed pipeline, and nothing points to another connector or server. */
+    /** Its receipt or its name goes with an installed pipeline, and nothing points to another connector or server. */
     PROVISIONAL,
     /** It is the only match, but this server does not explain its offset: either the server was restored, or it is a copy. */
-    DOUBTFUL,
+    OFFSET_MISMATCH,
     /** Only names match, or another connector matches as well. */
-    UNCONFIRMED,
+    AMBIGUOUS,
     /** The database has neither its slot nor its publication. */
-    UNRELATED,
+    NAMES_ABSENT,
     /** It reads another database, or another connector reads the slot. */
     FOREIGN
 }

@@ -76,7 +76,7 @@ final class IdentityWatch {
         }
         return clusters.values().stream()
                 .flatMap(cluster -> cluster.lastKnown().values().stream()
-                        .filter(connector -> ConnectorSearch.hasDefaultName(connector)
+                        .filter(connector -> ConnectorSearch.hasDefaultNameOrSlot(connector)
                                 || connector.pipeline().routers().stream().anyMatch(router -> !router.stock()))
                         .flatMap(connector -> ofConnector(databases(facts).get(0), cluster, connector, true).stream()))
                 .toList();

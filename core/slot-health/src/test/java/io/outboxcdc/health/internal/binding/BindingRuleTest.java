@@ -41,16 +41,16 @@ class BindingRuleTest {
             another database       | outbox registered          | outbox db=crm host=here                 | outbox FOREIGN
             even if it is named    | outbox registered          | outbox db=crm named                     | outbox FOREIGN
             another identifier     | outbox registered          | outbox id=9 at=200 failed               | outbox FOREIGN
-            only names             | debezium active            | a slot=debezium at=250 failed           | a UNCONFIRMED
-            not even names         | debezium                   | outbox                                  | outbox UNRELATED
-            past the end of WAL    | outbox registered          | outbox at=900 failed                    | outbox DOUBTFUL
-            before the install     | outbox registered          | outbox at=50 failed                     | outbox DOUBTFUL
-            a copy without a slot  | outbox missing receipt=a   | a id=1 at=250                           | a DOUBTFUL
-            a copy with a new slot | outbox receipt=a           | a id=1 at=150                           | a DOUBTFUL
-            a copy that fell back  | outbox receipt=a           | a id=1 at=400                           | a DOUBTFUL
-            a promoted copy        | outbox receipt=a fresh     | a id=1 timeline=1 at=400                | a DOUBTFUL
-            a copy from a dump     | outbox receipt=a fresh     | a id=9 at=250                           | a DOUBTFUL
-            the original has failed| outbox receipt=a           | a id=1 at=250 failed doubted            | a DOUBTFUL
+            only names             | debezium active            | a slot=debezium at=250 failed           | a AMBIGUOUS
+            not even names         | debezium                   | outbox                                  | outbox NAMES_ABSENT
+            past the end of WAL    | outbox registered          | outbox at=900 failed                    | outbox OFFSET_MISMATCH
+            before the install     | outbox registered          | outbox at=50 failed                     | outbox OFFSET_MISMATCH
+            a copy without a slot  | outbox missing receipt=a   | a id=1 at=250                           | a OFFSET_MISMATCH
+            a copy with a new slot | outbox receipt=a           | a id=1 at=150                           | a OFFSET_MISMATCH
+            a copy that fell back  | outbox receipt=a           | a id=1 at=400                           | a OFFSET_MISMATCH
+            a promoted copy        | outbox receipt=a fresh     | a id=1 timeline=1 at=400                | a OFFSET_MISMATCH
+            a copy from a dump     | outbox receipt=a fresh     | a id=9 at=250                           | a OFFSET_MISMATCH
+            the original has failed| outbox receipt=a           | a id=1 at=250 failed doubted            | a OFFSET_MISMATCH
             """)
     void anotherServersConnectorIsNotWatched(String evidence, String slots, String connectors, String expected) {
         assertThat(new Scene(slots, connectors).standings()).isEqualTo(expected);
@@ -62,11 +62,11 @@ class BindingRuleTest {
             addresses      | outbox registered             | a host=here; outbox                               | a CONFIRMED; outbox FOREIGN
             positions      | outbox registered active      | a at=200; outbox at=250                           | a CONFIRMED; outbox FOREIGN
             a stock reader | debezium active               | a slot=debezium at=200 plain; b slot=debezium failed | a CONFIRMED; b FOREIGN
-            no evidence    | outbox registered active      | a; outbox                                         | a UNCONFIRMED; outbox UNCONFIRMED
+            no evidence    | outbox registered active      | a; outbox                                         | a AMBIGUOUS; outbox AMBIGUOUS
             copy, receipt  | outbox receipt=a fresh        | a id=1 at=250 failed; outbox id=1 at=250          | a CONFIRMED; outbox FOREIGN
             copy, position | outbox receipt=outbox active  | a at=200; outbox id=1 at=250                      | a CONFIRMED; outbox FOREIGN
-            copy, starting | outbox receipt=outbox active  | a; outbox id=1 at=250                             | a UNCONFIRMED; outbox UNCONFIRMED
-            copy, a tie    | outbox receipt=outbox         | a id=1 at=250 failed; outbox id=1 at=260 failed   | a UNCONFIRMED; outbox UNCONFIRMED
+            copy, starting | outbox receipt=outbox active  | a; outbox id=1 at=250                             | a AMBIGUOUS; outbox AMBIGUOUS
+            copy, a tie    | outbox receipt=outbox         | a id=1 at=250 failed; outbox id=1 at=260 failed   | a AMBIGUOUS; outbox AMBIGUOUS
             a leftover     | outbox active                 | a bound; b host=here failed                       | a CONFIRMED; b FOREIGN
             a successor    | outbox receipt=a fresh active | a bound host=here failed; b host=here at=200      | a FOREIGN; b CONFIRMED
             a correction   | outbox receipt=b fresh active | a bound id=1 at=250; b                            | a FOREIGN; b CONFIRMED

@@ -14,22 +14,22 @@ class PipelineChoiceTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             outbox; billing        | mine host=here; other slot=billing host=here              | mine CONFIRMED
-            outbox                 | mine; other db=crm                                        | mine UNPROVEN
+            outbox                 | mine; other db=crm                                        | mine POSSIBLY_FOREIGN
             outbox                 | mine failed; other db=crm                                 | mine NAMES_ONLY
             outbox_1_of_2          | mine-1-of-2 slot=outbox_1_of_2 host=here; mine-2-of-2 slot=outbox_2_of_2 host=here | mine CONFIRMED
-            outbox                 | mine; other                                               | outbox UNDECIDED
-            outbox active          | mine; outbox                                              | outbox UNPROVEN
+            outbox                 | mine; other                                               | outbox ONE_OF_SEVERAL
+            outbox active          | mine; outbox                                              | outbox POSSIBLY_FOREIGN
             outbox; billing        | mine host=here; outbox slot=billing host=here             | outbox CONFIRMED
             outbox registered      | mine id=1 at=200; outbox id=9 at=200                      | mine CONFIRMED
-            billing_outbox         | billing slot=billing_outbox; outbox                       | billing UNCONTRADICTED
-            one; two               | a slot=one host=here; b slot=two stock                    | outbox UNDECIDED
-            one                    | a slot=one; b slot=two                                    | a UNPROVEN
+            billing_outbox         | billing slot=billing_outbox; outbox                       | billing PROVISIONAL
+            one; two               | a slot=one host=here; b slot=two stock                    | outbox ONE_OF_SEVERAL
+            one                    | a slot=one; b slot=two                                    | a POSSIBLY_FOREIGN
             one                    | a slot=one plain at=200; b slot=one                       | none
             outbox registered; one | a slot=one host=here                                      | none
             outbox registered      | outbox id=9 at=200                                        | outbox FOREIGN
-            outbox receipt=outbox  | outbox id=1 at=400                                        | outbox UNPROVEN
-            outbox registered      | outbox at=400 failed                                      | outbox UNEXPLAINED
-            one                    | outbox                                                    | outbox UNPROVEN
+            outbox receipt=outbox  | outbox id=1 at=400                                        | outbox POSSIBLY_FOREIGN
+            outbox registered      | outbox at=400 failed                                      | outbox POSSIBLY_RESTORED
+            one                    | outbox                                                    | outbox POSSIBLY_FOREIGN
             """)
     void theDefaultPipelineOrTheOnlyOneOfThisDatabaseIsMeant(String slots, String connectors, String expected) {
         assertThat(describe(new Scene(slots, connectors).choice())).isEqualTo(expected);
@@ -55,19 +55,19 @@ class PipelineChoiceTest {
             a restore erases the evidence | s active: a slot=s at=200 > s missing: a slot=s at=400 failed | a CONFIRMED
             but it is given a new address | s active: a slot=s at=200 > s missing: a slot=s id=9 at=400 host=new failed | none
             it retries, and then fails    | outbox missing: outbox id=1 at=250 > outbox missing: outbox id=1 at=250 > outbox missing: outbox id=1 at=250 failed | outbox CONFIRMED
-            it advances, and then fails   | outbox missing: outbox id=1 at=250 > outbox missing: outbox id=1 at=260 > outbox missing: outbox id=1 at=260 failed | outbox UNEXPLAINED
-            a failed original is not kept | outbox missing: outbox id=1 at=250 failed > outbox missing: outbox id=1 at=260 | outbox UNPROVEN
+            it advances, and then fails   | outbox missing: outbox id=1 at=250 > outbox missing: outbox id=1 at=260 > outbox missing: outbox id=1 at=260 failed | outbox POSSIBLY_RESTORED
+            a failed original is not kept | outbox missing: outbox id=1 at=250 failed > outbox missing: outbox id=1 at=260 | outbox POSSIBLY_FOREIGN
             a pipeline is added           | s active: a slot=s at=200 > s active; outbox: a slot=s at=200; outbox host=here | a CONFIRMED
             its connector is deleted      | s active: a slot=s at=200 > s; outbox: outbox host=here | none
             its connector is replaced     | s active: a slot=s at=200 > s active: a slot=s at=200 failed; b slot=s at=200 | b CONFIRMED
             """)
     void aServiceRemembersWhatItHasSeen(String story, String scenes, String expected) {
-        Sightings sightings = new Sightings();
+        ConnectorHistory history = new ConnectorHistory();
         Optional<PipelineChoice> last = Optional.empty();
 
         for (String scene : scenes.split(">", -1)) {
             String[] parts = scene.split(":", -1);
-            last = new Scene(parts[0], parts[1]).choice(sightings);
+            last = new Scene(parts[0], parts[1]).choice(history);
         }
 
         assertThat(describe(last)).isEqualTo(expected);

@@ -76,16 +76,15 @@ final class Scene {
     }
 
     Optional<PipelineChoice> choice() {
-        return choice(new Sightings());
+        return choice(new ConnectorHistory());
     }
 
     /** The choice of a service that has seen earlier scenes. */
-    Optional<PipelineChoice> choice(Sightings sightings) {
-        PriorKnowledge known =
-                sightings.prior(candidates.stream().collect(Collectors.toMap(Candidate::name, Candidate::connector)));
-        return sightings.choose(
-                BindingRule.apply(candidates, known).stream()
-                        .filter(claim -> PipelineChoice.isProposed(claim.connector()))
+    Optional<PipelineChoice> choice(ConnectorHistory history) {
+        history.forgetMoved(candidates.stream().collect(Collectors.toMap(Candidate::name, Candidate::connector)));
+        return history.recordAndChoose(
+                BindingRule.apply(candidates, history.knowledge()).stream()
+                        .filter(claim -> PipelineChoice.looksLikeOutbox(claim.connector()))
                         .toList(),
                 server);
     }
@@ -113,7 +112,8 @@ final class Scene {
         }
         ConnectorFacts.Task task =
                 new ConnectorFacts.Task(0, words.containsKey("failed") ? "FAILED" : "RUNNING", Optional.empty());
-        OffsetLook look = new OffsetLook(server.slot(slot).flatMap(Slot::confirmed), offset(words), new Lsn(300 * MB));
+        Optional<Lsn> confirmed = Optional.ofNullable(server.slots().get(slot)).flatMap(Slot::confirmed);
+        OffsetLook look = new OffsetLook(confirmed, offset(words), new Lsn(300 * MB));
         candidates.add(new Candidate(
                 new ConnectorFacts(name, "", "RUNNING", List.of(task), config, Reading.unknown("")),
                 Optional.of(look),
