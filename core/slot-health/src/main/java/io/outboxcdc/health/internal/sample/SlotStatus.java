@@ -54,39 +54,40 @@ public record SlotStatus(StateFinding finding, Instant since, Observation observ
 
     /** Adds the forecast, which needs the growth of all the server's slots. */
     SlotStatus withForecast(ServerFacts server, OptionalDouble serverGrowth) {
-        Measures own = measures;
-        Forecast forecast = own.facts
-                .map(slot -> Forecast.of(slot, server, own.growth, serverGrowth))
+        Forecast forecast = measures.facts
+                .map(slot -> Forecast.of(slot, server, measures.growth, serverGrowth))
                 .orElse(Forecast.NONE);
         return new SlotStatus(
                 finding,
                 since,
                 observation,
                 new Measures(
-                        own.facts,
-                        own.retainedBytes,
-                        own.unconfirmedBytes,
-                        own.heldBeforeConfirmBytes,
-                        own.lag,
-                        own.offsetGapBytes,
-                        own.offsetAheadBytes,
-                        own.growth,
+                        measures.facts,
+                        measures.retainedBytes,
+                        measures.unconfirmedBytes,
+                        measures.heldBeforeConfirmBytes,
+                        measures.lag,
+                        measures.offsetGapBytes,
+                        measures.offsetAheadBytes,
+                        measures.growth,
                         forecast,
-                        own.spilledRecently));
+                        measures.spilledRecently));
     }
 
-    /**
-     * Whether a task should be reading the slot. That includes a failed task, unless another fault has its own page, and a slot that
-     * flows although the connector has no running task.
-     */
+    /** Whether a task should be reading the slot, and is not. */
     public boolean lacksReader() {
+        if (observation.mismatch().readerMissing()) {
+            return true;
+        }
         ReportedState state = observation.reported();
-        boolean failed = state.hasFailed() && finding.state().impact() == SlotState.Impact.STALLED;
-        boolean readByAnother = observation.connectorFacts().isPresent()
-                && !state.taskRuns()
-                && finding.state().flows();
-        return observation.mismatch().readerMissing()
-                || ((failed || readByAnother) && !state.isHalted() && !observation.isKafkaDown());
+        if (state.isHalted() || observation.isKafkaDown()) {
+            return false;
+        }
+        // A failed task does not count if another fault has its own page.
+        boolean stalledByFailure = state.hasFailed() && finding.state().impact() == SlotState.Impact.STALLED;
+        boolean hasNoRunningTask = observation.connectorFacts().isPresent() && !state.taskRuns();
+        boolean readByAnother = hasNoRunningTask && finding.state().flows();
+        return stalledByFailure || readByAnother;
     }
 
     /** The limit that the slot's WAL reaches first, in the words of an alert. */
