@@ -10,6 +10,7 @@ import io.outboxcdc.health.internal.read.DatabaseTarget;
 import io.outboxcdc.health.internal.state.Forecast;
 import io.outboxcdc.health.internal.state.KafkaFacts;
 import io.outboxcdc.health.internal.state.Observation;
+import io.outboxcdc.health.internal.state.PublicationFacts;
 import io.outboxcdc.health.internal.state.Retention;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.health.internal.state.SlotFacts;
@@ -115,6 +116,18 @@ public final class Evaluator {
 
     Collection<SlotTrack> tracks() {
         return slots.values();
+    }
+
+    /** Keeps only the publications to check: those of the slots that serve an outbox. */
+    ServerFacts withOutboxPublications(List<ExpectedSlot> watched, ServerFacts server) {
+        Map<String, PublicationFacts> publications = new HashMap<>();
+        for (ExpectedSlot slot : watched) {
+            PublicationFacts found = server.publications().get(slot.slot());
+            if (found != null && slot.servesOutbox()) {
+                publications.put(slot.slot(), track(slot).filter().applyTo(found));
+            }
+        }
+        return server.with(publications);
     }
 
     /** Whether the slot was seen together with its outbox's publication, in this run or an earlier one. */

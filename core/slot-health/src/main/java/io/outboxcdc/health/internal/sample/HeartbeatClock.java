@@ -23,13 +23,10 @@ final class HeartbeatClock {
 
     /** {@code ahead} is how far the monitor's clock is ahead of the database's. */
     KafkaFacts convert(String slot, KafkaFacts facts, Instant now, Duration ahead) {
-        Optional<Instant> local = facts.newestHeartbeat().map(sent -> {
-            Converted known = bySlot.get(slot);
-            Converted current =
-                    known != null && known.sent.equals(sent) ? known : new Converted(sent, local(sent, now, ahead));
-            bySlot.put(slot, current);
-            return current.local;
-        });
+        Optional<Instant> local = facts.newestHeartbeat()
+                .map(sent -> new Converted(sent, local(sent, now, ahead)))
+                .map(next -> bySlot.merge(slot, next, (known, any) -> known.sent.equals(next.sent) ? known : next))
+                .map(Converted::local);
         return new KafkaFacts(local, facts.deadLetters(), facts.recentDeadLetters());
     }
 

@@ -44,6 +44,8 @@ final class IdentityWatch {
     /** The keys of those maps that this sample has used. */
     private final Set<Object> used = new HashSet<>();
 
+    private Misdirections latest = Misdirections.NONE;
+
     IdentityWatch(Sources sources) {
         this.sources = sources;
     }
@@ -55,7 +57,7 @@ final class IdentityWatch {
         used.clear();
         Misdirections found = new Misdirections(new LinkedHashMap<>(), new LinkedHashMap<>());
         for (Database database : databases(facts)) {
-            for (ExpectedSlot slot : sources.database(database.name()).target().slots()) {
+            for (ExpectedSlot slot : sources.target(database.name()).slots()) {
                 slot.connector().ifPresent(reference -> {
                     ClusterStatus cluster = Objects.requireNonNull(clusters.get(reference.cluster()));
                     Optional.ofNullable(cluster.lastKnown().get(reference.name()))
@@ -66,11 +68,21 @@ final class IdentityWatch {
                 });
             }
         }
+        latest = found;
         return found;
     }
 
+    /** The slot's connector as Connect last reported it, unless the latest comparison found it to read another database. */
+    Optional<ConnectorFacts> ownConnector(ExpectedSlot slot) {
+        return slot.connector()
+                .filter(reference -> !latest.connectors().containsKey(reference))
+                .map(reference ->
+                        sources.cluster(reference.cluster()).lastKnown().get(reference.name()));
+    }
+
     /** For a monitor that sees no pipeline: the outbox connectors that read another database of its server. */
-    List<Misdirection> siblings(Map<String, Reading<ServerFacts>> facts, Map<String, ClusterStatus> clusters) {
+    List<Misdirection> readersOfOtherDatabases(
+            Map<String, Reading<ServerFacts>> facts, Map<String, ClusterStatus> clusters) {
         if (facts.size() != 1) {
             return List.of();
         }

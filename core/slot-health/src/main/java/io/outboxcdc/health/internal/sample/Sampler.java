@@ -11,16 +11,14 @@ import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.Reading;
-import io.outboxcdc.admin.internal.state.SlotRegistration;
-import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.health.internal.read.DatabaseTarget;
 import io.outboxcdc.health.internal.sample.HealthSample.ClusterStatus;
 import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
+import io.outboxcdc.health.internal.state.KafkaFacts;
 import io.outboxcdc.health.internal.state.Observation;
 import io.outboxcdc.health.internal.state.Preflight;
-import io.outboxcdc.health.internal.state.PublicationFacts;
 import io.outboxcdc.health.internal.state.ServerFacts;
-import io.outboxcdc.health.internal.state.SlotFacts;
+import io.outboxcdc.health.internal.state.SlotFacts.Walsender;
 import io.outboxcdc.health.internal.state.Thresholds;
 import io.outboxcdc.health.internal.state.TimeSeries;
 
@@ -34,37 +32,38 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 
-/** Samples the databases, Connect and Kafka, and keeps the history that evaluation needs. Not thread-safe. */
+/**
+ * Takes health samples: it reads the databases, Connect and Kafka, selects the slots to watch, and has the
+ * {@link Evaluator} rate each slot against its history. A misdirection is a connector or Kafka cluster that turns out to
+ * belong to another database. Its facts are hidden, so that they are never compared with our slots. Not thread-safe.
+ */
 public final class Sampler {
 
     private final Clock clock;
     private final Sources sources;
     private final Evaluator evaluator;
-    private final Set<String> scheduled;
+    private final IdentityWatch identity;
+    private final SlotSelection selection;
+    private final HeartbeatClock heartbeats = new HeartbeatClock();
 
     /** The slots of each database, as of its last successful sample. */
     private final Map<String, List<ExpectedSlot>> watched = new LinkedHashMap<>();
 
-    /** What the previous sample lets expect of each slot, by its key. */
-    private final Map<String, Outlook> outlooks = new HashMap<>();
-
-    private final IdentityWatch identity;
-    private final HeartbeatClock heartbeats = new HeartbeatClock();
-
-    /** How far this clock is ahead of each database's. */
+    /** How far this clock is ahead of each database's, as last measured. */
     private final Map<String, Duration> clockOffsets = new HashMap<>();
 
-    private Misdirections misdirections = Misdirections.NONE;
+    /** By slot key, whether the previous sample expects the slot to advance. It helps to skip offset requests. */
+    private final Map<String, Outlook> outlooks = new HashMap<>();
 
     public Sampler(
             Clock clock, Sources sources, List<DatabaseTarget> databases, Thresholds thresholds, Duration interval) {
         this.clock = clock;
         this.sources = sources;
-        this.identity = new IdentityWatch(sources);
         this.evaluator = new Evaluator(databases, thresholds, interval);
-        this.scheduled = thresholds.schedules().keySet();
+        this.identity = new IdentityWatch(sources);
+        this.selection = new SlotSelection(
+                sources, evaluator, identity, thresholds.schedules().keySet());
         databases.forEach(database -> watched.put(
                 database.name(),
                 database.slots().stream()
@@ -94,165 +93,72 @@ public final class Sampler {
     /** Each slot's WAL over time, as {@code database/slot/retained} and {@code database/slot/unconfirmed}. */
     public Map<String, List<TimeSeries.Point>> histories() {
         Map<String, List<TimeSeries.Point>> all = new HashMap<>();
-        evaluator.tracks().forEach(track -> {
-            String key = track.expected().key();
-            all.put(key + "/retained", track.retained().points());
-            all.put(key + "/unconfirmed", track.unconfirmed().points());
-        });
+        evaluator.tracks().forEach(track -> track.addHistoriesTo(all));
         return all;
     }
 
-    /** Reads all sources in the order that {@link Observation} requires, and evaluates them. */
+    /** Reads, corrects what was read, and evaluates, strictly in that order. The maps are by database or cluster name. */
     public HealthSample sample() {
         Instant begin = clock.instant();
-        Map<String, Reading<ServerFacts>> facts = sources.readDatabases();
-        Map<String, ClusterStatus> clusters = sources.readClusters(positions(facts));
-        Map<String, Optional<Lsn>> heads = sources.readHeads();
-        misdirections = identity.compare(facts, clusters);
+        // Slots, offsets, end of the WAL: in this order, concurrent progress cannot look like a mismatch.
+        Map<String, Reading<ServerFacts>> servers = sources.readDatabases();
+        Map<String, ClusterStatus> clusters = sources.readClusters(slotPositions(servers));
+        Map<String, Optional<Lsn>> walEnds = sources.readHeads();
+
+        // The comparison also updates identity.ownConnector, which all later steps rely on.
+        Misdirections misdirections = identity.compare(servers, clusters);
         clusters.replaceAll((name, cluster) -> misdirections.hideFrom(cluster));
         if (clusters.values().stream().anyMatch(cluster -> cluster.kafka().isPresent())) {
-            facts.forEach((name, reading) -> reading.flatMap(
-                            any -> sources.database(name).time())
-                    .value()
-                    .ifPresent(time -> clockOffsets.put(name, Duration.between(time, clock.instant()))));
+            servers.forEach(this::measureClockOffset);
         }
-        facts.replaceAll((name, reading) -> reading.map(server -> server.with(publications(name, server))));
-        Instant now = clock.instant();
+        servers.replaceAll((name, reading) -> reading.map(server -> selection.rereadPublications(name, server)));
 
-        select(facts);
-        List<SlotStatus> statuses = new ArrayList<>();
+        Instant now = clock.instant();
+        watched.putAll(selection.select(servers));
+        List<SlotStatus> slots = new ArrayList<>();
         List<DatabaseStatus> databases = new ArrayList<>();
-        watched.forEach((name, slots) -> {
-            Reading<ServerFacts> reading = facts.getOrDefault(name, Reading.unknown("not read"))
-                    .map(server -> server.with(ofOutboxes(slots, server)));
-            List<SlotStatus> own = evaluator.evaluate(
-                    now,
-                    name,
-                    reading,
-                    heads.getOrDefault(name, Optional.empty()),
-                    slots.stream().map(slot -> input(slot, clusters, now)).toList());
-            statuses.addAll(own);
-            databases.add(evaluator.status(
-                    name,
-                    reading,
-                    server -> preflight(
-                            server, own.stream().map(SlotStatus::observation).toList())));
+        watched.forEach((name, own) -> {
+            Reading<ServerFacts> facts = Objects.requireNonNull(servers.get(name))
+                    .map(server -> evaluator.withOutboxPublications(own, server));
+            List<Evaluator.Input> inputs = own.stream()
+                    .map(slot -> input(slot, clusters, misdirections, now))
+                    .toList();
+            List<SlotStatus> rated =
+                    evaluator.evaluate(now, name, facts, walEnds.getOrDefault(name, Optional.empty()), inputs);
+            slots.addAll(rated);
+            databases.add(evaluator.status(name, facts, server -> preflight(server, rated)));
         });
         outlooks.clear();
-        statuses.forEach(status -> outlooks.put(status.expected().key(), outlook(status.observation())));
-        boolean seesPipeline = statuses.stream()
-                        .anyMatch(slot -> !slot.expected().isDiscovered())
-                || databases.stream()
-                        .anyMatch(each ->
-                                each.lastKnown().flatMap(ServerFacts::relay).isPresent());
-        List<Misdirection> wrong = misdirections.all();
-        if (wrong.isEmpty() && !seesPipeline) {
-            wrong = identity.siblings(facts, clusters);
-            wrong.forEach(sibling -> clusters.replaceAll((name, cluster) -> Misdirections.unusable(cluster, sibling)));
+        slots.forEach(slot -> outlooks.put(slot.expected().key(), outlook(slot.observation())));
+
+        List<Misdirection> reported = misdirections.all();
+        if (reported.isEmpty() && !hasPipeline(slots, databases)) {
+            // The URL may name the wrong database. If outbox connectors read another one on this server, report
+            // Connect as unreadable for that reason, which raises an alert.
+            reported = identity.readersOfOtherDatabases(servers, clusters);
+            reported.forEach(reason -> clusters.replaceAll((name, cluster) -> Misdirections.unusable(cluster, reason)));
         }
-        return new HealthSample(
-                now,
-                Duration.between(begin, now),
-                databases,
-                statuses,
-                List.copyOf(clusters.values()),
-                List.of(),
-                wrong);
+        Duration elapsed = Duration.between(begin, now);
+        return new HealthSample(now, elapsed, databases, slots, List.copyOf(clusters.values()), List.of(), reported);
     }
 
-    private void select(Map<String, Reading<ServerFacts>> facts) {
-        SlotSelection selection = new SlotSelection(
-                evaluator::hasServedOutbox, slot -> slot.connector().flatMap(this::lastKnown));
-        facts.forEach((name, reading) -> reading.value()
-                .ifPresent(server -> watched.put(name, new ArrayList<>(selection.expected(target(name), server)))));
-        facts.forEach((name, reading) -> reading.value()
-                .ifPresent(server -> Objects.requireNonNull(watched.get(name))
-                        .addAll(selection.discovered(target(name), server, scheduled))));
-    }
-
-    private DatabaseTarget target(String database) {
-        return sources.database(database).target();
-    }
-
-    /** The publications to check: those of the slots that serve an outbox. */
-    private Map<String, PublicationFacts> ofOutboxes(List<ExpectedSlot> slots, ServerFacts server) {
-        Map<String, PublicationFacts> publications = new HashMap<>();
-        for (ExpectedSlot slot : slots) {
-            PublicationFacts found = server.publications().get(slot.slot());
-            if (found != null && slot.servesOutbox()) {
-                publications.put(slot.slot(), evaluator.track(slot).filter().applyTo(found));
-            }
-        }
-        return publications;
-    }
-
-    /** The publications that the connectors read, which may differ from the configured ones. */
-    private Map<String, PublicationFacts> publications(String database, ServerFacts server) {
-        Map<String, PublicationFacts> publications = new HashMap<>(server.publications());
-        for (ExpectedSlot slot : target(database).slots()) {
-            Optional<ConnectorFacts> connector = slot.connector().flatMap(this::lastKnown);
-
-            if (connector.isEmpty()) {
-                if (hasUnconfirmedNames(slot, server)) {
-                    publications.remove(slot.slot());
-                }
-                continue;
-            }
-            // An unreadable publication is unknown, not broken.
-            Pipeline pipeline = connector.get().pipelineOf(slot);
-            Optional.ofNullable(publications.remove(slot.slot()))
-                    .filter(found -> found.pipeline().equals(pipeline))
-                    .or(() -> sources.database(database)
-                            .publication(slot, pipeline)
-                            .value())
-                    .ifPresent(found -> publications.put(slot.slot(), found));
-        }
-        return publications;
-    }
-
-    /**
-     * Whether the slot's publication and table names are only assumed. Until Connect has answered, a publication or table that
-     * does not exist may only be a wrong default.
-     */
-    private boolean hasUnconfirmedNames(ExpectedSlot slot, ServerFacts server) {
-        PublicationFacts found = server.publications().get(slot.slot());
-        SlotRegistration registered = server.registered().get(slot.slot());
-        return slot.connector()
-                        .filter(reference ->
-                                !sources.cluster(reference.cluster()).hasAnswered())
-                        .isPresent()
-                && slot.declared().isEmpty()
-                && server.slots().containsKey(slot.slot())
-                && found != null
-                && (found.oid().isEmpty() || found.catalog().tables().isEmpty())
-                && (registered == null || !registered.publication().equals(found.name()));
-    }
-
-    private Optional<ConnectorFacts> lastKnown(ConnectorRef reference) {
-        return Optional.ofNullable(
-                        sources.cluster(reference.cluster()).lastKnown().get(reference.name()))
-                .filter(any -> !misdirections.connectors().containsKey(reference));
-    }
-
-    /** The slots' positions, by cluster and connector name. */
-    private Map<String, Map<String, SlotPosition>> positions(Map<String, Reading<ServerFacts>> facts) {
+    /** The positions of the configured slots, by cluster and connector name. */
+    private Map<String, Map<String, SlotPosition>> slotPositions(Map<String, Reading<ServerFacts>> servers) {
         Map<String, Map<String, SlotPosition>> positions = new HashMap<>();
-        for (ExpectedSlot slot : watched.keySet().stream()
-                .flatMap(name -> target(name).slots().stream())
-                .toList()) {
-            SlotPosition position = Optional.ofNullable(facts.get(slot.database()))
-                    .flatMap(Reading::value)
-                    .map(server -> server.slots().get(slot.slot()))
-                    .map(found -> new SlotPosition(
-                            found.walsender().map(SlotFacts.Walsender::pid),
-                            found.confirmed(),
-                            outlooks.getOrDefault(slot.key(), Outlook.ADVANCE)))
-                    .orElse(SlotPosition.UNKNOWN);
-            slot.connector()
-                    .ifPresent(connector -> positions
-                            .computeIfAbsent(connector.cluster(), unused -> new HashMap<>())
-                            .merge(connector.name(), position, SlotPosition::farther));
-        }
+        servers.forEach((database, reading) -> {
+            for (ExpectedSlot slot : sources.target(database).slots()) {
+                Outlook outlook = outlooks.getOrDefault(slot.key(), Outlook.ADVANCE);
+                SlotPosition position = reading.value()
+                        .map(server -> server.slots().get(slot.slot()))
+                        .map(found ->
+                                new SlotPosition(found.walsender().map(Walsender::pid), found.confirmed(), outlook))
+                        .orElse(SlotPosition.UNKNOWN);
+                slot.connector()
+                        .ifPresent(connector -> positions
+                                .computeIfAbsent(connector.cluster(), unused -> new HashMap<>())
+                                .merge(connector.name(), position, SlotPosition::farther));
+            }
+        });
         return positions;
     }
 
@@ -260,50 +166,70 @@ public final class Sampler {
         if (sample.kafkaFailure().isPresent()) {
             return Outlook.KAFKA_UNREADABLE;
         }
+        // A standstill is the time for which an advance has been due, so an idle slot has none.
         return sample.standstill().isZero() ? Outlook.IDLE : Outlook.ADVANCE;
     }
 
-    private Evaluator.Input input(ExpectedSlot slot, Map<String, ClusterStatus> clusters, Instant now) {
-        Optional<ClusterStatus> cluster = slot.connector().map(reference -> clusters.get(reference.cluster()));
-        String name = slot.connector().map(ConnectorRef::name).orElse("");
-        Optional<Misdirection> foreign = slot.connector().map(misdirections.connectors()::get);
-        boolean ownKafka = slot.connector().map(misdirections.kafka()::get).isEmpty();
+    /** The offset corrects the age of the heartbeats that are read from Kafka. */
+    private void measureClockOffset(String database, Reading<ServerFacts> reading) {
+        Optional<Instant> time =
+                reading.flatMap(any -> sources.database(database).time()).value();
+        time.ifPresent(theirs -> clockOffsets.put(database, Duration.between(theirs, clock.instant())));
+    }
+
+    /** Adds what Connect and Kafka report about the slot's connector. */
+    private Evaluator.Input input(
+            ExpectedSlot slot, Map<String, ClusterStatus> clusters, Misdirections wrong, Instant now) {
+        if (slot.connector().isEmpty()) {
+            return new Evaluator.Input(slot, Optional.empty(), Optional.empty(), Optional.empty());
+        }
+        ConnectorRef connector = slot.connector().get();
+        Misdirection foreign = wrong.connectors().get(connector);
+        if (foreign != null) {
+            return new Evaluator.Input(
+                    slot, Optional.of(Reading.unknown(foreign.message())), Optional.empty(), Optional.empty());
+        }
+        ClusterStatus cluster = Objects.requireNonNull(clusters.get(connector.cluster()));
+        Reading<Optional<ConnectorFacts>> current =
+                cluster.reading().map(all -> Optional.ofNullable(all.get(connector.name())));
         Duration ahead = clockOffsets.getOrDefault(slot.database(), Duration.ZERO);
-        return new Evaluator.Input(
-                slot,
-                cluster.map(status -> foreign.isPresent()
-                        ? Reading.unknown(foreign.get().message())
-                        : status.reading().map(all -> Optional.ofNullable(all.get(name)))),
-                slot.connector().flatMap(this::lastKnown),
-                cluster.filter(status -> ownKafka && foreign.isEmpty())
-                        .filter(status -> sources.cluster(status.name()).readsHeartbeats(name))
-                        .flatMap(status -> status.kafkaOf(name))
-                        .map(reading -> reading.map(topics -> heartbeats.convert(slot.key(), topics, now, ahead))));
+        Optional<Reading<KafkaFacts>> kafka = cluster.kafkaOf(connector.name())
+                .filter(any -> !wrong.kafka().containsKey(connector))
+                .filter(any -> sources.cluster(cluster.name()).readsHeartbeats(connector.name()))
+                .map(reading -> reading.map(topics -> heartbeats.convert(slot.key(), topics, now, ahead)));
+        return new Evaluator.Input(slot, Optional.of(current), identity.ownConnector(slot), kafka);
+    }
+
+    /** Whether there is a polling relay, or any slot besides those that were merely found on the server. */
+    private static boolean hasPipeline(List<SlotStatus> slots, List<DatabaseStatus> databases) {
+        return slots.stream().anyMatch(slot -> !slot.expected().isDiscovered())
+                || databases.stream()
+                        .anyMatch(each ->
+                                each.lastKnown().flatMap(ServerFacts::relay).isPresent());
     }
 
     /** The findings about a slot's connector, brokers and tables. */
     public List<Finding> findings(Observation sample) {
         ExpectedSlot slot = sample.expected();
         List<Finding> findings = new ArrayList<>();
-        slot.connector()
-                .ifPresent(connector -> lastKnown(connector)
-                        .ifPresent(
-                                found -> findings.addAll(Checks.run(found.pipelineOf(slot), clusterFacts(connector)))));
+        identity.ownConnector(slot)
+                .ifPresent(found -> findings.addAll(Checks.run(found.pipelineOf(slot), clusterFacts(slot))));
         sample.server().value().ifPresent(server -> findings.addAll(server.tableFindings(slot.slot())));
         sample.divergence().ifPresent(findings::add);
         return findings;
     }
 
-    private Facts clusterFacts(ConnectorRef connector) {
-        return sources.cluster(connector.cluster()).facts(connector.name());
+    private Facts clusterFacts(ExpectedSlot slot) {
+        return slot.connector()
+                .map(connector -> sources.cluster(connector.cluster()).facts(connector.name()))
+                .orElseGet(() -> Facts.none(slot.slot()));
     }
 
-    private List<String> preflight(ServerFacts server, List<Observation> samples) {
+    /** A database's configuration problems, as the lines of its preflight alert. */
+    private List<String> preflight(ServerFacts server, List<SlotStatus> slots) {
+        List<Observation> samples = slots.stream().map(SlotStatus::observation).toList();
         Map<String, Facts> facts = new HashMap<>();
-        for (Observation sample : samples) {
-            ExpectedSlot slot = sample.expected();
-            slot.connector().ifPresent(connector -> facts.put(slot.slot(), clusterFacts(connector)));
-        }
+        slots.forEach(slot -> facts.put(slot.expected().slot(), clusterFacts(slot.expected())));
         List<String> findings = new ArrayList<>(Preflight.of(server, facts));
         samples.forEach(sample -> Preflight.ofWatch(sample).ifPresent(findings::add));
         samples.forEach(sample -> sample.divergence().ifPresent(found -> findings.add(found.object() + ": " + found)));

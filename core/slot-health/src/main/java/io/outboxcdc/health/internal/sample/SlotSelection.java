@@ -1,9 +1,10 @@
 package io.outboxcdc.health.internal.sample;
 
 import io.outboxcdc.admin.catalog.CatalogTable;
-import io.outboxcdc.admin.internal.state.ConnectorFacts;
 import io.outboxcdc.admin.internal.state.ExpectedSlot;
 import io.outboxcdc.admin.internal.state.ExpectedSlot.Kind;
+import io.outboxcdc.admin.internal.state.Reading;
+import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
@@ -12,54 +13,88 @@ import io.outboxcdc.health.internal.state.PublicationFacts;
 import io.outboxcdc.health.internal.state.ServerFacts;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.function.Predicate;
 
-/** Decides which slots each database of one sample watches, and which of them serve an outbox. */
-final class SlotSelection {
+import static io.outboxcdc.health.internal.binding.ConnectorSearch.DEFAULT;
+import static java.util.Objects.requireNonNull;
 
-    private static final String DEFAULT = "outbox";
+/** Decides which publications and slots are watched, and which slots serve an outbox. Only the sampling thread calls it. */
+record SlotSelection(Sources sources, Evaluator evaluator, IdentityWatch identity, Set<String> scheduled) {
 
-    private final Predicate<ExpectedSlot> hasServedOutbox;
-    private final Function<ExpectedSlot, Optional<ConnectorFacts>> connector;
-
-    /** Two configured databases can be on one server, whose slots must appear once. */
-    private final Set<String> taken = new HashSet<>();
-
-    SlotSelection(Predicate<ExpectedSlot> hasServedOutbox, Function<ExpectedSlot, Optional<ConnectorFacts>> connector) {
-        this.hasServedOutbox = hasServedOutbox;
-        this.connector = connector;
+    /** Replaces the configured publications with those that the deployed connectors read. Call it before {@link #select}. */
+    ServerFacts rereadPublications(String database, ServerFacts server) {
+        Map<String, PublicationFacts> bySlot = new HashMap<>(server.publications());
+        for (ExpectedSlot slot : sources.target(database).slots()) {
+            PublicationFacts known = bySlot.get(slot.slot());
+            Optional<Pipeline> deployed = identity.ownConnector(slot).map(connector -> connector.pipelineOf(slot));
+            if (deployed.isPresent() && (known == null || !known.pipeline().equals(deployed.get()))) {
+                // An unreadable publication is left out, so that it counts as unknown and not as broken.
+                bySlot.remove(slot.slot());
+                sources.database(database)
+                        .publication(slot, deployed.get())
+                        .value()
+                        .ifPresent(found -> bySlot.put(slot.slot(), found));
+            } else if (deployed.isEmpty() && known != null && mayBeWrongDefault(known, slot, server)) {
+                bySlot.remove(slot.slot());
+            }
+        }
+        return server.with(bySlot);
     }
 
-    /** The slots that must exist. Call this for every database before {@link #discovered}. */
-    List<ExpectedSlot> expected(DatabaseTarget target, ServerFacts server) {
+    /** Until Connect has answered, a missing publication or table may only mean that the monitor guessed its name wrongly. */
+    private boolean mayBeWrongDefault(PublicationFacts publication, ExpectedSlot slot, ServerFacts server) {
+        boolean awaitsConnect = slot.connector().stream()
+                .anyMatch(ref -> !sources.cluster(ref.cluster()).hasAnswered());
+        SlotRegistration registration = server.registered().get(slot.slot());
+        boolean registryConfirmsName =
+                registration != null && registration.publication().equals(publication.name());
+        boolean guessed = awaitsConnect && slot.declared().isEmpty() && !registryConfirmsName;
+        boolean missing =
+                publication.oid().isEmpty() || publication.catalog().tables().isEmpty();
+        return guessed && missing && server.slots().containsKey(slot.slot());
+    }
+
+    /** Returns the slots of each database that was read. */
+    Map<String, List<ExpectedSlot>> select(Map<String, Reading<ServerFacts>> servers) {
+        Map<String, ServerFacts> read = new LinkedHashMap<>();
+        servers.forEach((name, reading) -> reading.value().ifPresent(server -> read.put(name, server)));
+        // Two databases can be on one server, whose slots must appear once. Expected slots are taken first.
+        Set<String> taken = new HashSet<>();
+        Map<String, List<ExpectedSlot>> slots = new LinkedHashMap<>();
+        read.forEach((name, server) -> slots.put(name, expected(sources.target(name), server, taken)));
+        slots.forEach((name, list) -> addDiscovered(sources.target(name), requireNonNull(read.get(name)), taken, list));
+        return slots;
+    }
+
+    /** The slots that must exist. */
+    private List<ExpectedSlot> expected(DatabaseTarget target, ServerFacts server, Set<String> taken) {
         List<ExpectedSlot> slots = target.slots().stream()
                 .filter(slot -> slot.kind() != Kind.ASSUMED || isInUse(slot, server))
                 .map(slot -> isPlain(slot, server) ? slot.as(Kind.PLAIN) : slot)
                 .toList();
         slots.forEach(slot -> taken.add(id(server, slot.slot())));
-        return slots;
+        return new ArrayList<>(slots);
     }
 
     /** Includes the {@code scheduled} slots, given as {@code database/slot}, even if they are missing: their readers need them. */
-    List<ExpectedSlot> discovered(DatabaseTarget target, ServerFacts server, Set<String> scheduled) {
+    private void addDiscovered(DatabaseTarget target, ServerFacts server, Set<String> taken, List<ExpectedSlot> slots) {
         Set<String> names = new LinkedHashSet<>(server.allSlots().keySet());
         String prefix = target.name() + "/";
         scheduled.stream()
                 .filter(key -> key.startsWith(prefix))
                 .forEach(key -> names.add(key.substring(prefix.length())));
-        List<ExpectedSlot> slots = new ArrayList<>();
         for (String name : names) {
             if (target.discovers() && taken.add(id(server, name))) {
                 slots.add(ExpectedSlot.discovered(target.name(), name));
             }
         }
-        return slots;
     }
 
     /** A primary and its standby have the same system identifier. */
@@ -69,10 +104,8 @@ final class SlotSelection {
 
     /** Whether the default slot is in use although no readable registry lists it. Its publication outlives a lost slot. */
     private boolean isInUse(ExpectedSlot slot, ServerFacts server) {
-        if (connector
-                .apply(slot)
-                .filter(found -> found.slotOtherThan(slot.slot()).isEmpty())
-                .isPresent()) {
+        if (identity.ownConnector(slot).stream()
+                .anyMatch(found -> found.slotOtherThan(slot.slot()).isEmpty())) {
             return true;
         }
         PublicationFacts facts = server.publications().get(slot.slot());
@@ -80,7 +113,7 @@ final class SlotSelection {
             return false;
         }
         boolean published = facts.oid().isPresent();
-        boolean served = hasServedOutbox.test(slot);
+        boolean served = evaluator.hasServedOutbox(slot);
         if (server.inRecovery()) {
             return served;
         }
@@ -107,7 +140,7 @@ final class SlotSelection {
                     && tables.stream()
                             .allMatch(table -> pipeline.excludedBy(table.id()).isPresent());
         }
-        if (hasServedOutbox.test(slot) || tables.stream().anyMatch(CatalogTable::ofRelay)) {
+        if (evaluator.hasServedOutbox(slot) || tables.stream().anyMatch(CatalogTable::ofRelay)) {
             return false;
         }
         boolean elsewhere =

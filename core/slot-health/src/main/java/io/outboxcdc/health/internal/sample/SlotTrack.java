@@ -30,6 +30,7 @@ import io.outboxcdc.health.internal.state.TimeSeries.Point;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
@@ -137,12 +138,9 @@ final class SlotTrack {
         return filter;
     }
 
-    TimeSeries retained() {
-        return retained;
-    }
-
-    TimeSeries unconfirmed() {
-        return unconfirmed;
+    void addHistoriesTo(Map<String, List<Point>> all) {
+        all.put(expected.key() + "/retained", retained.points());
+        all.put(expected.key() + "/unconfirmed", unconfirmed.points());
     }
 
     /**

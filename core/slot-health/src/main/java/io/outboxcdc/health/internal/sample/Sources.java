@@ -90,6 +90,10 @@ public final class Sources implements AutoCloseable {
         return cluster(cluster).target().client(ConnectReader.TIMEOUT);
     }
 
+    DatabaseTarget target(String database) {
+        return database(database).target();
+    }
+
     ClusterSource cluster(String name) {
         return Objects.requireNonNull(clusters.get(name), name);
     }

@@ -53,10 +53,6 @@ public record Observation(
     /** Heartbeats sent before a stall can arrive this much later. */
     private static final Duration IN_FLIGHT = Duration.ofSeconds(10);
 
-    public Observation withLag(TimeLag other) {
-        return with(other, idleUntil);
-    }
-
     public Observation with(TimeLag other, Optional<Instant> idle) {
         return new Observation(
                 now,
@@ -221,9 +217,7 @@ public record Observation(
 
     /** Whether the offset request succeeded, even if it returned no offset. */
     boolean isOffsetKnown() {
-        return connectorFacts()
-                .filter(facts -> facts.offset().value().isPresent())
-                .isPresent();
+        return connectorFacts().flatMap(facts -> facts.offset().value()).isPresent();
     }
 
     /** Whether the task is known to rewind or fail after a promotion or restore, and so skips nothing. */

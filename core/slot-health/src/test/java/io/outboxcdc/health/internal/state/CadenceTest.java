@@ -120,7 +120,7 @@ class CadenceTest {
 
     private static Observation observe(SampleBuilder builder, int confirmedAge) {
         Observation sample = builder.build();
-        return sample.withLag(DeliveryLag.of(sample, new TimeLag(confirmedAge, false), NONE));
+        return sample.with(DeliveryLag.of(sample, new TimeLag(confirmedAge, false), NONE), sample.idleUntil());
     }
 
     private static boolean isEstablished(SampleBuilder builder) {
