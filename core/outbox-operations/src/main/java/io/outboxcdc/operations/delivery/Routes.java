@@ -22,13 +22,18 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Derives each aggregate type's {@link Route} from the connector's configuration and the visible topics. Not thread-safe. */
+/**
+ * Derives each aggregate type's {@link Route} from the connector's configuration and the visible topics: where its events should
+ * be, and why a search might not find them. It caches the routes and the answers about ACLs, and is not thread-safe.
+ */
 public final class Routes {
 
     /** Bounds the requests for a table with arbitrary aggregate types. */
     private static final int MAX_TOPICS_ASKED = 1000;
 
     private static final String TOPIC_NAME = "[\\w.*-]{1,249}";
+    private static final String OPAQUE_TRANSFORM =
+            "transform %1$s may drop or reroute events (if it never does, set transforms.%1$s.outbox.neutral=true)";
 
     private final OutboxTables tables;
     private final TransformChain chain;
@@ -54,18 +59,7 @@ public final class Routes {
 
     /** Why dead letters may be absent from the searched topics. Any absent row could then be one. */
     public Optional<String> letterDoubt() {
-        return chain.deadLetterDoubt(existing)
-                .or(() -> searched.deadLetters().stream()
-                        .flatMap(topic -> unsearched(topic).stream())
-                        .findFirst());
-    }
-
-    /** Whether ACLs hide a topic. */
-    public boolean isHidden(String topic) {
-        return !existing.contains(topic)
-                && !topic.contains("*")
-                && (asked.size() < MAX_TOPICS_ASKED || asked.containsKey(topic))
-                && asked.computeIfAbsent(topic, hidden::test);
+        return chain.deadLetterDoubt(existing).or(() -> whyUnsearched(searched.deadLetters()));
     }
 
     /**
@@ -106,51 +100,63 @@ public final class Routes {
     private Route route(MappedTable table, String type) {
         Router router = table.router();
         if (Stream.of("route.topic.regex", "route.topic.replacement").anyMatch(router.options()::isReference)) {
-            return new Route(type, Set.of("*"), false, Map.of());
+            // A config provider supplies the topic's name, so it can be any.
+            return new Route(type, Set.of("*"), /* exact= */ false, Map.of());
         }
         Optional<Destination> found = chain.events(router, type)
                 .filter(each -> !type.isBlank() && each.topics().stream().allMatch(name -> name.matches(TOPIC_NAME)));
         if (found.isEmpty()) {
-            // An earlier configuration may have accepted the type.
-            return new Route(type, Set.of(), false, Map.of());
+            // The type has no valid topic. An earlier configuration may have accepted it, so a record anywhere counts.
+            return new Route(type, Set.of(), /* exact= */ false, Map.of());
         }
         Destination destination = found.get();
-        Destination changes = chain.changes(router, table.id());
-        Optional<String> opaque = destination.opaque().or(changes::opaque);
+        // The transforms before the router can drop or reroute a row too. An opaque transform cannot be evaluated.
+        Destination beforeRouter = chain.changes(router, table.id());
+        Optional<String> filter = destination.filter().or(beforeRouter::filter);
+        Optional<String> opaque = destination.opaque().or(beforeRouter::opaque);
         Map<Fact, String> facts = new EnumMap<>(Fact.class);
         destination.droppedBy().ifPresent(alias -> facts.put(Fact.FILTERED, alias));
-        destination
-                .filter()
-                .or(changes::filter)
-                .map("transform %s may drop events"::formatted)
+        filter.map("transform %s may drop events"::formatted)
                 .or(() -> destination.idRemover().map("transform %s removes the id header"::formatted))
-                .or(() -> opaque.map(
-                        "transform %1$s may drop or reroute events (if it never does, set transforms.%1$s.outbox.neutral=true)"
-                                ::formatted))
-                .ifPresent(reason -> facts.put(Fact.MAY_BE_DROPPED, reason));
-        destination.topics().stream()
-                .flatMap(topic -> unsearched(topic).stream())
-                .findFirst()
-                .ifPresent(reason -> facts.put(Fact.NOT_SEARCHED, reason));
-        return new Route(type, destination.topics(), opaque.isEmpty() && !isOverridden(destination), facts);
+                .or(() -> opaque.map(OPAQUE_TRANSFORM::formatted))
+                .ifPresent(firstReason -> facts.put(Fact.MAY_BE_DROPPED, firstReason));
+        whyUnsearched(destination.topics()).ifPresent(reason -> facts.put(Fact.NOT_SEARCHED, reason));
+        boolean exact = opaque.isEmpty() && !searchContradicts(destination);
+        return new Route(type, destination.topics(), exact, facts);
     }
 
-    /** Whether the searched topics were named by hand, or by default, and show that the configuration is not the one in use. */
-    private boolean isOverridden(Destination destination) {
+    /** Whether {@code --topics}, or its default, suggests that the events go elsewhere. A record in any searched topic then counts. */
+    private boolean searchContradicts(Destination destination) {
         if (searched.origin() != EventTopics.Origin.GIVEN) {
-            return false;
+            return false; // The searched topics come from the same configuration as the destination.
         }
         if (tables.connector().isPresent()) {
             return destination.topics().stream().noneMatch(searched::contains);
         }
-        return !searched.events().pattern().equals(EventTopics.SHIPPED_EVENTS)
-                || existing.stream().noneMatch(topic -> Destination.matches(destination.topics(), topic));
+        // Without the configuration, the destination is a guess. The default search and an existing topic confirm it.
+        boolean searchesDefault = searched.events().pattern().equals(EventTopics.SHIPPED_EVENTS);
+        boolean exists = existing.stream().anyMatch(topic -> Destination.matches(destination.topics(), topic));
+        return !searchesDefault || !exists;
     }
 
-    private Optional<String> unsearched(String topic) {
-        if (!searched.contains(topic)) {
-            return tables.connector().filter(any -> existing.contains(topic)).map(any -> "--topics excludes " + topic);
+    /** The first reason why the search misses one of these topics. */
+    private Optional<String> whyUnsearched(Set<String> topics) {
+        for (String topic : topics) {
+            boolean isSearched = searched.contains(topic);
+            if (isSearched && isHidden(topic)) {
+                return Optional.of("ACLs hide topic " + topic);
+            }
+            // Without the connector's configuration, the topic is only a guess, and --topics overrules it.
+            if (!isSearched && existing.contains(topic) && tables.connector().isPresent()) {
+                return Optional.of("--topics excludes " + topic);
+            }
         }
-        return isHidden(topic) ? Optional.of("ACLs hide topic " + topic) : Optional.empty();
+        return Optional.empty();
+    }
+
+    private boolean isHidden(String topic) {
+        boolean mayAsk = asked.size() < MAX_TOPICS_ASKED || asked.containsKey(topic);
+        boolean mayBeHidden = !existing.contains(topic) && !topic.contains("*");
+        return mayBeHidden && mayAsk && asked.computeIfAbsent(topic, hidden::test);
     }
 }

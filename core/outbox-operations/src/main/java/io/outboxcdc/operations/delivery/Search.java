@@ -9,9 +9,9 @@ import java.util.function.ToLongFunction;
  * Where records are expected. Whatever Kafka has removed before these offsets explains no absence.
  *
  * @param start each partition's first offset to read
- * @param recentStart the records of rows that were created after {@code recent} follow this offset
+ * @param checkpointOffset the records of rows that were created after {@code checkpointTime} follow this offset
  */
-public record Search(ToLongFunction<Range> start, Instant recent, ToLongFunction<Range> recentStart) {
+public record Search(ToLongFunction<Range> start, Instant checkpointTime, ToLongFunction<Range> checkpointOffset) {
 
     public static final Search ALL = from(range -> 0);
 

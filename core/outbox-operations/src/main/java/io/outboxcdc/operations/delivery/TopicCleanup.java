@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What Kafka may have removed from a topic. It is read from the log itself: today's {@code retention.ms} says nothing about a purge,
- * or about yesterday's setting.
+ * What Kafka may have removed from a topic, by compaction or from the start of its log. The latter is read from the log itself:
+ * today's {@code retention.ms} says nothing about a purge, or about yesterday's setting. Immutable.
  *
  * @param removedUntil rows that were created up to this time may have had records before the log's start
  */
@@ -34,7 +34,7 @@ public record TopicCleanup(Compaction compaction, Optional<Instant> removedUntil
     /** The tolerated difference between the clocks of the database and the workers. */
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
 
-    /** Whether a topic is compacted, which is unknown without the DESCRIBE_CONFIGS ACL. */
+    /** Whether a topic is compacted, which is unknown without the DESCRIBE_CONFIGS ACL. {@link #or} relies on this order. */
     public enum Compaction {
         OFF,
         UNKNOWN,
@@ -52,31 +52,36 @@ public record TopicCleanup(Compaction compaction, Optional<Instant> removedUntil
         } catch (InterruptedException e) {
             throw new InterruptException(e);
         }
+        // Only records that were removed after the offset at which the search starts can explain an absence.
         Set<TopicPartition> trimmed = ranges.stream()
                 .filter(range -> range.start() > search.start().applyAsLong(range))
                 .map(Range::partition)
                 .collect(Collectors.toSet());
         // With a timestamp column, a record's time says nothing about the records before it.
-        Map<TopicPartition, Instant> oldest = tables.stream()
-                        .allMatch(table -> table.find(ColumnRole.TIMESTAMP).isEmpty())
-                ? log.oldest(trimmed)
-                : Map.of();
+        boolean timesAreOrdered = tables.stream()
+                .allMatch(table -> table.find(ColumnRole.TIMESTAMP).isEmpty());
+        Map<TopicPartition, Instant> oldest = timesAreOrdered ? log.oldest(trimmed) : Map.of();
         Instant now = Instant.now();
         Map<String, TopicCleanup> cleanup = new HashMap<>();
         for (Range range : ranges) {
-            Instant until = oldest.getOrDefault(range.partition(), now).plus(CLOCK_SKEW);
-            if (range.start() <= search.recentStart().applyAsLong(range)) {
-                until = Collections.min(List.of(until, search.recent()));
-            }
-            cleanup.merge(
-                    range.partition().topic(),
-                    new TopicCleanup(
-                            compaction(range, configs),
-                            Optional.of(until.plus(MappedTable.clockMargin(tables)))
-                                    .filter(time -> trimmed.contains(range.partition()))),
-                    TopicCleanup::or);
+            TopicPartition partition = range.partition();
+            Optional<Instant> until = trimmed.contains(partition)
+                    ? Optional.of(removedUntil(range, oldest.getOrDefault(partition, now), search, tables))
+                    : Optional.empty();
+            cleanup.merge(partition.topic(), new TopicCleanup(compaction(range, configs), until), TopicCleanup::or);
         }
         return cleanup;
+    }
+
+    /** The latest creation time of a row whose record can have preceded the partition's oldest remaining one. */
+    private static Instant removedUntil(Range range, Instant oldestRecord, Search search, List<MappedTable> tables) {
+        Instant serverTime = oldestRecord.plus(CLOCK_SKEW);
+        // If the log still has all records since the audit's checkpoint, no row that is newer than that has lost one.
+        if (range.start() <= search.checkpointOffset().applyAsLong(range)) {
+            serverTime = Collections.min(List.of(serverTime, search.checkpointTime()));
+        }
+        // A row's own time can differ from the server's, for example if the application sets it.
+        return serverTime.plus(MappedTable.clockMargin(tables));
     }
 
     /** The combined cleanup of the matching topics. */
@@ -108,9 +113,12 @@ public record TopicCleanup(Compaction compaction, Optional<Instant> removedUntil
 
     private static Compaction compaction(Range range, Map<String, Config> configs) {
         Config config = configs.get(range.partition().topic());
-        if (range.end() == 0 || !TopicLog.mayCompact(config)) {
-            return Compaction.OFF;
+        if (range.end() == 0) {
+            return Compaction.OFF; // The partition has never had a record.
         }
-        return config == null ? Compaction.UNKNOWN : Compaction.ON;
+        if (config == null) {
+            return Compaction.UNKNOWN;
+        }
+        return TopicLog.mayCompact(config) ? Compaction.ON : Compaction.OFF;
     }
 }
