@@ -4,27 +4,13 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 
-/** An outbox that has been compared with Kafka. Its methods need auto-commit mode. Not thread-safe. */
-public final class Compared {
-    private final RowSearch search;
-    private final List<String> topics;
-    private final long deletedFromList;
-
-    Compared(RowSearch search, List<String> topics, long deletedFromList) {
-        this.search = search;
-        this.topics = topics;
-        this.deletedFromList = deletedFromList;
-    }
-
-    /** The event topics that were read. */
-    public List<String> topics() {
-        return topics;
-    }
-
-    /** How many events of an earlier, unfinished list have neither a row nor a record. */
-    public long deletedFromList() {
-        return deletedFromList;
-    }
+/**
+ * An outbox that has been compared with Kafka. Its methods need auto-commit mode. Not thread-safe.
+ *
+ * @param topics the event topics that were read
+ * @param deletedFromList how many events of an earlier, unfinished list have neither a row nor a record
+ */
+public record Compared(RowSearch search, List<String> topics, long deletedFromList) {
 
     /** Reads what the connector has delivered since. Returns false if the comparison must be repeated, because Kafka lost records. */
     public boolean readNewRecords() throws SQLException, InterruptedException {

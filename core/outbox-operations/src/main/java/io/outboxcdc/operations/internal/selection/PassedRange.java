@@ -116,7 +116,7 @@ record PassedRange(
     }
 
     /** The condition that a row is so new that the connector can have delivered it only in its last seconds. */
-    String precedes(String xact, String created) {
+    String isTooRecent(String xact, String created) {
         return "%s AND (%s < %s) IS NOT TRUE".formatted(Transactions.since(xact, xmax), created, Sql.timestamp(recent));
     }
 }
