@@ -6,6 +6,7 @@ import io.outboxcdc.admin.internal.read.AuditFindingsTable;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.checkpoint.Checkpoints;
 import io.outboxcdc.operations.checkpoint.LogLoss;
 import io.outboxcdc.operations.checkpoint.LogPositions;
 import io.outboxcdc.operations.table.OutboxTables;
@@ -106,7 +107,7 @@ public final class Audit {
     private String advance(AuditStore store, AuditScope scope, TopicLog log) throws SQLException, InterruptedException {
         Connection connection = store.connection();
         EventTopics topics = EventTopics.of(scope.pipeline());
-        long routedSince = store.routedSince(scope.routing());
+        long routedSince = store.routedSince(Checkpoints.routing(scope.pipeline(), scope.tables()));
         List<Checkpoint> history = store.history();
         if (history.isEmpty()) {
             if (topics.origin() == EventTopics.Origin.ROUTER

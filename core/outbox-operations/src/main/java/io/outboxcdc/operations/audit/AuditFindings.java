@@ -13,7 +13,6 @@ import io.outboxcdc.operations.topic.EventId;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.HeaderText;
 import io.outboxcdc.operations.topic.RecordTable;
-import io.outboxcdc.operations.verify.FindingSink;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 import java.sql.SQLException;
@@ -22,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -80,13 +78,6 @@ record AuditFindings(AuditStore store, AuditScope scope) {
                     group.getValue().toArray(String[]::new),
                     group.getKey().toArray(String[]::new)));
         }
-    }
-
-    /** Stores the findings that {@code comparison} passes to a sink. Call it within {@link AuditStore#write}. */
-    void add(Consumer<FindingSink> comparison, boolean withDuplicates) {
-        FindingWriter writer = new FindingWriter(store.connection(), store.findings(), withDuplicates);
-        comparison.accept(writer);
-        writer.flush();
     }
 
     /** Removes old entries, and clears the open findings of events that are now held or discarded. Call it within {@link AuditStore#write}. */

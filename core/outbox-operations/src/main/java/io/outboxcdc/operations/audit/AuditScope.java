@@ -7,7 +7,6 @@ import io.outboxcdc.admin.internal.state.AuditFacts;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.OperationException;
-import io.outboxcdc.operations.checkpoint.Checkpoints;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
 
@@ -15,7 +14,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Predicate;
 
 /** A connector's tables, and whether they can be audited. */
@@ -102,11 +100,6 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
             }
         }
         return Optional.empty();
-    }
-
-    /** A digest of what decides whether, where and how often a row is published. */
-    UUID routing() {
-        return Checkpoints.routing(pipeline, tables);
     }
 
     long bytes(Connection connection) throws SQLException {

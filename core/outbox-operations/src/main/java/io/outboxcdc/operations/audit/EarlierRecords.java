@@ -48,14 +48,14 @@ final class EarlierRecords {
             throws SQLException {
         this.connection = store.connection();
         this.topics = topics;
-        this.start = exhaustive ? store.starts(window.start()) : LogPositions.NONE;
-        this.first = exhaustive ? store.starts(window.first()) : LogPositions.NONE;
+        this.start = exhaustive ? store.starts(window.previous()) : LogPositions.NONE;
+        this.first = exhaustive ? store.starts(window.beforeAllRows()) : LogPositions.NONE;
         for (MappedTable table : exhaustive ? scope.tables() : List.<MappedTable>of()) {
             String created = "false";
             String sharesId = "false";
             if (scope.hasServerTimes()) {
                 String time = table.time().orElseThrow();
-                created = time + " BETWEEN " + Sql.timestamp(window.start().time()) + " AND now()";
+                created = time + " BETWEEN " + Sql.timestamp(window.previous().time()) + " AND now()";
                 // Without an index, the lookup would scan the table for each row.
                 if (hasIdIndex(table)) {
                     sharesId = "%1$s AND EXISTS (SELECT FROM %2$s WHERE %3$s = audited.%3$s AND %4$s < audited.%4$s)"

@@ -2,7 +2,6 @@ package io.outboxcdc.operations.audit;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.jdbc.SqlErrors;
-import io.outboxcdc.admin.internal.read.AuditFindingsTable;
 import io.outboxcdc.client.ledger.Finding;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.delivery.Fact;
@@ -11,7 +10,6 @@ import io.outboxcdc.operations.verify.Absences.Absence;
 import io.outboxcdc.operations.verify.FindingSink;
 import org.jspecify.annotations.Nullable;
 
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -43,14 +41,12 @@ final class FindingWriter implements FindingSink {
 
     private static final String DETAILS = ", reason, aggregate_type, created_at";
 
-    private final Connection connection;
-    private final AuditFindingsTable table;
+    private final AuditStore store;
     private final boolean withDuplicates;
     private final List<Entry> batch = new ArrayList<>();
 
-    FindingWriter(Connection connection, AuditFindingsTable table, boolean withDuplicates) {
-        this.connection = connection;
-        this.table = table;
+    FindingWriter(AuditStore store, boolean withDuplicates) {
+        this.store = store;
         this.withDuplicates = withDuplicates;
     }
 
@@ -64,7 +60,7 @@ final class FindingWriter implements FindingSink {
     @Override
     public void absent(Absence row) {
         boolean unverified = row.verdict().outcome() == Outcome.UNVERIFIED;
-        if (unverified && !table.current()) {
+        if (unverified && !store.findings().current()) {
             throw new OperationException(
                     "the audit's tables cannot store unverified events; run outboxctl schema apply");
         }
@@ -85,12 +81,12 @@ final class FindingWriter implements FindingSink {
     }
 
     void flush() {
-        String details = table.current() ? DETAILS : "";
+        String details = store.findings().current() ? DETAILS : "";
         try {
             Sql.execute(
-                    connection,
-                    ADD.formatted(table.name(), details, details.replace(", ", ", excluded.")),
-                    table.pipeline(),
+                    store.connection(),
+                    ADD.formatted(store.findings().name(), details, details.replace(", ", ", excluded.")),
+                    store.pipeline(),
                     column(Entry::id),
                     column(Entry::state),
                     column(Entry::reason),

@@ -4,7 +4,10 @@ import io.outboxcdc.admin.catalog.CatalogTable;
 import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.checkpoint.Backdating;
+import io.outboxcdc.operations.delivery.Fact;
+import io.outboxcdc.operations.delivery.Outcome;
 import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.operations.verify.Absences;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +35,7 @@ record Window(List<Checkpoint> history, Mark end, boolean sweep) {
                 mustSweep || Duration.between(swept, end.time()).abs().compareTo(SWEEP_INTERVAL) >= 0);
     }
 
-    Checkpoint start() {
+    Checkpoint previous() {
         return history.get(history.size() - 1);
     }
 
@@ -41,13 +44,13 @@ record Window(List<Checkpoint> history, Mark end, boolean sweep) {
     }
 
     /** The checkpoint before the transactions of all selected rows. */
-    Checkpoint first() {
-        return sweep ? lastComplete() : start();
+    Checkpoint beforeAllRows() {
+        return sweep ? lastComplete() : previous();
     }
 
     /** A checkpoint before the first delivery of every selected row, given the earliest of their creation times. */
-    Optional<Checkpoint> before(Instant created) {
-        long first = first().xid();
+    Optional<Checkpoint> beforeCreation(Instant created) {
+        long first = beforeAllRows().xid();
         return history.stream()
                 .takeWhile(each ->
                         each.xid() <= first && each.time().plus(CLOCK_SKEW).isBefore(created))
@@ -56,13 +59,30 @@ record Window(List<Checkpoint> history, Mark end, boolean sweep) {
 
     /** Whether the window ends where it starts, as when only the rows of a loss are compared. */
     boolean isEmpty() {
-        return end.xid() == start().xid();
+        return end.xid() == previous().xid();
+    }
+
+    /** The checkpoint at the window's end. Its counts are running totals. Absences can be of older rows, and lower {@code verified}. */
+    Checkpoint nextCheckpoint(long newRows, Absences absences) {
+        long listed = absences.count(Outcome.UNVERIFIED);
+        long unverified = listed + absences.count(Outcome.NOT_AUDITABLE);
+        long missing = absences.count(Outcome.MISSING);
+        long verified = newRows - unverified - missing - absences.count(Outcome.WITHHELD);
+        return new Checkpoint(
+                end.xid(),
+                end.time(),
+                /* complete= */ sweep,
+                Math.max(0, previous().verified() + verified),
+                // No checkpoint vouches for excluded rows, so a recovery finds them once the filter is corrected.
+                previous().unverified() + unverified + absences.decidedBy(Fact.EXCLUDED),
+                previous().listed() + listed,
+                previous().missing() + missing + absences.held());
     }
 
     /** The SQL condition for the window's rows. */
     String rows(MappedTable table) {
         String xid = rowXid();
-        String selected = xid + " >= " + start().xid();
+        String selected = xid + " >= " + previous().xid();
         Optional<CatalogTable.Column> time = table.timeColumn();
         if (time.isPresent() && sweep) {
             NavigableMap<Long, Instant> unswept = new TreeMap<>();
@@ -73,15 +93,15 @@ record Window(List<Checkpoint> history, Mark end, boolean sweep) {
         } else if (time.isPresent()) {
             // The bound has the column's own type, so that its index and partition pruning apply.
             selected += " AND " + TableId.quote(time.get().name()) + " >= ("
-                    + Sql.timestamp(start().time().minus(Backdating.SLACK))
+                    + Sql.timestamp(previous().time().minus(Backdating.SLACK))
                     + (MappedTable.hasTimeZone(time.get()) ? ")" : " AT TIME ZONE 'UTC')");
         }
         return isEmpty() ? "false" : "(" + selected + ") AND " + xid + " < " + end.xid();
     }
 
     /** The SQL condition that a row's transaction is before the window. */
-    String precedes() {
-        return rowXid() + " < " + start().xid();
+    String earlierTransactions() {
+        return rowXid() + " < " + previous().xid();
     }
 
     /** SQL for the id of the transaction that wrote a row. */

@@ -2,26 +2,19 @@ package io.outboxcdc.operations.audit;
 
 import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.admin.model.Destination;
-import io.outboxcdc.operations.checkpoint.AuditEvidence;
 import io.outboxcdc.operations.checkpoint.LogLoss;
 import io.outboxcdc.operations.checkpoint.LogPositions;
-import io.outboxcdc.operations.delivery.Fact;
 import io.outboxcdc.operations.delivery.Outcome;
 import io.outboxcdc.operations.delivery.Route;
 import io.outboxcdc.operations.delivery.Routes;
 import io.outboxcdc.operations.delivery.Search;
-import io.outboxcdc.operations.table.MappedTable;
-import io.outboxcdc.operations.table.ReplayCount;
-import io.outboxcdc.operations.table.Transactions;
 import io.outboxcdc.operations.topic.TopicLog;
 import io.outboxcdc.operations.verify.Absences;
 import io.outboxcdc.operations.verify.VerifyOptions;
 import io.outboxcdc.operations.verify.WindowComparison;
-import io.outboxcdc.operations.verify.WindowComparison.Rows;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,10 +24,18 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Compares one confirmed window, and stores its findings together with its checkpoint.
+ * Compares the rows of one window with Kafka, and stores the findings together with a new checkpoint.
  *
- * @param loss its rows are compared again, in the same pass, so that the new checkpoint covers what is left of them
- * @param routedSince see {@link AuditStore#routedSince}
+ * <p>A <em>window</em> has the rows of the transactions since the previous checkpoint, all of which the slots have confirmed.
+ * Usually it omits the rows with a backdated creation time, and its checkpoint is then incomplete. A <em>sweep</em> is a window that
+ * adds those rows, back to the last complete checkpoint. Each checkpoint has two sets of Kafka offsets: the records of later
+ * transactions follow its {@code starts}, and the records that it has verified precede its {@code ends}.
+ *
+ * <p>Only the thread that owns the store's connection calls it, once.
+ *
+ * @param loss the verified records that Kafka is known to have lost, if any. Their rows are compared again with the window, so that
+ *     the new checkpoint covers what is left of them
+ * @param routedSince the first transaction to which the connector's current routing is known to apply
  */
 record WindowAudit(
         AuditStore store,
@@ -45,157 +46,147 @@ record WindowAudit(
         LogLoss loss,
         long routedSince) {
 
-    /** The end of one attempt. {@code absent} is present if a longer search is needed. */
-    private record Attempt(boolean stored, Optional<Absences> absent) {}
+    private sealed interface Result {}
+
+    /** {@code stored} is the result of {@link #run}. */
+    private record Finished(boolean stored) implements Result {}
+
+    private record NeedsLongerSearch(Absences absences) implements Result {}
 
     /**
-     * Compares the window, and reads further back in Kafka if records are absent. Returns false, and stores nothing, if Kafka has
-     * lost more records of the previous checkpoint than {@code loss} covers, or another monitor has stored a checkpoint first.
+     * Compares the window, and reads further back in Kafka while records are absent. Returns false, and stores no checkpoint, if
+     * Kafka has lost more verified records than {@code loss} covers, or another monitor has stored a checkpoint first.
      */
     boolean run() throws SQLException, InterruptedException {
-        ReleasedEvents released = new ReleasedEvents(store, scope, window);
-        released.assign();
-        LogPositions starts = store.starts(window.start()).rewind(loss.lost(), loss.starts());
-        Attempt attempt = attempt(released, Search.from(starts::next), false);
-        if (attempt.absent().isPresent() && window.sweep() && !window.start().complete()) {
-            attempt = attempt(released, Search.from(store.starts(window.lastComplete())::next), false);
+        WindowRows rows = new WindowRows(store, scope, window, loss, routedSince);
+        rows.assignReleased();
+        LogPositions starts = store.starts(window.previous()).rewind(loss.lost(), loss.starts());
+        Result result = new Attempt(/* exhaustive= */ false).run(rows, Search.from(starts::next));
+        boolean addsBackdatedRows = window.sweep() && !window.previous().complete();
+        if (result instanceof NeedsLongerSearch && addsBackdatedRows) {
+            Search sinceLastComplete = Search.from(store.starts(window.lastComplete())::next);
+            result = new Attempt(/* exhaustive= */ false).run(rows, sinceLastComplete);
         }
-        if (attempt.absent().isPresent()) {
-            attempt = attempt(released, exhaustiveSearch(attempt.absent().get(), starts), true);
+        if (result instanceof NeedsLongerSearch needs) {
+            Search search = exhaustiveSearch(needs.absences(), starts);
+            result = new Attempt(/* exhaustive= */ true).run(rows, search);
         }
-        return attempt.stored();
+        return result instanceof Finished finished && finished.stored();
     }
 
-    /** An UPDATE or a table rewrite gives a delivered row a new transaction id, but no new record. */
+    /**
+     * Searches the absent rows' topics from before those rows were created, or else in full, because an UPDATE or a table rewrite
+     * gives a delivered row a new transaction id, but no new record. Other topics are searched only for the window.
+     */
     private Search exhaustiveSearch(Absences absent, LogPositions starts) throws SQLException, InterruptedException {
         Set<String> topics = new HashSet<>(absent.topics());
         topics.addAll(options.topics().deadLetters());
         log.awaitTransactions(topic -> Destination.matches(topics, topic));
-        Optional<Checkpoint> earlier = scope.hasServerTimes() ? window.before(absent.oldest()) : Optional.empty();
-        LogPositions far = intact(earlier.isPresent() ? store.starts(earlier.get()) : LogPositions.NONE);
-        LogPositions near = intact(store.starts(window.first()));
+        Optional<Checkpoint> old = scope.hasServerTimes() ? window.beforeCreation(absent.oldest()) : Optional.empty();
+        LogPositions beforeCreation = withoutTruncated(old.isPresent() ? store.starts(old.get()) : LogPositions.NONE);
+        LogPositions beforeWindow = withoutTruncated(store.starts(window.beforeAllRows()));
         return new Search(
-                range -> (Destination.matches(topics, range.partition().topic()) ? far : near).afterLastRecord(range),
-                window.start().time(),
+                range -> Destination.matches(topics, range.partition().topic())
+                        ? beforeCreation.afterLastRecord(range)
+                        : beforeWindow.afterLastRecord(range),
+                window.previous().time(),
                 starts::next);
     }
 
-    /** After a truncation, other records have taken the offsets of an older checkpoint. */
-    private LogPositions intact(LogPositions positions) throws SQLException, InterruptedException {
+    /** A truncated partition is read from its start, because other records have taken the offsets of an older checkpoint. */
+    private LogPositions withoutTruncated(LogPositions positions) throws SQLException, InterruptedException {
         LogPositions lost = positions.lostIn(
                 log, log.ranges(options.topics(), positions.readTopics()::contains), options.topics(), Set.of());
         return positions.rewind(lost, LogPositions.NONE);
     }
 
-    /** Compares the rows with the records of {@code search}. Only an {@code exhaustive} search stores that one is absent. */
-    private Attempt attempt(ReleasedEvents released, Search search, boolean exhaustive)
-            throws SQLException, InterruptedException {
-        Connection connection = store.connection();
-        Routes routes = new Routes(options.tables(), options.topics(), log.topics(), log::isHidden);
-        AuditFindings findings = new AuditFindings(store, scope);
-        EarlierRecords earlier = new EarlierRecords(store, scope, options.topics(), window, exhaustive);
-        LogPositions before = store.ends(window.start()).rewind(loss.lost(), loss.ends());
-        Map<TopicPartition, LogPositions.Entry> read = new HashMap<>();
-        Set<TopicPartition> intact = new HashSet<>();
-        try (WindowComparison comparison = new WindowComparison(options, log, routes, search)) {
-            long again = addRows(comparison, released, exhaustive);
-            List<Route> open = findings.openRoutes(routes);
-            List<Range> ranges =
-                    comparison.addRecords(connection, window.end().xid(), open, before.readTopics(), (range, batch) -> {
-                        read.put(range.partition(), LogPositions.Entry.after(batch.get(batch.size() - 1)));
-                        // Only a partition's latest batch can show it intact, because the log may be truncated between
-                        // fetches.
-                        intact.remove(range.partition());
-                        if (before.hasLastRecordIn(range, batch)) {
-                            intact.add(range.partition());
-                        }
-                        List<ConsumerRecord<byte[], byte[]>> current = earlier.removeFrom(range, batch);
-                        long unread = before.afterLastRecord(range);
-                        findings.clear(
-                                open, options.topics(), current.stream().filter(record -> record.offset() >= unread));
-                        return current;
-                    });
-            // The new positions certify all earlier records, so check that Kafka lost none of those during the
-            // comparison.
-            if (!before.lostIn(log, ranges, options.topics(), intact).isEmpty()) {
-                return new Attempt(false, Optional.empty());
-            }
-            WindowComparison.Result result = comparison.evaluate(earlier.untraceable(), (finding, id, place) -> {});
-            Absences absences = result.absences();
-            long kept = absences.count(Outcome.MISSING) + absences.count(Outcome.UNVERIFIED);
-            if (kept > 0 && !exhaustive) {
-                return new Attempt(false, Optional.of(absences));
-            }
-            // A longer search can find the intended duplicates of old repairs.
-            boolean duplicates = result.duplicated() > 0
-                    && !exhaustive
-                    && loss.isEmpty()
-                    && scope.forbidsDuplicates()
-                    && window.first().xid() >= routedSince
-                    && !findings.wasRepairedSince(window.first().time());
-            boolean stored = store.write(() -> {
-                if (!store.history().equals(window.history())) {
-                    return false;
-                }
-                if (kept > 0 || absences.held() > 0 || duplicates) {
-                    findings.add(sink -> comparison.evaluate(earlier.untraceable(), sink), duplicates);
-                }
-                findings.prune();
-                if (!window.isEmpty()) {
-                    String doubt = String.join(", ", absences.reasons(Outcome.NOT_AUDITABLE));
-                    store.add(next(result.rows() - again, absences), before, before.advance(ranges, read), doubt);
-                }
-                return true;
-            });
-            return new Attempt(stored, Optional.empty());
-        }
-    }
+    /** Compares the rows with the records of one search. Only the last, exhaustive attempt may store that a record is absent. */
+    private final class Attempt {
+        private final Routes routes = new Routes(options.tables(), options.topics(), log.topics(), log::isHidden);
+        private final AuditFindings findings = new AuditFindings(store, scope);
+        private final boolean exhaustive;
+        /** Recognizes the records that have a row's id, but are too early to prove its delivery. */
+        private final EarlierRecords earlier;
 
-    /** Adds the window's rows, the released ones, and those that the loss affects. Returns how many were compared before. */
-    private long addRows(WindowComparison comparison, ReleasedEvents released, boolean exhaustive) throws SQLException {
-        Connection connection = store.connection();
-        store.beginScan();
-        // An ordinary round finds every record, and needs no explanations.
-        AuditEvidence evidence = exhaustive || !loss.isEmpty()
-                ? AuditEvidence.ofAudit(connection, scope.pipeline(), scope.tables(), store.findings(), loss)
-                : AuditEvidence.none();
-        long again = 0;
-        for (MappedTable table : scope.tables()) {
-            Map<Fact, String> facts = evidence.about(AuditEvidence.Row.of(table));
-            table.rowFilter().ifPresent(filter -> facts.put(Fact.EXCLUDED, filter.excludes()));
-            long since = loss.isEmpty()
-                    ? window.first().xid()
-                    : Math.min(loss.since(), window.first().xid());
-            String replays = ReplayCount.ofRepaired(connection, table, Transactions.since("xmin", since));
-            String own = window.rows(table);
-            comparison.addRows(connection, new Rows(table, own, facts, replays, Optional.empty()));
-            String others = window.precedes() + " AND (" + own + ") IS NOT TRUE";
-            for (Rows rows : released.rows(table, others, window.start().xid() < routedSince)) {
-                comparison.addRows(connection, rows);
-            }
-            if (!loss.isEmpty()) {
-                String affected =
-                        facts.get(Fact.LOST_BY_KAFKA) + " OR " + facts.getOrDefault(Fact.LETTERS_LOST, "false");
-                String selected = "(" + affected + ") AND " + others + " AND NOT " + released.contains(table);
-                again += comparison.addRows(connection, new Rows(table, selected, facts, replays, Optional.empty()));
+        private final LogPositions previousEnds;
+        private final Map<TopicPartition, LogPositions.Entry> lastRead = new HashMap<>();
+
+        /** The partitions whose latest batch had the previous checkpoint's last record, so that they need no check for a loss. */
+        private final Set<TopicPartition> intact = new HashSet<>();
+
+        Attempt(boolean exhaustive) throws SQLException {
+            this.exhaustive = exhaustive;
+            this.earlier = new EarlierRecords(store, scope, options.topics(), window, exhaustive);
+            this.previousEnds = store.ends(window.previous()).rewind(loss.lost(), loss.ends());
+        }
+
+        Result run(WindowRows rows, Search search) throws SQLException, InterruptedException {
+            try (WindowComparison comparison = new WindowComparison(options, log, routes, search)) {
+                long comparedAgain = rows.addTo(comparison, exhaustive);
+                List<Route> openRoutes = findings.openRoutes(routes);
+                List<Range> ranges = comparison.addRecords(
+                        store.connection(),
+                        window.end().xid(),
+                        openRoutes,
+                        previousEnds.readTopics(),
+                        (range, batch) -> takeBatch(range, batch, openRoutes));
+                // The new checkpoint certifies all earlier records, so Kafka must have lost none of them meanwhile.
+                if (!previousEnds.lostIn(log, ranges, options.topics(), intact).isEmpty()) {
+                    return new Finished(/* stored= */ false);
+                }
+                WindowComparison.Result result = comparison.evaluate(earlier.untraceable(), (finding, id, place) -> {});
+                Absences absences = result.absences();
+                boolean hasAbsent = absences.count(Outcome.MISSING) + absences.count(Outcome.UNVERIFIED) > 0;
+                if (hasAbsent && !exhaustive) {
+                    return new NeedsLongerSearch(absences);
+                }
+                boolean hasDuplicates = result.duplicated() > 0 && duplicatesAreFindings();
+                return new Finished(store.write(() -> {
+                    if (!store.history().equals(window.history())) {
+                        return false;
+                    }
+                    if (hasAbsent || absences.held() > 0 || hasDuplicates) {
+                        FindingWriter writer = new FindingWriter(store, hasDuplicates);
+                        comparison.evaluate(earlier.untraceable(), writer);
+                        writer.flush();
+                    }
+                    findings.prune();
+                    if (!window.isEmpty()) {
+                        Checkpoint next = window.nextCheckpoint(result.rows() - comparedAgain, absences);
+                        String doubt = String.join(", ", absences.reasons(Outcome.NOT_AUDITABLE));
+                        store.add(next, /* starts= */ previousEnds, previousEnds.advance(ranges, lastRead), doubt);
+                    }
+                    return true;
+                }));
             }
         }
-        connection.setAutoCommit(true);
-        return again;
-    }
 
-    private Checkpoint next(long newRows, Absences absences) {
-        Checkpoint previous = window.start();
-        long unverified = absences.count(Outcome.NOT_AUDITABLE) + absences.count(Outcome.UNVERIFIED);
-        long missing = absences.count(Outcome.MISSING);
-        return new Checkpoint(
-                window.end().xid(),
-                window.end().time(),
-                window.sweep(),
-                Math.max(0, previous.verified() + newRows - unverified - missing - absences.count(Outcome.WITHHELD)),
-                // No checkpoint vouches for excluded rows, so a recovery finds them once the filter is corrected.
-                previous.unverified() + unverified + absences.decidedBy(Fact.EXCLUDED),
-                previous.listed() + absences.count(Outcome.UNVERIFIED),
-                previous.missing() + missing + absences.held());
+        /**
+         * Notes how far a partition was read, and returns the records that can prove a delivery. It also clears the open findings
+         * whose events have arrived. That is committed at once, however the attempt ends.
+         */
+        private List<ConsumerRecord<byte[], byte[]>> takeBatch(
+                Range range, List<ConsumerRecord<byte[], byte[]>> batch, List<Route> openRoutes) throws SQLException {
+            lastRead.put(range.partition(), LogPositions.Entry.after(batch.get(batch.size() - 1)));
+            // An earlier batch proves nothing, because the log may be truncated between fetches.
+            intact.remove(range.partition());
+            if (previousEnds.hasLastRecordIn(range, batch)) {
+                intact.add(range.partition());
+            }
+            List<ConsumerRecord<byte[], byte[]>> proofs = earlier.removeFrom(range, batch);
+            long firstNew = previousEnds.afterLastRecord(range);
+            findings.clear(openRoutes, options.topics(), proofs.stream().filter(each -> each.offset() >= firstNew));
+            return proofs;
+        }
+
+        /** A duplicate is a finding only if the pipeline forbids it, and neither a change of routing nor a repair explains it. */
+        private boolean duplicatesAreFindings() throws SQLException {
+            // A longer search, which a loss causes too, can find the intended duplicates of old repairs.
+            if (exhaustive || !loss.isEmpty() || !scope.forbidsDuplicates()) {
+                return false;
+            }
+            Checkpoint since = window.beforeAllRows();
+            return since.xid() >= routedSince && !findings.wasRepairedSince(since.time());
+        }
     }
 }

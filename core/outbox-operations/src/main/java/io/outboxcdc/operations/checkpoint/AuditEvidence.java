@@ -1,10 +1,8 @@
 package io.outboxcdc.operations.checkpoint;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.admin.internal.read.AuditFindingsTable;
 import io.outboxcdc.admin.internal.read.AuditReading;
 import io.outboxcdc.admin.model.ColumnRole;
-import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.admin.model.TableId;
@@ -12,23 +10,28 @@ import io.outboxcdc.operations.delivery.Fact;
 import io.outboxcdc.operations.delivery.Search;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.OutboxTables;
-import io.outboxcdc.operations.table.Transactions;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.TopicLog;
 import org.apache.kafka.common.errors.AuthorizationException;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 
-/** What the audit has stored about rows, as SQL conditions. The commands read it, so that they give the audit's answer. */
-public final class AuditEvidence {
+/**
+ * What the audit has stored about rows, as an SQL condition for each {@link Fact} that can hold. The delivery rule uses these facts
+ * to explain why a row has no record. They come from the audit's findings, and from its checkpoints, which record what it has
+ * compared. A fact without a condition holds for no row. An instance never changes, so any thread may use it.
+ *
+ * @param search a search of whole topics, which knows where the records after the last checkpoint begin
+ * @param listedIds a query for the ids that are missing, unverified or accepted; empty if there is no such finding
+ */
+public record AuditEvidence(Map<Fact, Function<Row, String>> conditions, Search search, Optional<String> listedIds) {
 
     /** SQL for a row's id as text, aggregate type, transaction and creation time. */
     public record Row(String id, String type, String xact, String time) {
@@ -48,18 +51,19 @@ public final class AuditEvidence {
             Fact.FOUND_UNVERIFIED, "state = 'unverified'",
             Fact.ACCEPTED, "state = 'accepted'");
 
-    private final Map<Fact, Function<Row, String>> conditions = new EnumMap<>(Fact.class);
-    private Search search = Search.ALL;
-    private Optional<String> listedIds = Optional.empty();
-
-    private AuditEvidence() {}
+    /** Who uses the evidence. */
+    public enum Reader {
+        AUDIT,
+        COMMAND,
+        COMMAND_DISTRUSTING_CHECKPOINTS
+    }
 
     public static AuditEvidence none() {
-        return new AuditEvidence();
+        return new AuditEvidence(Map.of(), Search.ALL, Optional.empty());
     }
 
     /**
-     * Reads the evidence for a command.
+     * Reads the evidence for a command. It omits what it cannot read, and the command then explains fewer absences.
      *
      * @param trustsCheckpoints whether a checkpoint may vouch for a record that can no longer be looked up
      */
@@ -69,51 +73,31 @@ public final class AuditEvidence {
         List<MappedTable> tables = outbox.selectedIfAny(connection);
         List<String> pipelines =
                 slots.stream().map(slot -> Shard.of(slot).base()).distinct().toList();
+        // An audit covers one pipeline, and identifies rows by their xmin. Its tables are beside one outbox, its home.
         Optional<TableId> home = pipelines.size() == 1 && MappedTable.showTransactions(connection, tables)
                 ? AuditReading.home(connection, MappedTable.ids(tables), pipelines.get(0))
                 : Optional.empty();
-        AuditEvidence evidence = new AuditEvidence();
         if (home.isEmpty()) {
-            return evidence;
+            return none();
         }
         AuditFindingsTable findings = AuditFindingsTable.of(connection, home.get(), pipelines.get(0));
-        evidence.addFindings(connection, findings);
-        // Without the configuration, nothing tells which rows a lost topic held.
-        if (outbox.connector().isPresent()) {
-            Pipeline pipeline = outbox.pipeline();
-            try {
-                LogLoss loss = LogLoss.find(connection, home.get(), pipelines.get(0), log, EventTopics.of(pipeline));
-                evidence.addCheckpoints(connection, pipeline, tables, findings, loss);
-            } catch (AuthorizationException e) {
-                // The monitor may read topics that this user does not need.
-                return evidence;
-            }
-            if (!trustsCheckpoints) {
-                evidence.conditions.remove(Fact.VERIFIED);
-            }
-            // An unaudited row may still be undelivered, which no change of routing explains.
-            Function<Row, String> verified = evidence.conditions.getOrDefault(Fact.VERIFIED, row -> "false");
-            evidence.conditions.computeIfPresent(
-                    Fact.REROUTED, (fact, rerouted) -> row -> rerouted.apply(row) + " AND " + verified.apply(row));
+        AuditEvidence ofFindings = ofFindings(connection, findings);
+        // Checkpoints count only with a check for lost records. It needs the connector's configuration, and all topics.
+        if (outbox.connector().isEmpty()) {
+            return ofFindings;
         }
-        return evidence;
+        try {
+            Pipeline pipeline = outbox.pipeline();
+            LogLoss loss = LogLoss.find(connection, home.get(), pipelines.get(0), log, EventTopics.of(pipeline));
+            Reader reader = trustsCheckpoints ? Reader.COMMAND : Reader.COMMAND_DISTRUSTING_CHECKPOINTS;
+            return ofFindings.withCheckpoints(connection, pipeline, tables, findings, loss, reader);
+        } catch (AuthorizationException e) {
+            // The monitor may read topics that this user does not need.
+            return ofFindings;
+        }
     }
 
-    /** Reads the evidence for the audit itself. */
-    public static AuditEvidence ofAudit(
-            Connection connection,
-            Pipeline pipeline,
-            List<MappedTable> tables,
-            AuditFindingsTable findings,
-            LogLoss loss)
-            throws SQLException {
-        AuditEvidence evidence = new AuditEvidence();
-        evidence.addFindings(connection, findings);
-        evidence.addCheckpoints(connection, pipeline, tables, findings, loss);
-        return evidence;
-    }
-
-    /** The condition for each fact that can hold. */
+    /** The condition for each fact that can hold, in a new map that the caller may change. */
     public Map<Fact, String> about(Row row) {
         Map<Fact, String> sql = new EnumMap<>(Fact.class);
         conditions.forEach((fact, condition) -> sql.put(fact, condition.apply(row)));
@@ -125,90 +109,66 @@ public final class AuditEvidence {
         return conditions.containsKey(Fact.VERIFIED);
     }
 
-    /** A search of whole topics, which knows where the records after the last checkpoint begin. */
-    public Search search() {
-        return search;
-    }
-
-    /** A query for the ids that are missing, unverified or accepted, whatever the checkpoints say about their transactions. */
-    public Optional<String> listedIds() {
-        return listedIds;
-    }
-
-    private void addFindings(Connection connection, AuditFindingsTable findings) throws SQLException {
+    /** Reads only the facts from the findings. The audit itself starts here, and adds {@link #withCheckpoints}. */
+    public static AuditEvidence ofFindings(Connection connection, AuditFindingsTable findings) throws SQLException {
+        Map<Fact, Function<Row, String>> listed = new EnumMap<>(Fact.class);
         for (Map.Entry<Fact, String> fact : FINDINGS.entrySet()) {
             if (findings.has(connection, fact.getValue())) {
-                conditions.put(fact.getKey(), row -> findings.lists(row.id(), fact.getValue()));
-                listedIds = Optional.of(findings.ids("state IN ('missing', 'unverified', 'accepted')"));
+                listed.put(fact.getKey(), row -> findings.lists(row.id(), fact.getValue()));
             }
         }
+        String ids = findings.ids("state IN ('missing', 'unverified', 'accepted')");
+        return new AuditEvidence(listed, Search.ALL, listed.isEmpty() ? Optional.empty() : Optional.of(ids));
     }
 
-    private void addCheckpoints(
+    /** These findings, and the facts from the checkpoints. A <em>repair</em> is a redrive or replay that has reinserted a row. */
+    public AuditEvidence withCheckpoints(
             Connection connection,
             Pipeline pipeline,
             List<MappedTable> tables,
             AuditFindingsTable findings,
-            LogLoss loss)
+            LogLoss loss,
+            Reader reader)
             throws SQLException {
-        Checkpoints compared = Checkpoints.ofAnyRouting(connection, tables, findings.pipeline());
-        if (!loss.isEmpty()) {
-            conditions.put(Fact.LOST_BY_KAFKA, lostRows(connection, pipeline, tables, findings, loss));
-            if (loss.lost().names().stream()
-                    .anyMatch(topic -> Destination.matches(pipeline.deadLetterTopics(), topic))) {
-                // Any row may have been verified by a dead letter.
-                conditions.put(Fact.LETTERS_LOST, row -> Transactions.since(row.xact(), loss.since()));
-            }
-        }
-        if (!compared.isEmpty()) {
-            search = compared.search();
-            conditions.put(
-                    Fact.VERIFIED,
-                    row -> VerifiedHistory.covers(compared, row.xact(), row.time()) + " AND NOT "
-                            + findings.lists(row.id(), "state = 'held'"));
-        }
+        Checkpoints checkpoints = Checkpoints.ofAnyRouting(connection, tables, findings.pipeline());
+        Map<Fact, Function<Row, String>> all = loss.conditions(connection, pipeline, tables, findings);
         RoutingHistory routing = RoutingHistory.read(connection, findings, Checkpoints.routing(pipeline, tables));
-        conditions.put(Fact.REROUTED, row -> routing.precedes(row.xact()));
-        // A repair reinserts its row to have it delivered under the current routing.
         String repairs = CheckpointQuery.repairs(connection, tables);
-        conditions.put(
-                Fact.REWRITTEN,
-                row -> routing.isSpannedBy(row.xact(), row.time(), MappedTable.clockMargin(tables)) + " AND ("
-                        + row.xact() + " IN (" + repairs + ")) IS NOT TRUE");
-        if (!compared.isEmpty()) {
-            // A finding says nothing about a replay that the audit has not compared yet.
-            Function<Row, String> notReplayed = row ->
-                    " AND (%s AND %s IN (%s)) IS NOT TRUE".formatted(compared.precede(row.xact()), row.xact(), repairs);
-            for (Fact fact : List.of(Fact.ACCEPTED, Fact.FOUND_UNVERIFIED)) {
-                conditions.computeIfPresent(fact, (same, listed) -> row -> listed.apply(row) + notReplayed.apply(row));
-            }
+        Function<Row, String> isRepair = row -> row.xact() + " IN (" + repairs + ")";
+
+        // An accepted or unverified finding says nothing about a repair that the audit has not compared yet.
+        Function<Row, String> isNewRepair = and(row -> checkpoints.sinceLast(row.xact()), isRepair);
+        conditions.forEach((fact, listed) -> {
+            boolean lapses = fact != Fact.FOUND_MISSING && !checkpoints.isEmpty();
+            all.put(fact, lapses ? unless(listed, isNewRepair) : listed);
+        });
+
+        // VERIFIED: the audit has compared the row, and its event was not held then.
+        if (!checkpoints.isEmpty() && reader != Reader.COMMAND_DISTRUSTING_CHECKPOINTS) {
+            Function<Row, String> compared = row -> VerifiedHistory.covers(checkpoints, row.xact(), row.time());
+            all.put(Fact.VERIFIED, and(compared, row -> "NOT " + findings.lists(row.id(), "state = 'held'")));
         }
+
+        // REROUTED: the row may have been published under an earlier routing. The audit sees only confirmed rows. A
+        // command also sees undelivered ones, which no routing explains, so it accepts this only for a VERIFIED row.
+        Function<Row, String> rerouted = row -> routing.mayDifferFor(row.xact());
+        Function<Row, String> verified = all.getOrDefault(Fact.VERIFIED, row -> "false");
+        all.put(Fact.REROUTED, reader == Reader.AUDIT ? rerouted : and(rerouted, verified));
+
+        // REWRITTEN: the row was created under an earlier routing, and written again under this one, as by an UPDATE.
+        // A repair does not count, because it reinserts its row to have it delivered under the current routing.
+        Duration margin = MappedTable.clockMargin(tables);
+        all.put(Fact.REWRITTEN, unless(row -> routing.changedBetween(row.time(), row.xact(), margin), isRepair));
+
+        return new AuditEvidence(all, checkpoints.isEmpty() ? Search.ALL : checkpoints.search(), listedIds);
     }
 
-    /** The rows that were verified in the lost part of their own topic. Released events count from their release. */
-    private static Function<Row, String> lostRows(
-            Connection connection,
-            Pipeline pipeline,
-            List<MappedTable> tables,
-            AuditFindingsTable findings,
-            LogLoss loss)
-            throws SQLException {
-        Set<String> topics = loss.lost().names();
-        Function<Row, String> affected = row -> "NOT %s AND (%s OR %s)"
-                .formatted(
-                        Transactions.since(row.xact(), loss.until()),
-                        Transactions.since(row.xact(), loss.since()),
-                        findings.lists(row.id(), "state = 'held' AND released_xid >= " + loss.since()));
-        List<String> types = new ArrayList<>();
-        for (MappedTable table : tables) {
-            Sql.texts(connection, table.types(affected.apply(Row.of(table)))).stream()
-                    .filter(type -> pipeline.chain()
-                            .events(table.router(), type)
-                            .filter(route ->
-                                    topics.stream().anyMatch(each -> Destination.matches(route.topics(), each)))
-                            .isPresent())
-                    .forEach(types::add);
-        }
-        return row -> row.type() + Sql.isAnyOf(types, "text") + " AND " + affected.apply(row);
+    private static Function<Row, String> and(Function<Row, String> first, Function<Row, String> second) {
+        return row -> "(" + first.apply(row) + ") AND (" + second.apply(row) + ")";
+    }
+
+    /** An exception that is NULL does not apply. */
+    private static Function<Row, String> unless(Function<Row, String> condition, Function<Row, String> exception) {
+        return and(condition, row -> "(" + exception.apply(row) + ") IS NOT TRUE");
     }
 }

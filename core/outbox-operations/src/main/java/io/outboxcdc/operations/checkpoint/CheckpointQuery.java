@@ -21,15 +21,6 @@ import java.util.UUID;
 /** Reads a pipeline's rows of {@code outbox_audit_mark}, whose columns {@code sql/57_audit.sql} describes. */
 final class CheckpointQuery {
     /**
-     * A checkpoint, and what decides whether a command may use it.
-     *
-     * @param hasVerified whether the audit had found any event by then
-     * @param sameTables whether no table was renamed or attached since, which brings in rows of old transactions that the audit has not seen
-     * @param routing the digest of the routing that the audit last saw, if that already applied to this checkpoint
-     */
-    record Candidate(StoredCheckpoint stored, boolean hasVerified, boolean sameTables, Optional<UUID> routing) {}
-
-    /**
      * Omits the checkpoints that a logical restore has copied, and very old ones, because rows store only 32 bits of their transaction
      * id. The table of 0.4.0 has no column {@code listed}.
      */
@@ -57,8 +48,8 @@ final class CheckpointQuery {
     private CheckpointQuery() {}
 
     /** Reads the checkpoints, oldest first. Each transaction of {@code repairs} counts as unproven. */
-    static List<Candidate> read(Connection connection, List<MappedTable> tables, String slot, List<String> repairs)
-            throws SQLException {
+    static List<StoredCheckpoint> read(
+            Connection connection, List<MappedTable> tables, String slot, List<String> repairs) throws SQLException {
         Optional<TableId> home = AuditReading.home(connection, MappedTable.ids(tables), slot);
         if (home.isEmpty()) {
             return List.of();
@@ -68,7 +59,7 @@ final class CheckpointQuery {
                 SELECT.formatted(
                         Sql.related(home.get(), "audit_mark").sql(),
                         Sql.related(home.get(), "audit_state").sql()),
-                CheckpointQuery::candidate,
+                CheckpointQuery::checkpoint,
                 repairs.toArray(String[]::new),
                 tables.stream().map(table -> table.id().sql()).toArray(String[]::new),
                 Shard.of(slot).base(),
@@ -79,11 +70,9 @@ final class CheckpointQuery {
      * The checkpoints whose totals describe their transactions. An incomplete one that a complete one follows does not, because the
      * backdated rows that it skipped are counted only in the later one.
      */
-    static List<StoredCheckpoint> countable(List<Candidate> candidates) {
-        List<StoredCheckpoint> all = candidates.stream()
-                .filter(Candidate::sameTables)
-                .map(Candidate::stored)
-                .toList();
+    static List<StoredCheckpoint> countable(List<StoredCheckpoint> candidates) {
+        List<StoredCheckpoint> all =
+                candidates.stream().filter(StoredCheckpoint::sameTables).toList();
         long swept = all.stream()
                 .filter(StoredCheckpoint::complete)
                 .mapToLong(StoredCheckpoint::xid)
@@ -113,8 +102,8 @@ final class CheckpointQuery {
         return query.toString();
     }
 
-    private static Candidate candidate(ResultSet row) throws SQLException {
-        StoredCheckpoint stored = new StoredCheckpoint(
+    private static StoredCheckpoint checkpoint(ResultSet row) throws SQLException {
+        return new StoredCheckpoint(
                 row.getLong("before_xid"),
                 row.getObject("taken_at", OffsetDateTime.class).toInstant(),
                 row.getBoolean("complete"),
@@ -123,9 +112,7 @@ final class CheckpointQuery {
                 row.getLong("unproven"),
                 row.getLong("unlisted"),
                 row.getString("starts"),
-                row.getString("ends"));
-        return new Candidate(
-                stored,
+                row.getString("ends"),
                 row.getBoolean("has_verified"),
                 row.getBoolean("same_tables"),
                 Optional.ofNullable(row.getObject("routing", UUID.class)));

@@ -5,7 +5,6 @@ import io.outboxcdc.admin.kafka.TopicScanner.Range;
 import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.Shard;
-import io.outboxcdc.operations.checkpoint.CheckpointQuery.Candidate;
 import io.outboxcdc.operations.delivery.Search;
 import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.Transactions;
@@ -33,17 +32,11 @@ import java.util.stream.Collectors;
 
 /**
  * The audit's checkpoints, for commands that start from one. They are stored with the rows, so a failover or restore takes
- * both back together. Kafka can go back on its own, so use only what {@link #validIn} returns.
+ * both back together. Kafka can go back on its own, so use only what {@link #validIn} returns. They are sorted oldest first.
  */
-public final class Checkpoints {
+public record Checkpoints(List<StoredCheckpoint> all) {
 
     public static final Checkpoints NONE = new Checkpoints(List.of());
-
-    private final List<StoredCheckpoint> oldestFirst;
-
-    private Checkpoints(List<StoredCheckpoint> oldestFirst) {
-        this.oldestFirst = oldestFirst;
-    }
 
     /**
      * Reads the checkpoints from which a command may start to read. The first one is omitted, because it was stored without
@@ -53,8 +46,7 @@ public final class Checkpoints {
             throws SQLException {
         return slots.stream().map(slot -> Shard.of(slot).base()).distinct().count() == 1
                 ? new Checkpoints(CheckpointQuery.read(connection, tables, slots.get(0), List.of()).stream()
-                        .filter(Candidate::hasVerified)
-                        .map(Candidate::stored)
+                        .filter(StoredCheckpoint::hasVerified)
                         .toList())
                 : NONE;
     }
@@ -80,14 +72,14 @@ public final class Checkpoints {
         return Sql.texts(connection, CheckpointQuery.repairs(connection, tables));
     }
 
-    /** The digest with which the audit notices a change of routing. */
+    /** A digest of what decides whether, where and how often a row is published. The audit notices a change of routing by it. */
     public static UUID routing(Pipeline pipeline, List<MappedTable> tables) {
         return UUID.nameUUIDFromBytes((RoutingDigest.of(pipeline.settings().raw()) + " " + MappedTable.ids(tables))
                 .getBytes(StandardCharsets.UTF_8));
     }
 
     public boolean isEmpty() {
-        return oldestFirst.isEmpty();
+        return all.isEmpty();
     }
 
     /** The checkpoints that were stored before both this transaction and this time. */
@@ -122,8 +114,8 @@ public final class Checkpoints {
      */
     public Checkpoints validIn(TopicLog log, EventTopics topics) throws SQLException, InterruptedException {
         try {
-            for (int size = oldestFirst.size(), step = 1; size > 0; size -= step, step *= 2) {
-                Checkpoints candidates = new Checkpoints(oldestFirst.subList(0, size));
+            for (int size = all.size(), step = 1; size > 0; size -= step, step *= 2) {
+                Checkpoints candidates = new Checkpoints(all.subList(0, size));
                 List<Range> ranges = log.ranges(
                         candidates.topics().stream().filter(topics::contains).collect(Collectors.toSet()));
                 if (LogPositions.parse(candidates.last().ends()).holdIn(log, ranges, topics)) {
@@ -143,7 +135,7 @@ public final class Checkpoints {
     }
 
     /** The SQL condition that transaction {@code xact} is at or after the last checkpoint. */
-    public String precede(String xact) {
+    public String sinceLast(String xact) {
         return Transactions.since(xact, last().xid());
     }
 
@@ -168,10 +160,6 @@ public final class Checkpoints {
         return new Search(range -> 0, last().takenAt(), LogPositions.parse(last().starts())::next);
     }
 
-    List<StoredCheckpoint> all() {
-        return oldestFirst;
-    }
-
     /** The topics in which the audit has read records. */
     Set<String> topics() {
         return offsets(last().ends(), LogPositions.Entry::last).entrySet().stream()
@@ -181,7 +169,7 @@ public final class Checkpoints {
     }
 
     Checkpoints takeWhile(Predicate<StoredCheckpoint> condition) {
-        return new Checkpoints(oldestFirst.stream().takeWhile(condition).toList());
+        return new Checkpoints(all.stream().takeWhile(condition).toList());
     }
 
     /**
@@ -202,6 +190,6 @@ public final class Checkpoints {
     }
 
     private StoredCheckpoint last() {
-        return oldestFirst.get(oldestFirst.size() - 1);
+        return all.get(all.size() - 1);
     }
 }

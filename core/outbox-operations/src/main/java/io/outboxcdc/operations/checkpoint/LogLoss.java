@@ -1,17 +1,29 @@
 package io.outboxcdc.operations.checkpoint;
 
 import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.admin.internal.read.AuditFindingsTable;
 import io.outboxcdc.admin.kafka.TopicScanner.Range;
+import io.outboxcdc.admin.model.Destination;
+import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.operations.checkpoint.AuditEvidence.Row;
+import io.outboxcdc.operations.delivery.Fact;
+import io.outboxcdc.operations.table.MappedTable;
 import io.outboxcdc.operations.table.Transactions;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.topic.TopicLog;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * The partitions that have lost records which the audit had read, through a deleted topic or a truncated log. It says nothing
@@ -74,5 +86,41 @@ public record LogLoss(LogPositions lost, long since, long until, LogPositions st
 
     public boolean isEmpty() {
         return lost.isEmpty();
+    }
+
+    /** The SQL conditions for the rows that this loss affects, in a new map that the caller may change. */
+    Map<Fact, Function<Row, String>> conditions(
+            Connection connection, Pipeline pipeline, List<MappedTable> tables, AuditFindingsTable findings)
+            throws SQLException {
+        Map<Fact, Function<Row, String>> conditions = new EnumMap<>(Fact.class);
+        if (isEmpty()) {
+            return conditions;
+        }
+        // The rows of the transactions in [since, until). A held event counts from its release instead.
+        Function<Row, String> affected = row -> "NOT %s AND (%s OR %s)"
+                .formatted(
+                        Transactions.since(row.xact(), until),
+                        Transactions.since(row.xact(), since),
+                        findings.lists(row.id(), "state = 'held' AND released_xid >= " + since));
+        List<String> types = new ArrayList<>();
+        for (MappedTable table : tables) {
+            for (String type : Sql.texts(connection, table.types(affected.apply(Row.of(table))))) {
+                Optional<Destination> destination = pipeline.chain().events(table.router(), type);
+                if (destination.isPresent() && affectsAny(destination.get().topics())) {
+                    types.add(type);
+                }
+            }
+        }
+        conditions.put(
+                Fact.LOST_BY_KAFKA, row -> row.type() + Sql.isAnyOf(types, "text") + " AND " + affected.apply(row));
+        if (affectsAny(pipeline.deadLetterTopics())) {
+            // The audit accepts a dead letter in place of a record, so a row of any type may have lost its proof.
+            conditions.put(Fact.LETTERS_LOST, row -> Transactions.since(row.xact(), since));
+        }
+        return conditions;
+    }
+
+    private boolean affectsAny(Collection<String> topics) {
+        return lost.names().stream().anyMatch(topic -> Destination.matches(topics, topic));
     }
 }

@@ -43,14 +43,14 @@ record RoutingHistory(Optional<Long> xid, Optional<Instant> time) {
     }
 
     /** The SQL condition that a transaction may have had another routing. */
-    String precedes(String xact) {
+    String mayDifferFor(String xact) {
         return xid.map(first -> "NOT " + Transactions.since(xact, first)).orElse("true");
     }
 
     /** The SQL condition that a row was created under an earlier routing, and written again under this one. */
-    String isSpannedBy(String xact, String created, Duration clockMargin) {
+    String changedBetween(String created, String xact, Duration clockMargin) {
         return time.map(change -> "NOT (%s) AND %s < %s"
-                        .formatted(precedes(xact), created, Sql.timestamp(change.minus(clockMargin))))
+                        .formatted(mayDifferFor(xact), created, Sql.timestamp(change.minus(clockMargin))))
                 .orElse("false");
     }
 }

@@ -1,6 +1,8 @@
 package io.outboxcdc.operations.checkpoint;
 
 import java.time.Instant;
+import java.util.Optional;
+import java.util.UUID;
 
 /**
  * A row of {@code outbox_audit_mark}.
@@ -9,6 +11,9 @@ import java.time.Instant;
  * @param complete false if backdated rows since the last complete checkpoint were skipped
  * @param unproven the total of rows without a record, and of repairs
  * @param unlisted the total of rows without a record that have no finding either
+ * @param hasVerified whether the audit had found any event by then
+ * @param sameTables whether no table was renamed or attached since, which brings in rows of old transactions that the audit has not seen
+ * @param routing the digest of the routing that the audit last saw, if that already applied to this checkpoint
  */
 record StoredCheckpoint(
         long xid,
@@ -19,4 +24,7 @@ record StoredCheckpoint(
         long unproven,
         long unlisted,
         String starts,
-        String ends) {}
+        String ends,
+        boolean hasVerified,
+        boolean sameTables,
+        Optional<UUID> routing) {}

@@ -124,7 +124,7 @@ public final class VerifiedHistory {
             stretches.addAll(changes(all.subList(swept, all.size()), total));
         }
         stretches.add(
-                new Stretch((xact, created) -> checkpoints.precede(xact), checkpoints.starts(), Optional.empty()));
+                new Stretch((xact, created) -> checkpoints.sinceLast(xact), checkpoints.starts(), Optional.empty()));
         return stretches;
     }
 

@@ -60,6 +60,10 @@ public record Focus(
                         Optional.empty());
     }
 
+    boolean skipsRecords() {
+        return !offsets.isEmpty();
+    }
+
     Focus withAllRecords() {
         return new Focus(rows, Map.of(), Instant.MIN, notes, rewind);
     }
@@ -89,7 +93,7 @@ public record Focus(
                         table.time().orElseThrow(),
                         Sql.timestamp(start.time().minus(RowSelection.LONGEST_TRANSACTION)),
                         Sql.timestamp(since),
-                        start.precede("xmin"));
+                        start.sinceLast("xmin"));
     }
 
     /**

@@ -161,7 +161,7 @@ final class AffectedRows {
         if (all) {
             return Checkpoints.NONE;
         }
-        String recent = used.isEmpty() ? "true" : used.precede("xact");
+        String recent = used.isEmpty() ? "true" : used.sinceLast("xact");
         String delivered = DeliveryRule.is(
                 Outcome.DELIVERED,
                 Map.of(Fact.RECORD, "seen.replays >= event.replays", Fact.DEAD_LETTER, "letter_xact = xact"));
