@@ -21,7 +21,9 @@ import io.outboxcdc.operations.table.ReplayCount;
 import io.outboxcdc.operations.topic.EventId;
 import io.outboxcdc.operations.topic.HeaderText;
 import io.outboxcdc.operations.topic.IdFilter;
+import io.outboxcdc.operations.topic.TopicLog;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;
@@ -77,6 +79,7 @@ final class Comparison implements AutoCloseable {
     private final IdFilter unprovenIds = new IdFilter(1 << 23);
     private @Nullable Withheld withheld;
     private @Nullable RecordMatcher matcher;
+    private boolean idsAreUuids;
     private long oldestMicros = Long.MAX_VALUE;
     private long filtered;
     private long discarded;
@@ -129,6 +132,7 @@ final class Comparison implements AutoCloseable {
      */
     void readWithheld(Connection connection, List<MappedTable> tables, long beforeXid, Optional<Rewind> rewind)
             throws SQLException {
+        idsAreUuids = tables.stream().allMatch(MappedTable::hasUuids);
         matcher = new RecordMatcher(connection, options.tables(), routes, options.topics(), rewind);
         withheld = new Withheld(connection, tables, options, beforeXid);
         if (options.eventId().filter(withheld::isHeld).isPresent()) {
@@ -136,13 +140,12 @@ final class Comparison implements AutoCloseable {
         }
     }
 
-    /**
-     * Takes some records of one partition.
-     *
-     * @param laterFrom the first offset that was written after the comparison began
-     * @param uuids whether only a UUID can be an event id
-     */
-    void addRecords(List<ConsumerRecord<byte[], byte[]>> batch, long laterFrom, boolean uuids) throws SQLException {
+    /** Takes some records of one partition. {@code endsBefore} has the first offsets that were written after the comparison began. */
+    void addRecords(List<ConsumerRecord<byte[], byte[]>> batch, Map<TopicPartition, Long> endsBefore)
+            throws SQLException {
+        if (batch.isEmpty()) {
+            return;
+        }
         List<ConsumerRecord<byte[], byte[]>> wanted = options.eventId()
                 .map(id -> batch.stream()
                         .filter(record -> id.equalsIgnoreCase(HeaderText.id(record)))
@@ -152,14 +155,14 @@ final class Comparison implements AutoCloseable {
         match.reused().forEach(reused::add);
         unproven += match.unproven().size();
         sink.unproven(match.unproven().size());
-        addMatched(match.records(), laterFrom, uuids);
+        addMatched(match.records(), endsBefore.getOrDefault(TopicLog.partition(batch.get(0)), 0L));
     }
 
     /**
      * Like {@link #addRecords}, but an unproven record from before a promotion leaves its row unverified, unless another record
      * accounts for it.
      */
-    void addProvenRecords(List<ConsumerRecord<byte[], byte[]>> batch, boolean uuids) throws SQLException {
+    void addProvenRecords(List<ConsumerRecord<byte[], byte[]>> batch) throws SQLException {
         RecordMatcher.Match match = matcher().match(batch);
         Set<ConsumerRecord<byte[], byte[]>> doubtful = matcher().knowsPromotionTimes() ? match.unproven() : Set.of();
         doubtful.forEach(record -> unprovenIds.add(HeaderText.id(record)));
@@ -167,15 +170,13 @@ final class Comparison implements AutoCloseable {
                 match.records().stream()
                         .filter(record -> !doubtful.contains(record))
                         .toList(),
-                Long.MAX_VALUE,
-                uuids);
+                Long.MAX_VALUE);
     }
 
-    private void addMatched(List<ConsumerRecord<byte[], byte[]>> records, long laterFrom, boolean uuids)
-            throws SQLException {
+    private void addMatched(List<ConsumerRecord<byte[], byte[]>> records, long laterFrom) throws SQLException {
         withheld().read(records.stream().filter(options.topics()::isDeadLetter).toList(), ids::key);
         for (ConsumerRecord<?, ?> record : records) {
-            addRecord(record, record.offset() >= laterFrom, uuids);
+            addRecord(record, record.offset() >= laterFrom);
         }
     }
 
@@ -206,13 +207,14 @@ final class Comparison implements AutoCloseable {
         ids.close();
     }
 
-    private void addRecord(ConsumerRecord<?, ?> record, boolean later, boolean uuids) {
+    private void addRecord(ConsumerRecord<?, ?> record, boolean later) {
         boolean deadLetter = options.topics().isDeadLetter(record);
         Optional<String> id = HeaderText.of(record.headers(), HeaderText.ID);
         if (options.eventId().isPresent()) {
             String wanted = options.eventId().get();
-            if (id.filter(uuids ? wanted::equalsIgnoreCase : wanted::equals).isEmpty()
-                    || (!deadLetter && isCopy(record.topic()))) {
+            if (id.filter(idsAreUuids ? wanted::equalsIgnoreCase : wanted::equals)
+                            .isEmpty()
+                    || (!deadLetter && !mayBeDestination(record.topic()))) {
                 return;
             }
             sink.found(record, deadLetter);
@@ -226,7 +228,7 @@ final class Comparison implements AutoCloseable {
             ledger.replayed(new Sighting(ids.key(id.orElse("")), position, false, true));
             return;
         }
-        Optional<UUID> key = uuids ? id.flatMap(EventId::parse) : id.map(ids::key);
+        Optional<UUID> key = idsAreUuids ? id.flatMap(EventId::parse) : id.map(ids::key);
         if (key.isEmpty()) {
             withoutId++;
             if (deadLetter && id.isEmpty()) {
@@ -245,9 +247,9 @@ final class Comparison implements AutoCloseable {
         }
     }
 
-    /** Whether a topic is the destination of none of the rows. Without a row, any topic may be. */
-    boolean isCopy(String topic) {
-        return !labels.rows().isEmpty() && routes().stream().noneMatch(route -> route.accepts(topic));
+    /** Whether a topic may be the destination of any of the rows. Without a row, every topic may be. */
+    boolean mayBeDestination(String topic) {
+        return labels.rows().isEmpty() || routes().stream().anyMatch(route -> route.accepts(topic));
     }
 
     private RecordMatcher matcher() {

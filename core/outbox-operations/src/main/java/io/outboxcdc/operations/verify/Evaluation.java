@@ -20,80 +20,59 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
-/** Receives the ledger's findings once, lets the delivery rule decide about the rows without a record, and reports the rest. */
-final class Evaluation implements RowLabels {
+/**
+ * Receives the ledger's findings, lets the delivery rule decide about the rows without a record, and reports the rest. The dead
+ * letters of the {@code untraceable} ids, and the records of the {@code unproven} ids, may be those of earlier rows. Run it once.
+ */
+record Evaluation(
+        Labels labels,
+        EventIds ids,
+        Withheld withheld,
+        Absences absences,
+        Settlement settlement,
+        Set<String> untraceable,
+        IdFilter unproven,
+        FindingSink sink) {
 
     private record Labelled(Finding finding, int label, long micros) {}
 
-    private final Labels labels;
-    private final EventIds ids;
-    private final Withheld withheld;
-    private final Absences absences;
-    private final Settlement settlement;
-    private final Set<String> untraceable;
-    private final IdFilter unproven;
-    private final FindingSink sink;
-    private final List<Labelled> batch = new ArrayList<>();
-    private final Map<Kind, Long> found = new EnumMap<>(Kind.class);
-
-    /** The dead letters of the {@code untraceable} ids, and the records of the {@code unproven} ids, may be those of earlier rows. */
-    Evaluation(
-            Labels labels,
-            EventIds ids,
-            Withheld withheld,
-            Absences absences,
-            Settlement settlement,
-            Set<String> untraceable,
-            IdFilter unproven,
-            FindingSink sink) {
-        this.labels = labels;
-        this.ids = ids;
-        this.withheld = withheld;
-        this.absences = absences;
-        this.settlement = settlement;
-        this.untraceable = untraceable;
-        this.unproven = unproven;
-        this.sink = sink;
-    }
-
     /** Returns the ledger's tally with the findings as they were reported. */
     Tally run(Reconciliation ledger) {
-        Tally tally = ledger.judgeLabelled(settlement, this);
-        flush();
-        return new Tally(
-                tally.committed(),
-                found,
-                tally.sentAgain(),
-                tally.withoutSequence(),
-                tally.tied(),
-                tally.ordered(),
-                tally.spreadAggregates());
+        Receiver receiver = new Receiver();
+        Tally tally = ledger.judgeLabelled(settlement, receiver);
+        receiver.flush();
+        return VerifyResult.withFindings(tally, receiver.found);
     }
 
-    @Override
-    public boolean counts(int label, Position record) {
-        return labels.counts(label, record);
-    }
+    private final class Receiver implements RowLabels {
+        private final List<Labelled> batch = new ArrayList<>();
+        private final Map<Kind, Long> found = new EnumMap<>(Kind.class);
 
-    @Override
-    public void take(Finding finding, int label, long createdAtMicros) {
-        batch.add(new Labelled(finding, label, createdAtMicros));
-        if (batch.size() == Reconciliation.EVENTS_IN_MEMORY) {
-            flush();
+        @Override
+        public boolean counts(int label, Position record) {
+            return labels.counts(label, record);
         }
-    }
 
-    private void flush() {
-        Map<UUID, String> texts =
-                ids.ids(batch.stream().map(each -> each.finding().id()).toList());
-        for (Labelled each : batch) {
-            String id = Objects.requireNonNull(texts.get(each.finding().id()));
-            decide(each, id).ifPresent(finding -> {
-                found.merge(finding.kind(), finding.times(), Long::sum);
-                sink.take(finding, id, Optional.ofNullable(finding.at()).map(labels::place));
-            });
+        @Override
+        public void take(Finding finding, int label, long createdAtMicros) {
+            batch.add(new Labelled(finding, label, createdAtMicros));
+            if (batch.size() == Reconciliation.EVENTS_IN_MEMORY) {
+                flush();
+            }
         }
-        batch.clear();
+
+        private void flush() {
+            Map<UUID, String> texts =
+                    ids.ids(batch.stream().map(each -> each.finding().id()).toList());
+            for (Labelled each : batch) {
+                String id = Objects.requireNonNull(texts.get(each.finding().id()));
+                decide(each, id).ifPresent(finding -> {
+                    found.merge(finding.kind(), finding.times(), Long::sum);
+                    sink.take(finding, id, Optional.ofNullable(finding.at()).map(labels::place));
+                });
+            }
+            batch.clear();
+        }
     }
 
     /** The finding to report; empty if a row's absence is no fault. */
@@ -102,7 +81,7 @@ final class Evaluation implements RowLabels {
         boolean redriven = withheld.wasRedriven(finding.id());
         boolean absent = finding.kind() == Kind.DEAD_LETTERED
                 ? redriven || untraceable.contains(id)
-                : finding.at() == null && item.label() != NONE;
+                : finding.at() == null && item.label() != RowLabels.NONE;
         if (!absent) {
             return Optional.of(finding);
         }

@@ -1,15 +1,18 @@
 package io.outboxcdc.operations.verify;
 
 import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.admin.model.Destination;
 import io.outboxcdc.client.ledger.Finding.Kind;
 import io.outboxcdc.client.ledger.Tally;
 import io.outboxcdc.operations.delivery.Fact;
 import io.outboxcdc.operations.delivery.Outcome;
 import io.outboxcdc.operations.topic.EventTopics;
 import io.outboxcdc.operations.verify.OutboxDatabase.RowsRead;
+import org.apache.kafka.common.TopicPartition;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The explanations printed below the counts. */
@@ -29,7 +32,8 @@ final class Notes {
         this.tally = comparison.tally();
     }
 
-    List<String> all(SlotScope scope, DeliveryState slots) {
+    List<String> all(
+            SlotScope scope, DeliveryState slots, List<String> detached, Set<TopicPartition> open, KafkaTopicLog log) {
         Absences absences = comparison.absences();
         delivery(scope, slots);
         absences(absences);
@@ -42,7 +46,32 @@ final class Notes {
             scope();
             order();
         }
+        if (!detached.isEmpty()) {
+            notes.add("Not compared: " + String.join(", ", detached)
+                    + ", which maintenance detached before a slot confirmed all its events.");
+        }
+        if (!open.isEmpty()) {
+            notes.add("A producer's transaction is open in " + open + " and hides later records."
+                    + " Retry when it has ended; kafka-transactions.sh find-hanging finds one that hangs.");
+        }
+        boolean foundNothing = rows.rows() == 0 && tally.count(Kind.UNKNOWN) == 0;
+        if (options.eventId().isPresent() && (tally.count(Kind.LOST) > 0 || foundNothing)) {
+            notes.add("Searched the visible topics that match " + log.searched() + ".");
+            if (rows.rows() == 0) {
+                unsearchedTopics(log.searched(), log.names());
+            }
+        }
         return notes;
+    }
+
+    /** If the topics to read are derived from the rows, an event without a row can be in a topic that was not read. */
+    private void unsearchedTopics(EventTopics searched, Set<String> read) {
+        String advice = " Name the event's topic with --topics.";
+        if (read.stream().allMatch(name -> Destination.matches(searched.deadLetters(), name))) {
+            notes.add("No event topic was searched." + advice);
+        } else if (searched.origin() != options.topics().origin()) {
+            notes.add("Without a row, the event's aggregate type is unknown, so it may be in another topic." + advice);
+        }
     }
 
     private void delivery(SlotScope scope, DeliveryState slots) {

@@ -72,7 +72,7 @@ public record VerifyOptions(
     }
 
     /** The same, without a bound on what is read. */
-    VerifyOptions readingAll() {
+    VerifyOptions withAllRecords() {
         return new VerifyOptions(
                 database,
                 tables,

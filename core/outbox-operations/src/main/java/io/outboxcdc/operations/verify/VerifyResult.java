@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The result of a comparison. It is {@code complete} if all selected rows, types and topics were read, and a requested order was checked.
@@ -70,14 +69,14 @@ public record VerifyResult(
         return doubts().isEmpty() ? Verdict.CLEAN : Verdict.UNDECIDED;
     }
 
-    VerifyResult withNote(String note) {
-        return withNotes(Stream.concat(notes.stream(), Stream.of(note)).toList());
+    public VerifyResult withNotes(List<String> all) {
+        return with(tally, all);
     }
 
-    public VerifyResult withNotes(List<String> all) {
+    private VerifyResult with(Tally counts, List<String> all) {
         return new VerifyResult(
                 tables,
-                tally,
+                counts,
                 records,
                 recordsWithoutId,
                 topics,
@@ -97,7 +96,11 @@ public record VerifyResult(
         }
         Map<Kind, Long> found = new HashMap<>(tally.found());
         found.put(kind, count);
-        Tally raised = new Tally(
+        return with(withFindings(tally, found), notes);
+    }
+
+    static Tally withFindings(Tally tally, Map<Kind, Long> found) {
+        return new Tally(
                 tally.committed(),
                 found,
                 tally.sentAgain(),
@@ -105,19 +108,6 @@ public record VerifyResult(
                 tally.tied(),
                 tally.ordered(),
                 tally.spreadAggregates());
-        return new VerifyResult(
-                tables,
-                raised,
-                records,
-                recordsWithoutId,
-                topics,
-                slots,
-                order,
-                complete,
-                notes,
-                held,
-                othersFound,
-                everyRow);
     }
 
     /** Why a result without faults is undecided. */

@@ -117,7 +117,6 @@ public final class WindowComparison implements AutoCloseable {
         Map<TopicPartition, Range> byPartition = ranges.stream()
                 .filter(range -> read.contains(range.partition().topic()))
                 .collect(Collectors.toMap(Range::partition, range -> range));
-        boolean uuids = tables.stream().allMatch(MappedTable::hasUuids);
         log.read(
                 byPartition.values().stream()
                         .map(range -> range.from(search.start().applyAsLong(range)))
@@ -128,7 +127,7 @@ public final class WindowComparison implements AutoCloseable {
                         List<ConsumerRecord<byte[], byte[]>> records = observer.accept(range, batch).stream()
                                 .filter(record -> wanted.mayContain(HeaderText.id(record)))
                                 .toList();
-                        comparison.addProvenRecords(records, uuids);
+                        comparison.addProvenRecords(records);
                     }
                 });
         return ranges;
