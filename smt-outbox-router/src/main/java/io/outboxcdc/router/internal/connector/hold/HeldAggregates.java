@@ -23,7 +23,7 @@ final class HeldAggregates {
                 + " WHERE slot_name = {slot} AND removed_step IS NULL GROUP BY 1, 2";
         HeldAggregates held = new HeldAggregates();
         record Queue(Aggregate aggregate, boolean hasFollower) {}
-        for (Queue queue : session.list(query, row -> new Queue(HoldLedger.aggregate(row), row.getBoolean(3)))) {
+        for (Queue queue : session.list(query, row -> new Queue(HoldSession.AGGREGATE.map(row), row.getBoolean(3)))) {
             held.add(queue.aggregate());
             if (queue.hasFollower()) {
                 held.markDue(queue.aggregate().key());

@@ -2,19 +2,19 @@ package io.outboxcdc.router.internal.connector.hold;
 
 import io.outboxcdc.router.internal.connector.continuity.Session;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
-import io.outboxcdc.router.internal.connector.delivery.StreamErrors;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 import io.outboxcdc.sql.internal.task.RowSecurity;
-import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.connect.errors.ConnectException;
-import org.apache.kafka.connect.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Runs transactions on the hold tables of one slot, which store the events that wait for an earlier dead letter. It connects on
@@ -26,6 +26,7 @@ import java.util.regex.Pattern;
 final class HoldSession implements AutoCloseable {
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
+    private static final Pattern PARAMETER = Pattern.compile("(?<!:):(\\w+)"); // not a cast
     private static final int TABLE_SCAN_TIMEOUT_MILLIS = 5 * 60_000;
 
     /**
@@ -37,6 +38,9 @@ final class HoldSession implements AutoCloseable {
                 set_config('plan_cache_mode', 'force_custom_plan', false), set_config('search_path', 'pg_catalog, pg_temp', false),
                 set_config('default_transaction_isolation', 'read committed', false), set_config('synchronous_commit', 'on', false),
                 set_config('idle_in_transaction_session_timeout', '30s', false), set_config('default_transaction_read_only', 'off', false)""";
+
+    static final RowMapper<UUID> KEY = row -> row.getObject(1, UUID.class);
+    static final RowMapper<Aggregate> AGGREGATE = row -> new Aggregate(KEY.map(row), row.getString(2));
 
     @FunctionalInterface
     interface Work<T> {
@@ -55,23 +59,6 @@ final class HoldSession implements AutoCloseable {
     HoldSession(StreamSettings settings, OutboxObjects tables) {
         this.settings = settings;
         this.tables = tables;
-    }
-
-    /** An outage restarts the stream, and an I/O error (class 58) may be transient too. Others would recur at the same event. */
-    static ConnectException failure(SQLException cause) {
-        if (StreamErrors.isOutage(cause)) {
-            return new RetriableException("Cannot update the held events.", cause);
-        }
-        if (cause instanceof RowSecurity.HiddenRowsException) {
-            return new ConnectException(
-                    TaskCode.HOLD_TABLES_UNUSABLE.message(cause.getMessage() + ". Then restart the task."));
-        }
-        String error = StreamErrors.describe(cause);
-        return new ConnectException(
-                cause.getSQLState().startsWith("58")
-                        ? TaskCode.STREAM_FAILED.message("Cannot update the held events: " + error + ".")
-                        : TaskCode.HOLD_TABLES_UNUSABLE.message(
-                                error + ". Apply sql/55_holds.sql again, and restart the task."));
     }
 
     /** Sets the fencing token that the starting stream has stored. Call it before {@link #fenced} or {@link #write}. */
@@ -135,6 +122,16 @@ final class HoldSession implements AutoCloseable {
                 .replaceAll(name -> Matcher.quoteReplacement(
                         name.group(1).equals("slot") ? "'" + settings.slot() + "'" : tables.related(name.group(1))));
         return connected().list(named, reader, parameters);
+    }
+
+    /** Runs SQL with named parameters, such as {@code :step}. */
+    <T> List<T> list(String sql, Map<String, ?> values, RowMapper<T> reader) throws SQLException {
+        Stream<?> inOrder = PARAMETER.matcher(sql).results().map(name -> values.get(name.group(1)));
+        return list(PARAMETER.matcher(sql).replaceAll("?"), reader, inOrder.toArray());
+    }
+
+    static <T> String[] texts(List<T> items, Function<T, Object> part) {
+        return items.stream().map(part).map(Object::toString).toArray(String[]::new);
     }
 
     boolean exists(String query, Object... parameters) throws SQLException {

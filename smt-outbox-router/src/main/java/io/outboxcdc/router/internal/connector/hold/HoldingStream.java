@@ -43,6 +43,7 @@ final class HoldingStream {
     private final int maxHeld;
     private final HoldSession session;
     private final HoldLedger ledger;
+    private final HeldPages pages;
     private final HeldAggregates held;
     private OfferedBatch batch = new OfferedBatch(List.of(), Map.of());
     private @Nullable SourceRecord lastRead;
@@ -62,12 +63,13 @@ final class HoldingStream {
         this.session = session;
         reader = new ChangeReader(router, catalog);
         maxHeld = router.maxHeldAggregates();
-        ledger = new HoldLedger(session, router.columns());
+        ledger = new HoldLedger(session, new StoredSchemas(session, router.columns()));
+        pages = new HeldPages(session, ledger.schemas());
         held = start.held();
         step = start.firstStep();
         offeredStep = step;
         writtenStep = step;
-        purgedStep = start.finalStep();
+        purgedStep = start.committedStep();
     }
 
     /** Returns the postponed rest of the previous batch, or else a page of released followers or the stream's next records. */
@@ -186,18 +188,18 @@ final class HoldingStream {
     private OfferedBatch release(SourceRecord offsetSource) throws SQLException {
         List<Aggregate> due = held.takeDue(KEYS_PER_PAGE);
         step++;
-        HoldLedger.Page page = ledger.release(due, step, offsetSource);
+        HeldPages.Page page = pages.release(due, step, offsetSource);
         page.emptied().forEach(held::remove);
         if (page.full()) {
             due.forEach(aggregate -> held.markDue(aggregate.key()));
         }
         releasesBeforeRead -= Math.max(1, page.followers().size());
         List<SourceRecord> records = assignSteps(
-                page.followers().stream().map(HoldLedger.Follower::record).toList());
+                page.followers().stream().map(HeldPages.Follower::record).toList());
         writtenStep = step;
         Map<Long, Arrival> released = new HashMap<>();
         for (int i = 0; i < records.size(); i++) {
-            HoldLedger.Follower follower = page.followers().get(i);
+            HeldPages.Follower follower = page.followers().get(i);
             Arrival arrival = new Arrival(
                     records.get(i), reader.readHeld(records.get(i), follower.columns()), follower.aggregate());
             released.put(arrival.step(), arrival);
@@ -221,7 +223,7 @@ final class HoldingStream {
             purgedStep = committed;
         }
         if (held.size() > 0) {
-            ledger.applyDecisions().forEach(held::markDue);
+            new HoldDecisions(session).applyAndCommit().forEach(held::markDue);
         } else {
             session.close(); // it reconnects on demand
         }

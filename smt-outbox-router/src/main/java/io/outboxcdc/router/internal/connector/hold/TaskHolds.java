@@ -3,15 +3,18 @@ package io.outboxcdc.router.internal.connector.hold;
 import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
 import io.outboxcdc.router.internal.connector.continuity.Session;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
+import io.outboxcdc.router.internal.connector.delivery.StreamErrors;
 import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.decode.SourceCatalog;
 import io.outboxcdc.router.internal.smt.route.Router;
 import io.outboxcdc.router.internal.smt.route.Verdict;
 import io.outboxcdc.sql.internal.task.HoldPosition;
+import io.outboxcdc.sql.internal.task.RowSecurity;
 import io.outboxcdc.sql.internal.task.ShardNames;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
 
 import java.sql.SQLException;
@@ -128,8 +131,20 @@ public final class TaskHolds {
         stream.ifPresent(HoldingStream::close);
     }
 
-    /** The task's failure for a database error of this package. */
-    public static RuntimeException failure(SQLException error) {
-        return HoldSession.failure(error);
+    /** An outage restarts the stream, and an I/O error (class 58) may be transient too. Others would recur at the same event. */
+    public static RuntimeException failure(SQLException cause) {
+        if (StreamErrors.isOutage(cause)) {
+            return new RetriableException("Cannot update the held events.", cause);
+        }
+        if (cause instanceof RowSecurity.HiddenRowsException) {
+            return new ConnectException(
+                    TaskCode.HOLD_TABLES_UNUSABLE.message(cause.getMessage() + ". Then restart the task."));
+        }
+        String error = StreamErrors.describe(cause);
+        return new ConnectException(
+                cause.getSQLState().startsWith("58")
+                        ? TaskCode.STREAM_FAILED.message("Cannot update the held events: " + error + ".")
+                        : TaskCode.HOLD_TABLES_UNUSABLE.message(
+                                error + ". Apply sql/55_holds.sql again, and restart the task."));
     }
 }

@@ -1,0 +1,45 @@
+package io.outboxcdc.router.internal.connector.hold;
+
+import io.outboxcdc.sql.internal.task.HoldPosition;
+import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
+
+import java.sql.SQLException;
+
+/**
+ * A slot's row in {@code {hold_reader}}, which describes its latest stream. A <i>step</i> is the rising number of a record. Immutable.
+ *
+ * @param startLsn where the stream started; 0 if it started where the slot was created
+ * @param committedStep changes up to this step are never undone
+ * @param version counts the writes to the held events
+ * @param undoneAfter the latest undo covered the steps between this one and {@code undoneBefore}; earlier undos are not recorded
+ */
+record HoldReaderRow(
+        long firstStep, long startLsn, long committedStep, long version, long undoneAfter, long undoneBefore) {
+
+    private static final String COLUMNS = "first_step, start_lsn, committed_step, version, undone_after, undone_before";
+
+    /** Reads and locks the row. A new slot gets a row of zeros. */
+    static HoldReaderRow lock(HoldSession session) throws SQLException {
+        session.execute("INSERT INTO {hold_reader} (slot_name) VALUES ({slot}) ON CONFLICT DO NOTHING");
+        String select = "SELECT " + COLUMNS + " FROM {hold_reader} WHERE slot_name = {slot} FOR UPDATE";
+        RowMapper<HoldReaderRow> mapper = row -> new HoldReaderRow(
+                row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4), row.getLong(5), row.getLong(6));
+        return session.list(select, mapper).get(0);
+    }
+
+    void store(HoldSession session) throws SQLException {
+        String update = "UPDATE {hold_reader} SET (" + COLUMNS + ") = (?, ?, ?, ?, ?, ?) WHERE slot_name = {slot}";
+        session.execute(update, firstStep, startLsn, committedStep, version, undoneAfter, undoneBefore);
+    }
+
+    /** Whether a new stream from {@code lsn} starts where this one did, and so reads its events again. */
+    boolean isRepeatedFrom(long lsn) {
+        boolean slotStillAtCreation = startLsn == 0 && committedStep == firstStep; // no step committed since
+        return startLsn == lsn || slotStillAtCreation;
+    }
+
+    /** Whether the offset covers changes that a failover lost, or that were undone before a frozen worker stored the offset. */
+    boolean lacks(HoldPosition offset) {
+        return offset.version() > version || (offset.step() > undoneAfter && offset.step() < undoneBefore);
+    }
+}
