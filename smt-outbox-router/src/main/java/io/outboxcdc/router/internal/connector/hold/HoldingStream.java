@@ -28,10 +28,8 @@ import java.util.function.LongSupplier;
  * Diverts the later events (<i>followers</i>) of an aggregate that has a dead letter from one replication stream to the
  * {@link HoldLedger}, and merges released ones back in. A key is <i>due</i> if it may have followers that are ready for release.
  *
- * <p>Each record gets a rising number, its <i>step</i>, which is stored in its offset and in its ledger changes. The ledger is
- * written before any offset can cover the step, and {@link HoldStartup} undoes what no offset covers.
- *
- * <p>The task's thread calls {@link #poll}, and then, from the router, {@link #hold} for each dead letter of that batch. Only
+ * <p>Each offset and each ledger change gets a rising number, its <i>step</i>, by which {@link HoldStartup} undoes what Kafka did
+ * not commit. The task's thread calls {@link #poll}, and then {@link #admit} for each dead letter of that batch. Only
  * {@link #committed} may be called by another thread.
  */
 final class HoldingStream {
@@ -46,7 +44,7 @@ final class HoldingStream {
     private final HeldPages pages;
     private final HeldAggregates held;
     private OfferedBatch batch = new OfferedBatch(List.of(), Map.of());
-    private @Nullable SourceRecord lastRead;
+    private @Nullable SourceRecord lastRead; // released events borrow its offset, so none is released before a read
     private @Nullable SQLException failureForNextPoll;
     private long checkedNanos = System.nanoTime();
 
@@ -80,82 +78,36 @@ final class HoldingStream {
         batch = batch.postponed();
         if (batch.records().isEmpty()) {
             checkLedgerPeriodically();
-            boolean releaseNow = held.anyDue() && (releasesBeforeRead > 0 || streamIdle);
-            batch = releaseNow && lastRead != null ? release(lastRead) : divert(source.read());
+            boolean releasesTurn = releasesBeforeRead > 0 || streamIdle;
+            batch = releasesTurn && held.anyDue() && lastRead != null ? release(lastRead) : divert(source.read());
             offeredStep = step;
         }
         return batch.records();
     }
 
-    OfferedBatch batch() {
-        return batch;
-    }
-
-    /** Holds a dead letter's aggregate. Returns false if the dead letter and the rest of the batch are postponed instead. */
-    boolean hold(ConnectRecord<?> record, Verdict.DeadLetter verdict) {
-        // A released event stays in its queue even if the key column has changed since.
-        Optional<Aggregate> aggregate =
-                batch.findReleased(record).map(Arrival::aggregate).or(() -> Aggregate.of(verdict.event()));
-        boolean alreadyHeld = batch.verdict(record).isPresent(); // Connect transforms again after a failed send
-        if (aggregate.isEmpty() || alreadyHeld) {
-            return true;
+    /** Purges the steps that Kafka has committed, and applies the operator's decisions on dead letters. */
+    private void checkLedgerPeriodically() throws SQLException {
+        if (System.nanoTime() - checkedNanos < CHECK_NANOS) {
+            return;
         }
-        Arrival letter = new Arrival(
-                (SourceRecord) record, verdict.event(), aggregate.get().heldFor(verdict.reason()));
-        boolean newKey = !held.contains(letter.aggregate().key());
-        if (newKey && !batch.isReleasedPage() && held.size() >= maxHeld) {
-            // Fail only at a batch's first record, so that the earlier dead letters are committed and can be resolved.
-            if (RecordOffset.stepOf(batch.records().get(0)) == letter.step()) {
-                throw new ConnectException(TaskCode.HOLD_LIMIT.message(held.size()
-                        + " aggregates are held, and another event is invalid (" + verdict.reason()
-                        + "). Nothing is lost. Raise the router's " + RouterOption.MAX_HELD.key
-                        + ", then run outboxctl deadletters list."));
-            }
-            batch.postponeFrom(letter);
-            return false;
+        long committed = Math.min(committedStep, offeredStep); // the stored offset may be that of a later task
+        if (Math.min(writtenStep, committed) > purgedStep) { // both advanced since the last purge
+            ledger.purge(committed);
+            purgedStep = committed;
         }
-        try {
-            store(letter, verdict);
-            return true;
-        } catch (SQLException e) {
-            // Only a failed poll makes Debezium restart the stream, which reads the record again after an outage.
-            failureForNextPoll = e;
-            batch.postponeFrom(letter);
-            return false;
-        }
-    }
-
-    private void store(Arrival letter, Verdict.DeadLetter verdict) throws SQLException {
-        List<Arrival> followers = batch.followersOf(letter, reader);
-        if (batch.isReleasedPage()) {
-            ledger.holdAgain(letter, verdict.reason(), followers);
-            held.markDue(letter.aggregate().key()); // a follower may be a redrive, or of another aggregate type
+        if (held.size() > 0) {
+            new HoldDecisions(session).applyAndCommit().forEach(held::markDue);
         } else {
-            ledger.hold(letter, verdict.reason(), followers).forEach(held::markDue);
+            session.close(); // it reconnects on demand
         }
-        writtenStep = step;
-        held.add(letter.aggregate());
-        followers.forEach(follower -> held.addFollower(follower.aggregate()));
-        batch.markHeld(letter, verdict, followers);
-    }
-
-    /** The position up to which every record was sent or is in the ledger. */
-    HoldPosition sentPosition() {
-        return new HoldPosition(Math.min(offeredStep, batch.lastAdmitted()), session.version());
-    }
-
-    void committed(HoldPosition position) {
-        committedStep = position.step();
-    }
-
-    void close() {
-        session.close();
+        streamIdle = false;
+        checkedNanos = System.nanoTime();
     }
 
     /** Moves the followers among these records to the ledger, and returns the other records. */
     private OfferedBatch divert(List<SourceRecord> read) throws SQLException {
         streamIdle = read.stream().noneMatch(record -> Envelope.isChange(record.valueSchema()));
-        releasesBeforeRead = 1;
+        releasesBeforeRead = 1; // at least one page follows each read, so that a busy stream cannot starve releases
         for (SourceRecord record : read) {
             if (record.sourceOffset() != null) {
                 lastRead = record;
@@ -187,7 +139,7 @@ final class HoldingStream {
     /** Releases the next page of held events. They carry the stream's latest offset, so that the stored offset never moves back. */
     private OfferedBatch release(SourceRecord offsetSource) throws SQLException {
         List<Aggregate> due = held.takeDue(KEYS_PER_PAGE);
-        step++;
+        step++; // for the redrives that replace dead letters; HeldPages and assignSteps both number the page from here
         HeldPages.Page page = pages.release(due, step, offsetSource);
         page.emptied().forEach(held::remove);
         if (page.full()) {
@@ -212,22 +164,71 @@ final class HoldingStream {
         return IdentityRecord.copiesOf(records, offset -> RecordOffset.stepped(offset, ++step, version));
     }
 
-    /** Purges the steps that Kafka has committed, and applies the operator's decisions on dead letters. */
-    private void checkLedgerPeriodically() throws SQLException {
-        if (System.nanoTime() - checkedNanos < CHECK_NANOS) {
-            return;
+    OfferedBatch batch() {
+        return batch;
+    }
+
+    /** Holds a dead letter's aggregate, and returns whether the dead letter may be sent now. If not, the next poll takes over. */
+    boolean admit(ConnectRecord<?> record, Verdict.DeadLetter verdict) {
+        // A released event stays in its queue even if the key column has changed since.
+        Optional<Aggregate> aggregate =
+                batch.findReleased(record).map(Arrival::aggregate).or(() -> Aggregate.of(verdict.event()));
+        boolean alreadyHeld = batch.verdict(record).isPresent(); // Connect transforms again after a failed send
+        if (aggregate.isEmpty() || alreadyHeld) {
+            return true;
         }
-        long committed = Math.min(committedStep, offeredStep); // the stored offset may be that of a later task
-        if (writtenStep > purgedStep && committed > purgedStep) {
-            ledger.purge(committed);
-            purgedStep = committed;
-        }
-        if (held.size() > 0) {
-            new HoldDecisions(session).applyAndCommit().forEach(held::markDue);
+        Arrival letter = new Arrival(
+                (SourceRecord) record, verdict.event(), aggregate.get().heldFor(verdict.reason()));
+        boolean overLimit = held.size() >= maxHeld && !held.contains(letter.aggregate().key());
+        if (overLimit && !batch.isReleasedPage()) {
+            failIfFirstOfBatch(letter, verdict);
         } else {
-            session.close(); // it reconnects on demand
+            try {
+                store(letter, verdict);
+                return true;
+            } catch (SQLException e) {
+                // Only a failed poll makes Debezium restart the stream. A new instance reads the record again.
+                failureForNextPoll = e;
+            }
         }
-        streamIdle = false;
-        checkedNanos = System.nanoTime();
+        batch.postponeFrom(letter);
+        return false;
+    }
+
+    /** A later dead letter is postponed and so starts the next batch. The earlier ones are then committed, and can be resolved. */
+    private void failIfFirstOfBatch(Arrival letter, Verdict.DeadLetter verdict) {
+        if (RecordOffset.stepOf(batch.records().get(0)) == letter.step()) {
+            throw new ConnectException(TaskCode.HOLD_LIMIT.message(held.size()
+                    + " aggregates are held, and another event is invalid (" + verdict.reason()
+                    + "). Nothing is lost. Raise the router's " + RouterOption.MAX_HELD.key
+                    + ", then run outboxctl deadletters list."));
+        }
+    }
+
+    private void store(Arrival letter, Verdict.DeadLetter verdict) throws SQLException {
+        List<Arrival> followers = batch.followersOf(letter, reader);
+        if (batch.isReleasedPage()) {
+            ledger.holdAgain(letter, verdict.reason(), followers);
+            held.markDue(letter.aggregate().key()); // a follower may be a redrive, or of another aggregate type
+        } else {
+            ledger.hold(letter, verdict.reason(), followers).forEach(held::markDue);
+        }
+        writtenStep = step;
+        held.add(letter.aggregate());
+        followers.forEach(follower -> held.addFollower(follower.aggregate()));
+        batch.markHeld(letter, verdict, followers);
+    }
+
+    /** The position up to which every record was sent or is in the ledger. The task's thread asks when it reconnects. */
+    HoldPosition sentPosition() {
+        return new HoldPosition(Math.min(offeredStep, batch.lastAdmitted()), session.version());
+    }
+
+    void committed(HoldPosition position) {
+        committedStep = position.step();
+    }
+
+    void close() {
+        session.close();
     }
 }

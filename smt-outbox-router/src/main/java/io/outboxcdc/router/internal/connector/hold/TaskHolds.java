@@ -116,7 +116,7 @@ public final class TaskHolds {
 
     /** Holds a dead letter's aggregate, and returns whether the dead letter may be sent now. */
     public boolean admit(ConnectRecord<?> record, Verdict.DeadLetter letter) {
-        return stream.isEmpty() || stream.get().hold(record, letter);
+        return stream.isEmpty() || stream.get().admit(record, letter);
     }
 
     public boolean isReleasing() {
