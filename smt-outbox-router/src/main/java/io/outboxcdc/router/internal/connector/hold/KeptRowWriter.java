@@ -22,11 +22,10 @@ import java.util.stream.Collectors;
 
 /**
  * Protects the outbox rows of dead letters from retention, by recording them in the database as <em>kept rows</em>. It releases a
- * kept row if its event is published after all, and tells retention the size above which dead letters omit columns. It ignores an
- * outbox without our SQL scripts.
+ * kept row if its event is published after all, and tells retention the size above which dead letters omit columns.
  *
- * <p>Rows wait in a queue until {@link #flush} succeeds. After a failure, {@link #beforePoll} retries and delivery continues, unless
- * the row is its event's {@linkplain #isOnlyCopy only copy}. Not thread-safe: the task's thread calls it, or the caller locks.
+ * <p>{@link #keep} writes a row before its dead letter is sent. With Kafka transactions, {@link #keepAtKafkaCommit} can defer that.
+ * {@link #beforePoll} retries failed writes. Not thread-safe: the task's thread calls it, or the caller locks.
  */
 public final class KeptRowWriter implements AutoCloseable {
 
@@ -71,16 +70,16 @@ public final class KeptRowWriter implements AutoCloseable {
         return !complete || letter.reason() == DeadLetterReason.COLUMN_UNDECODABLE;
     }
 
-    /** Loads the kept rows. It also protects an empty list, so that a missing privilege shows before any dead letter. */
+    /** Loads the kept rows to watch for a release, and checks the privileges. */
     public void start() throws SQLException {
         disabled.remove(Safeguard.KEPT_ROWS);
         try (Session probe = Session.plain(settings)) {
-            // Maintenance may hold a lock, which the start need not wait for.
+            // The start does not wait for a lock of maintenance. Rows that it did not load merely stay protected.
             probe.execute(
                     "SELECT set_config('lock_timeout', '100ms', false), set_config('default_transaction_read_only', 'off', false)");
             for (OutboxObjects outbox : OutboxObjects.withKeptRows(probe, settings)) {
                 releases.load(probe, outbox);
-                keepRows(probe, outbox, List.of());
+                keepRows(probe, outbox, List.of()); // changes nothing, but reports a missing privilege
             }
         } catch (SQLException e) {
             if (!LOCK_NOT_AVAILABLE.equals(e.getSQLState())) {
@@ -101,7 +100,7 @@ public final class KeptRowWriter implements AutoCloseable {
                 return true;
             });
         } else if (!lastWriteFailed && flushesSincePoll++ < MAX_FLUSHES_PER_POLL) {
-            tryFlush();
+            flushUnlessFailing();
         }
     }
 
@@ -121,7 +120,7 @@ public final class KeptRowWriter implements AutoCloseable {
         releases.beforeCommit();
         queue.addAll(awaitingKafkaCommit);
         awaitingKafkaCommit.clear();
-        tryFlush();
+        flushUnlessFailing();
     }
 
     /** Writes whatever is outstanding, or closes an idle connection. */
@@ -161,10 +160,10 @@ public final class KeptRowWriter implements AutoCloseable {
         }
     }
 
-    /** Tries to write the queue, and disconnects. A later write reconnects. */
+    /** Disconnects. Rows that it cannot write stay unprotected, but no dead letter that was sent depends on them. */
     @Override
     public void close() {
-        tryFlush();
+        flushUnlessFailing();
         disconnect();
     }
 
@@ -180,17 +179,18 @@ public final class KeptRowWriter implements AutoCloseable {
         limitUnreported = letterLimit < ASSUMED_LETTER_LIMIT;
     }
 
-    private void tryFlush() {
+    /** After a failure only {@link #beforePoll} retries, so that an outage does not delay every dead letter. */
+    private void flushUnlessFailing() {
         try {
             if (!lastWriteFailed && !queue.isEmpty()) {
                 flush();
             }
         } catch (SQLException e) {
-            // The rows stay in the queue, and beforePoll retries.
+            // The rows stay in the queue.
         }
     }
 
-    /** Writes the queue and an unreported limit. After an error, both remain for the next attempt. */
+    /** Writes the queue and an unreported limit. After a transient error both remain; a permanent refusal drops them. */
     private void flush() throws SQLException {
         try {
             write(connected());
@@ -207,7 +207,8 @@ public final class KeptRowWriter implements AutoCloseable {
     }
 
     private void write(Session connected) throws SQLException {
-        // If a failover lost the entry of such a row, retention's rule for large rows would not protect it.
+        // The session commits locally. If a failover loses an entry, retention still keeps a row that is too large for
+        // a dead letter, but not one with an undecodable column. So the entry of such a row waits for the standbys.
         boolean awaitReplication = queue.stream().anyMatch(Row::hasUndecodableColumn);
         if (awaitReplication) {
             connected.execute("SELECT set_config('synchronous_commit', NULL, false)"); // NULL means the default
@@ -242,14 +243,15 @@ public final class KeptRowWriter implements AutoCloseable {
         try {
             connected.execute("SELECT " + outbox.related("keep_rows") + "(?::text[])", ids);
         } catch (SQLException e) {
-            boolean mayLastForever = StreamErrors.obstacle(e).isPresent();
-            if (StreamErrors.isOutage(e) && !mayLastForever) {
+            boolean isTransient = StreamErrors.isOutage(e) && StreamErrors.obstacle(e).isEmpty();
+            if (isTransient) {
                 throw e;
             }
             disabled.add(Safeguard.KEPT_ROWS, StreamErrors.describe(e));
         }
     }
 
+    /** Opens the session, and finds the outboxes that have our SQL scripts. Any other outbox is ignored. */
     private Session connected() throws SQLException {
         if (session == null) {
             session = Session.plain(settings);
