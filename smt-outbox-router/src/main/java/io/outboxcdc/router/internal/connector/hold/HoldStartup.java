@@ -37,11 +37,12 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
                     "has an offset that covers held events which the database lacks, as after a failover or restore");
         }
 
-        long committedStep = Math.max(previous.committedStep(), stepOf(offset));
+        long offsetStep = offset.map(HoldPosition::step).orElse(0L);
+        long committedStep = Math.max(previous.committedStep(), offsetStep);
         finalizeUpTo(settings.slot(), committedStep);
 
         // A row that the stream does not read again stays held, because a duplicate is better than a gap.
-        long sentStep = Math.max(committedStep, stepOf(sent));
+        long sentStep = Math.max(committedStep, sent.map(HoldPosition::step).orElse(0L));
         boolean readsAgain = (offset.isPresent() && !start.skipsAhead()) || previous.isRepeatedFrom(start.position());
         boolean undone = undoAfter(settings.slot(), sentStep, readsAgain ? ALL_ROWS : ONLY_COPIES);
 
@@ -61,10 +62,6 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
         session.claimed(firstStep, next.version());
         new HoldDecisions(session).apply();
         return new Result(firstStep, next.committedStep(), HeldAggregates.load(session));
-    }
-
-    private static long stepOf(Optional<HoldPosition> position) {
-        return position.map(HoldPosition::step).orElse(0L);
     }
 
     private void finalizeUpTo(String slot, long step) throws SQLException {
