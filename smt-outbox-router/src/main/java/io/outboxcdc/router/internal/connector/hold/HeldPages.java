@@ -50,8 +50,8 @@ record HeldPages(HoldSession session, StoredSchemas schemas) {
 
     /** Replaces redriven dead letters at {@code step}, and commits. The caller must give the nth follower the step {@code step + n}. */
     Page release(List<Aggregate> due, long step, SourceRecord offsetSource) throws SQLException {
-        String[] keys = HoldSession.texts(due, Aggregate::key);
-        Map<String, ?> values = Map.of("keys", keys, "types", HoldSession.texts(due, Aggregate::type), "step", step);
+        String[] keys = HoldLedger.texts(due, Aggregate::key);
+        Map<String, ?> values = Map.of("keys", keys, "types", HoldLedger.texts(due, Aggregate::type), "step", step);
         return session.write(() -> {
             new HeldRedrives(session).replaceLetters(keys, step);
             List<Follower> followers = session.list(RELEASE, values, row -> follower(row, offsetSource));

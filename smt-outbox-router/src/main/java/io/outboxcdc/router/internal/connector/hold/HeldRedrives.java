@@ -29,7 +29,8 @@ record HeldRedrives(HoldSession session) {
             """;
 
     List<UUID> keysWithRedrives(List<Arrival> arrivals) throws SQLException {
-        String[] keys = HoldSession.texts(arrivals, arrival -> arrival.aggregate().key());
+        String[] keys =
+                HoldLedger.texts(arrivals, arrival -> arrival.aggregate().key());
         return session.list(WITH_REDRIVE + "SELECT hold_key FROM redrive", Map.of("keys", keys), HoldSession.KEY);
     }
 

@@ -12,8 +12,9 @@ import java.util.UUID;
  */
 record HoldDecisions(HoldSession session) {
 
-    private static final String DECISION_IS_FOR_LETTER = "slot_name = {slot} AND reason IS NOT NULL AND removed_step IS NULL"
-            + " AND (held.event_id, held.source_lsn) = (decision.event_id, decision.source_lsn)";
+    private static final String DECISION_IS_FOR_LETTER =
+            "slot_name = {slot} AND reason IS NOT NULL AND removed_step IS NULL"
+                    + " AND (held.event_id, held.source_lsn) = (decision.event_id, decision.source_lsn)";
 
     /** Checks first whether there is anything to do, because a fenced transaction writes WAL. */
     List<UUID> applyAndCommit() throws SQLException {

@@ -5,6 +5,7 @@ import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Function;
 
 /**
  * Adds dead letters and their <i>followers</i>, the later events of their aggregates, to the table {@code {held}}, in which
@@ -82,13 +83,17 @@ record HoldLedger(HoldSession session, StoredSchemas schemas) {
                 FROM unnest(?::uuid[], ?::text[], ?::text[], ?::text[], ?::text[], ?::bigint[], ?::uuid[], ?::bytea[])
                     AS arrival (key, type, id, event, lsn, step, schema_id, change)""",
                 reason,
-                HoldSession.texts(arrivals, arrival -> arrival.aggregate().key()),
-                HoldSession.texts(arrivals, arrival -> arrival.aggregate().type()),
-                HoldSession.texts(arrivals, arrival -> Aggregate.text(arrival.event().key())),
-                HoldSession.texts(arrivals, arrival -> Aggregate.text(arrival.event().id())),
-                HoldSession.texts(arrivals, arrival -> arrival.event().source().lsn().orElse("")),
+                texts(arrivals, arrival -> arrival.aggregate().key()),
+                texts(arrivals, arrival -> arrival.aggregate().type()),
+                texts(arrivals, arrival -> Aggregate.text(arrival.event().key())),
+                texts(arrivals, arrival -> Aggregate.text(arrival.event().id())),
+                texts(arrivals, arrival -> arrival.event().source().lsn().orElse("")),
                 arrivals.stream().mapToLong(Arrival::step).toArray(),
                 schemaIds,
                 changes);
+    }
+
+    static <T> String[] texts(List<T> items, Function<T, Object> part) {
+        return items.stream().map(part).map(Object::toString).toArray(String[]::new);
     }
 }

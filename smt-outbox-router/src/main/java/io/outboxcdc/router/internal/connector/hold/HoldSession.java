@@ -11,7 +11,6 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -128,10 +127,6 @@ final class HoldSession implements AutoCloseable {
     <T> List<T> list(String sql, Map<String, ?> values, RowMapper<T> reader) throws SQLException {
         Stream<?> inOrder = PARAMETER.matcher(sql).results().map(name -> values.get(name.group(1)));
         return list(PARAMETER.matcher(sql).replaceAll("?"), reader, inOrder.toArray());
-    }
-
-    static <T> String[] texts(List<T> items, Function<T, Object> part) {
-        return items.stream().map(part).map(Object::toString).toArray(String[]::new);
     }
 
     boolean exists(String query, Object... parameters) throws SQLException {

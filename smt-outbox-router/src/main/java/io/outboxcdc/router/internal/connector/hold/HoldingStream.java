@@ -179,7 +179,8 @@ final class HoldingStream {
         }
         Arrival letter = new Arrival(
                 (SourceRecord) record, verdict.event(), aggregate.get().heldFor(verdict.reason()));
-        boolean overLimit = held.size() >= maxHeld && !held.contains(letter.aggregate().key());
+        boolean overLimit =
+                held.size() >= maxHeld && !held.contains(letter.aggregate().key());
         if (overLimit && !batch.isReleasedPage()) {
             failIfFirstOfBatch(letter, verdict);
         } else {

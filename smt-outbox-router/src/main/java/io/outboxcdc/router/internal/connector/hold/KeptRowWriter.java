@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * Protects the outbox rows of dead letters from retention, by recording them in the database as <em>kept rows</em>. It releases a
  * kept row if its event is published after all, and tells retention the size above which dead letters omit columns.
  *
- * <p>{@link #keep} writes a row before its dead letter is sent. With Kafka transactions, {@link #keepAtKafkaCommit} can defer that.
+ * <p>{@link #keep} is called before a dead letter is sent. With Kafka transactions, {@link #keepAtKafkaCommit} can replace it.
  * {@link #beforePoll} retries failed writes. Not thread-safe: the task's thread calls it, or the caller locks.
  */
 public final class KeptRowWriter implements AutoCloseable {
@@ -243,7 +243,8 @@ public final class KeptRowWriter implements AutoCloseable {
         try {
             connected.execute("SELECT " + outbox.related("keep_rows") + "(?::text[])", ids);
         } catch (SQLException e) {
-            boolean isTransient = StreamErrors.isOutage(e) && StreamErrors.obstacle(e).isEmpty();
+            boolean isTransient =
+                    StreamErrors.isOutage(e) && StreamErrors.obstacle(e).isEmpty();
             if (isTransient) {
                 throw e;
             }
