@@ -12,9 +12,9 @@ import java.util.concurrent.Future;
 /**
  * Deletes a batch of stored messages and passes them to the handler, in one transaction. The messages come from lanes: a lane is the
  * queue of one topic and key, and its head is its first message. If some have used up their attempts, the transaction only sends those
- * as dead letters, and leaves the others for a later run. Thread-safe.
+ * as dead letters, and leaves the others for a later run. Thread-safe, as each worker passes its own arguments.
  *
- * @param oneByOne whether a batch is a single message, which is deleted as it is read. This mode never has a dead-letter topic
+ * @param oneByOne whether a batch is a single message. {@link InboxReceiver#of} refuses a dead-letter topic in this mode
  */
 record BatchTransaction(InboxContext context, LaneLocks locks, DeadLetterSink deadLetterSink, boolean oneByOne) {
     private static final String SERIALIZATION_FAILURE = "40001";
@@ -29,20 +29,21 @@ record BatchTransaction(InboxContext context, LaneLocks locks, DeadLetterSink de
             List<StoredMessage> messages = acquire(transaction, search);
             if (messages.isEmpty()) {
                 transaction.rollBack();
-                search.lanes().missed();
+                search.scheduler().recordContention();
                 return;
             }
-            List<StoredMessage> deadLetters = messages.stream()
-                    .filter(stored -> context.retry().sendsDeadLetter(stored.attempts()))
-                    .toList();
-            if (!deadLetters.isEmpty()) {
-                sendDeadLetters(transaction, deadLetters);
-                return;
-            }
+            // A single message was deleted as it was read. A batch is only locked so far, as it may hold dead letters.
             if (!oneByOne) {
-                // Only deleteHead has done this already. The guard keeps a handler's SQL from committing.
+                List<StoredMessage> deadLetters = messages.stream()
+                        .filter(stored -> context.retry().sendsDeadLetter(stored.attempts()))
+                        .toList();
+                if (!deadLetters.isEmpty()) {
+                    sendDeadLetters(transaction, deadLetters);
+                    return;
+                }
                 context.store().remove(messages).then(transaction.commitGuard()).run(transaction.connection());
             }
+            // In both modes the messages are now deleted, and the commit guard keeps a handler's SQL from committing.
             Attempt attempt = new Attempt(context);
             Connection handlersView = transaction.forHandlers(traces);
             // Handlers run last, so that any later failure can be attributed to them.
@@ -53,7 +54,7 @@ record BatchTransaction(InboxContext context, LaneLocks locks, DeadLetterSink de
             }
             long nanos = System.nanoTime() - begin;
             attempt.commit(transaction, traces);
-            search.lanes().ended(messages.size(), nanos);
+            search.scheduler().recordDuration(messages.size(), nanos);
         }
         context.counters().handled.add(tried.size());
     }
@@ -73,8 +74,8 @@ record BatchTransaction(InboxContext context, LaneLocks locks, DeadLetterSink de
     /** Locks, reads and deletes the single message, and guards the commit, in one round trip. */
     private List<StoredMessage> deleteHead(Transaction transaction, FailureSearch search) throws SQLException {
         List<StoredMessage> taken = new ArrayList<>();
-        // Skip a message that a rolled-back transaction had locked, because another instance may be about to record
-        // its failure. On a retry, that transaction was this search's own.
+        // A failed attempt is first rolled back, and then recorded. Skip a message whose last lock was rolled back, as
+        // another instance may be between those steps. A narrowed search is a retry after this worker's own rollback.
         boolean evenAfterRollback = search.isNarrowed();
         locks.take(search.heads().get(0), evenAfterRollback, taken)
                 .then(transaction.commitGuard())
@@ -89,7 +90,7 @@ record BatchTransaction(InboxContext context, LaneLocks locks, DeadLetterSink de
             return List.of();
         }
         int perLane = Math.max(1, search.limit() / locked.size());
-        return withoutBlocked(context.store().first(connection, locked, perLane, search.end()));
+        return withoutBlocked(context.store().first(connection, locked, perLane, search.endSeq()));
     }
 
     /** Omits messages that are not due, and all later messages of their lanes. */

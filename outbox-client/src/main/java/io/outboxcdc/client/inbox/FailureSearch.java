@@ -22,7 +22,7 @@ final class FailureSearch {
     /** The message that caused the failure, and its exception. */
     record Culprit(StoredMessage message, Throwable reason) {}
 
-    LaneScheduler lanes() {
+    LaneScheduler scheduler() {
         return lanes;
     }
 
@@ -37,7 +37,7 @@ final class FailureSearch {
     }
 
     /** The exclusive upper bound on {@code seq} for the next try. */
-    long end() {
+    long endSeq() {
         return end;
     }
 

@@ -108,7 +108,7 @@ final class InboxProcessor {
             if (suspended) {
                 searches.add(search);
             } else {
-                search.lanes().release(search.heads());
+                search.scheduler().release(search.heads());
             }
             admitted.ifPresent(Runnable::run);
         }

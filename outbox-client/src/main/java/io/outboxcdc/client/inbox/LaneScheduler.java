@@ -99,12 +99,12 @@ final class LaneScheduler {
     }
 
     /** Reports that another instance was faster. The next page is smaller and starts elsewhere, so that they do not keep colliding. */
-    void missed() {
+    void recordContention() {
         contended = true;
     }
 
     /** Records a finished batch, which determines the size of the next one. */
-    void ended(int messages, long nanos) {
+    void recordDuration(int messages, long nanos) {
         long each = Math.max(1, nanos / messages);
         batchSize = (int) Math.max(1, Math.min(maxMessages, TARGET_BATCH_NANOS / each));
     }

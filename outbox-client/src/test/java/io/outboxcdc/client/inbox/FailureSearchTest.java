@@ -23,7 +23,7 @@ class FailureSearchTest {
     @Test
     void messagesBeforeTheFailedOneAreProcessedFirst() {
         search.narrow(stored(3, 4, 7), thrown);
-        assertThat(search.end()).isEqualTo(7);
+        assertThat(search.endSeq()).isEqualTo(7);
         assertThat(search.culprit()).isNull();
     }
 
@@ -36,9 +36,9 @@ class FailureSearchTest {
     @Test
     void aFailedCommitMayBeTheFaultOfAnyMessage() {
         search.narrow(stored(1, 2, 3, 4), atCommit);
-        assertThat(search.end()).isEqualTo(3);
+        assertThat(search.endSeq()).isEqualTo(3);
         search.narrow(stored(1, 2), atCommit);
-        assertThat(search.end()).isEqualTo(2);
+        assertThat(search.endSeq()).isEqualTo(2);
         search.narrow(stored(1), atCommit);
         assertThat(culprit()).isEqualTo(1);
     }
@@ -47,10 +47,10 @@ class FailureSearchTest {
     @Test
     void aMessageThatEndsTheSessionAgainOnItsOwnIsTheCause() {
         search.narrow(stored(3, 4, 7), disconnected);
-        assertThat(search.end()).isEqualTo(7);
+        assertThat(search.endSeq()).isEqualTo(7);
 
         search.narrow(stored(3), disconnected);
-        assertThat(search.end()).isEqualTo(4);
+        assertThat(search.endSeq()).isEqualTo(4);
         assertThat(search.culprit()).isNull();
 
         search.narrow(stored(3), disconnected);
