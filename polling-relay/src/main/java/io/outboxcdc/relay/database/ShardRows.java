@@ -34,6 +34,18 @@ public final class ShardRows {
     /** Precedes the {@code seq} of every event. */
     public static final long START = Long.MIN_VALUE;
 
+    /**
+     * Parameters: the blocked types and ids. The subqueries hide their number from the planner, which would otherwise stop hashing
+     * them above {@code work_mem}, and compare each row with all of them.
+     */
+    public static final String NOT_BLOCKED =
+            "(coalesce(%s, ''), coalesce(%s, '')) NOT IN (SELECT * FROM unnest((SELECT ?::text[]), (SELECT ?::text[])))"
+                    .formatted(BatchQuery.TYPE, BatchQuery.ID);
+
+    /** Parameter: the blocked types, hidden from the planner as in {@link #NOT_BLOCKED}. */
+    private static final String TYPE_NOT_BLOCKED =
+            "coalesce(%s, '') NOT IN (SELECT unnest((SELECT ?::text[])))".formatted(BatchQuery.TYPE);
+
     /** Bounds the time that a takeover spends on a large backlog. */
     private static final int MAX_SEARCHED_ROWS = 100_000;
 
@@ -76,7 +88,7 @@ public final class ShardRows {
                 .formatted(
                         table.sql(),
                         after == START ? ofShard : ofShard + " AND seq > " + after,
-                        all ? "true" : BatchQuery.TYPE_NOT_BLOCKED + " AND " + BatchQuery.NOT_BLOCKED);
+                        all ? "true" : TYPE_NOT_BLOCKED + " AND " + NOT_BLOCKED);
         return all
                 ? query(candidates, fetchLimit, shard, mostRows, mostBytes)
                 : query(
@@ -111,7 +123,7 @@ public final class ShardRows {
     public Map<AggregateKey, Long> firstOf(Set<AggregateKey> aggregates, long maxSeq) throws SQLException {
         // IS FALSE keeps the planner from turning the lookup into a join, for which it has no estimates.
         return firstSeqs(
-                "%s WHERE %s AND seq <= ? AND (%s) IS FALSE".formatted(table.sql(), ofShard, BatchQuery.NOT_BLOCKED),
+                "%s WHERE %s AND seq <= ? AND (%s) IS FALSE".formatted(table.sql(), ofShard, NOT_BLOCKED),
                 shard,
                 maxSeq,
                 AggregateKey.parts(aggregates, AggregateKey::type),

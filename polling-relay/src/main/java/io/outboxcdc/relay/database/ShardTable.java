@@ -89,7 +89,7 @@ public final class ShardTable {
     }
 
     /** The number of the last batch marked as published; empty if the lease was lost. */
-    public static OptionalLong batch(Connection connection, TableName table, Lease lease) throws SQLException {
+    public static OptionalLong batchIfLeased(Connection connection, TableName table, Lease lease) throws SQLException {
         String query = "SELECT batch FROM %s WHERE shard = ? AND epoch = ?"
                 .formatted(table.related("shard").sql());
         return Jdbc.first(connection, query, row -> OptionalLong.of(row.getLong(1)), lease.shard(), lease.epoch())

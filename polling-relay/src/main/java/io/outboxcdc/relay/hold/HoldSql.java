@@ -1,6 +1,6 @@
 package io.outboxcdc.relay.hold;
 
-import io.outboxcdc.relay.database.BatchQuery;
+import io.outboxcdc.relay.database.ShardRows;
 
 /**
  * The statements of {@link Holds}. The relay's entries in {@code outbox_held} have an empty {@code slot_name}. Their
@@ -114,7 +114,7 @@ final class HoldSql {
                         WHERE slot_name = '' AND aggregate_type IN ('', queue.aggregate_type))
                     ORDER BY place LIMIT ?) AS follower
                 WHERE %2$s ORDER BY place LIMIT ?) AS ready
-            LIMIT ?""".formatted(ENTRIES, BatchQuery.NOT_BLOCKED);
+            LIMIT ?""".formatted(ENTRIES, ShardRows.NOT_BLOCKED);
 
     static final String KEYS = "SELECT DISTINCT hold_key FROM {outbox_held} WHERE entry = ANY (?::bigint[])";
 

@@ -5,12 +5,16 @@ import io.outboxcdc.relay.config.Configuration;
 import io.outboxcdc.relay.database.OutboxLayout;
 import io.outboxcdc.relay.publish.ClusterCheck;
 import io.outboxcdc.relay.publish.EventRecords;
+import io.outboxcdc.relay.publish.ShardPublisher;
 import io.outboxcdc.relay.publish.Topics;
 import io.outboxcdc.relay.serve.Counts;
 import io.outboxcdc.sql.TableName;
+import org.apache.kafka.common.KafkaException;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -27,6 +31,26 @@ public record RelayContext(
 
     TableName table() {
         return layout.table();
+    }
+
+    /** Rereads the layout, so that an altered column is not read with its former type. */
+    OutboxLayout rereadLayout(Connection connection) throws SQLException {
+        List<String> problems = new ArrayList<>();
+        OutboxLayout current = OutboxLayout.read(connection, table(), configuration.columns(), problems)
+                .orElseThrow(() -> new SQLException("The outbox was altered: " + String.join("; ", problems)));
+        if (current.shards() != layout.shards()) {
+            throw new SQLException("The number of shards has changed since this instance started");
+        }
+        return current;
+    }
+
+    /** Starts a shard's transactional producer, which fences all earlier ones. The caller must close it. */
+    ShardPublisher fenceEarlierSessions(int shard) {
+        String position = configuration.topics().position();
+        topics.problem(position, 0).ifPresent(problem -> {
+            throw new KafkaException("Cannot publish without " + position + ": " + problem);
+        });
+        return new ShardPublisher(configuration.kafka(), configuration.name(), shard, position);
     }
 
     /** Creates the record converter for an outbox with this layout. */

@@ -109,6 +109,6 @@ final class ShardProgress {
     }
 
     private boolean isAt(long batch) throws SQLException {
-        return ShardTable.batch(sql.connection(), sql.table(), lease).equals(OptionalLong.of(batch));
+        return ShardTable.batchIfLeased(sql.connection(), sql.table(), lease).equals(OptionalLong.of(batch));
     }
 }

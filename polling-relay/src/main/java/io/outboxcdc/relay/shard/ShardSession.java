@@ -23,11 +23,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -45,86 +43,40 @@ import java.util.stream.Stream;
  *   <li>It marks events only after Kafka has confirmed their commit.
  * </ol>
  *
- * <p>Not thread-safe.
+ * <p>Only the shard's worker thread calls it.
  */
 final class ShardSession implements AutoCloseable {
 
     private final RelayContext context;
     private final BlockedAggregates blocked;
-    private final Connection connection;
+    private final Statements sql;
+    private final ShardPublisher kafka;
     private final ShardRows rows;
     private final EventRecords records;
-    private final ShardPublisher publisher;
     private final IdleLock idleLock;
     private final boolean holding;
+    private final Holds holds;
     private final ShardProgress progress;
     private final BatchSender sender;
     private final ShardPoller poller;
     private final FailureLog log = new FailureLog();
 
-    private ShardSession(
-            RelayContext context,
-            Lease lease,
-            BlockedAggregates blocked,
-            Connection connection,
-            OutboxLayout layout,
-            ShardPublisher publisher,
-            long marked)
-            throws SQLException {
-        this.context = context;
-        int shard = lease.shard();
-        this.blocked = blocked;
-        this.connection = connection;
-        this.rows = new ShardRows(connection, shard, layout);
-        this.records = RelayContext.records(
-                context.configuration(), layout, context.configuration().router());
-        this.publisher = publisher;
-        this.idleLock = new IdleLock(connection, context.table(), shard);
-        Statements sql = new Statements(connection, context.table());
-        OptionalInt holdLimit = context.configuration().holdLimit();
-        this.holding = holdLimit.isPresent();
-        Holds holds = new Holds(sql, lease, layout.shards(), holdLimit.orElse(0));
-        this.progress = new ShardProgress(sql, lease, rows, holds, marked);
-        Configuration configuration = context.configuration();
-        this.sender = new BatchSender(
-                this::publish,
-                new KnownRefusals(configuration.kafka()),
-                configuration.pauses().longestRetry());
-        this.poller = new ShardPoller(
-                rows,
-                new BacklogReader(sql, rows, System::nanoTime),
-                holds,
-                blocked,
-                holding,
-                configuration.batches(),
-                records.fetchLimit(),
-                this::publish);
-        // A process that froze while it locked the shard's row would keep other instances from acquiring the shard.
-        sql.run("SET idle_in_transaction_session_timeout = "
-                + context.configuration().lease().toMillis());
-        if (holding) {
-            holds.resume();
-        } else {
-            HoldChecks.requireNone(sql, layout.shards(), shard);
-        }
-    }
-
     /**
      * Opens a session for a leased shard.
      *
-     * @return empty if the lease was lost; that is checked first, to avoid fencing the new owner
+     * @return empty if the lease was lost
      * @throws KafkaException if Kafka is unavailable, or is not the cluster that the database records
      */
     static Optional<ShardSession> open(RelayContext context, Lease lease, BlockedAggregates blocked)
             throws SQLException {
         Connection connection = context.connect();
         try {
-            context.cluster().require(new Statements(connection, context.table()));
-            if (ShardTable.batch(connection, context.table(), lease).isEmpty()) {
+            Optional<ShardSession> session =
+                    takeOver(context, lease, blocked, new Statements(connection, context.table()));
+            if (session.isEmpty()) {
                 connection.close();
-                return Optional.empty();
             }
-            return takeOver(context, lease, blocked, connection);
+            return session;
         } catch (SQLException | RuntimeException e) {
             connection.close();
             throw e;
@@ -132,58 +84,87 @@ final class ShardSession implements AutoCloseable {
     }
 
     private static Optional<ShardSession> takeOver(
-            RelayContext context, Lease lease, BlockedAggregates blocked, Connection connection) throws SQLException {
-        OutboxLayout layout = layout(context, connection);
-        Configuration configuration = context.configuration();
-        String position = configuration.topics().position();
-        context.topics().problem(position, 0).ifPresent(problem -> {
-            throw new KafkaException("Cannot publish without " + position + ": " + problem);
-        });
-        ShardPublisher publisher =
-                new ShardPublisher(configuration.kafka(), configuration.name(), lease.shard(), position);
+            RelayContext context, Lease lease, BlockedAggregates blocked, Statements sql) throws SQLException {
+        context.cluster().require(sql);
+        // Check the lease before step 1, to avoid fencing a new owner.
+        if (ShardTable.batchIfLeased(sql.connection(), sql.table(), lease).isEmpty()) {
+            return Optional.empty();
+        }
+        OutboxLayout layout = context.rereadLayout(sql.connection());
+        // Step 1. Until it is done, an earlier session can still publish and mark batches, so reread their number.
+        ShardPublisher kafka = context.fenceEarlierSessions(lease.shard());
         try {
-            OptionalLong marked = ShardTable.batch(connection, context.table(), lease);
+            OptionalLong marked = ShardTable.batchIfLeased(sql.connection(), sql.table(), lease);
             if (marked.isEmpty()) {
-                publisher.close();
-                connection.close();
+                kafka.close();
                 return Optional.empty();
             }
-            ShardSession session =
-                    new ShardSession(context, lease, blocked, connection, layout, publisher, marked.getAsLong());
-            session.idleLock.setIdleTimeout(idleTimeout(configuration));
-            Optional<BatchNote> last = publisher.lastNote();
-            if (last.isPresent()) {
-                context.counts().add(RelayMetric.RECOVERED, session.progress.recover(last.get()));
-            }
-            session.poller.resume();
+            ShardSession session = new ShardSession(context, lease, blocked, sql, layout, kafka, marked.getAsLong());
+            session.resume(lease);
             return Optional.of(session);
         } catch (SQLException | RuntimeException e) {
-            publisher.close();
+            kafka.close();
             throw e;
         }
     }
 
-    /** Rereads the layout, so that an altered column is not read with its former type. */
-    private static OutboxLayout layout(RelayContext context, Connection connection) throws SQLException {
-        List<String> problems = new ArrayList<>();
-        OutboxLayout layout = OutboxLayout.read(
-                        connection, context.table(), context.configuration().columns(), problems)
-                .orElseThrow(() -> new SQLException("The outbox was altered: " + String.join("; ", problems)));
-        if (layout.shards() != context.layout().shards()) {
-            throw new SQLException("The number of shards has changed since this instance started");
+    private ShardSession(
+            RelayContext context,
+            Lease lease,
+            BlockedAggregates blocked,
+            Statements sql,
+            OutboxLayout layout,
+            ShardPublisher kafka,
+            long marked) {
+        this.context = context;
+        this.blocked = blocked;
+        this.sql = sql;
+        this.kafka = kafka;
+        Configuration configuration = context.configuration();
+        rows = new ShardRows(sql.connection(), lease.shard(), layout);
+        records = RelayContext.records(configuration, layout, configuration.router());
+        idleLock = new IdleLock(sql.connection(), sql.table(), lease.shard());
+        holding = configuration.holdLimit().isPresent();
+        holds = new Holds(sql, lease, layout.shards(), configuration.holdLimit().orElse(0));
+        progress = new ShardProgress(sql, lease, rows, holds, marked);
+        sender = new BatchSender(
+                this::commitAndMark,
+                new KnownRefusals(configuration.kafka()),
+                configuration.pauses().longestRetry());
+        poller = new ShardPoller(
+                rows,
+                new BacklogReader(sql, rows, System::nanoTime),
+                holds,
+                blocked,
+                holding,
+                configuration.batches(),
+                records.fetchLimit(),
+                this::publishBatch);
+    }
+
+    /** Prepares the database session, and continues where the shard's last session ended. */
+    private void resume(Lease lease) throws SQLException {
+        Duration leaseTime = context.configuration().lease();
+        // A process that froze while it locked the shard's row would keep other instances from acquiring the shard.
+        sql.run("SET idle_in_transaction_session_timeout = " + leaseTime.toMillis());
+        if (holding) {
+            holds.resume();
+        } else {
+            HoldChecks.requireNone(sql, context.layout().shards(), lease.shard());
         }
-        return layout;
+        // The timeout of an idle shard exceeds both the poll interval and the time that a takeover needs.
+        Duration longestPoll = context.configuration().pauses().longestPoll();
+        idleLock.setIdleTimeout(leaseTime.plus(longestPoll).multipliedBy(3));
+        // Step 2.
+        Optional<BatchNote> last = kafka.lastNote();
+        if (last.isPresent()) {
+            context.counts().add(RelayMetric.RECOVERED, progress.recover(last.get()));
+        }
+        poller.resume();
     }
 
     /**
-     * The idle timeout of a sleeping shard's database session. It exceeds both the poll interval and the time that a takeover needs.
-     */
-    private static Duration idleTimeout(Configuration configuration) {
-        return configuration.lease().plus(configuration.pauses().longestPoll()).multipliedBy(3);
-    }
-
-    /**
-     * Publishes the next events.
+     * Publishes the next events. The poller reads them (step 3), and passes each batch to {@link #publishBatch}.
      *
      * @return the number of events read, including those that could not be published
      * @throws KafkaException if Kafka failed; close the session
@@ -193,14 +174,16 @@ final class ShardSession implements AutoCloseable {
         return poller.poll();
     }
 
-    private Set<AggregateKey> publish(List<EventRow> events, boolean byType) throws SQLException {
+    /** Returns the aggregates that it has blocked. If {@code mayBlockType}, an unusable topic can block a whole aggregate type. */
+    private Set<AggregateKey> publishBatch(List<EventRow> events, boolean mayBlockType) throws SQLException {
         if (events.isEmpty()) {
             return Set.of();
         }
-        // While Kafka is slow, the database session must not reach a sleeping shard's idle timeout.
+        // While Kafka is slow, the database session must not reach an idle shard's timeout.
         idleLock.end();
-        Batch batch = Batch.of(
-                events, records, context.topics()::problem, Instant.now(), holding, byType && records.routesByType());
+        boolean byType = mayBlockType && records.routesByType();
+        Batch batch = Batch.of(events, records, context.topics()::problem, Instant.now(), holding, byType);
+        // The sender calls commitAndMark: once, or for several parts of the batch if Kafka refuses a record.
         sender.send(batch);
         if (holding) {
             progress.holdUnpublished(batch.unpublishedLetters());
@@ -208,25 +191,18 @@ final class ShardSession implements AutoCloseable {
         return block(batch);
     }
 
-    private Map<Integer, Exception> publish(Batch.Part part) throws SQLException {
+    /** Runs one Kafka transaction. Returns the errors of refused records by their index; empty if Kafka committed. */
+    private Map<Integer, Exception> commitAndMark(Batch.Part part) throws SQLException {
         BatchNote note = progress.prepare(part, holding);
-        Map<Integer, Exception> refused = publisher.publish(part.records(), note);
+        Map<Integer, Exception> refused = kafka.publish(part.records(), note);
         if (refused.isEmpty()) {
+            // Step 4. If the relay crashes just before it, the next session marks the events in step 2.
             progress.mark(note);
-            count(part);
+            context.counts().add(RelayMetric.PUBLISHED, part.rows().size());
+            context.counts().add(RelayMetric.BATCHES, 1);
+            context.counts().add(RelayMetric.DEAD_LETTERS, part.letters().size());
         }
         return refused;
-    }
-
-    /** The lock that asks writers to notify this shard. */
-    IdleLock idleLock() {
-        return idleLock;
-    }
-
-    private void count(Batch.Part part) {
-        context.counts().add(RelayMetric.PUBLISHED, part.rows().size());
-        context.counts().add(RelayMetric.BATCHES, 1);
-        context.counts().add(RelayMetric.DEAD_LETTERS, part.letters().size());
     }
 
     private Set<AggregateKey> block(Batch batch) throws SQLException {
@@ -243,12 +219,17 @@ final class ShardSession implements AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
+    /** The lock that asks writers to notify this shard. */
+    IdleLock idleLock() {
+        return idleLock;
+    }
+
     @Override
     public void close() throws SQLException {
         try {
-            publisher.close();
+            kafka.close();
         } finally {
-            connection.close();
+            sql.connection().close();
         }
     }
 }

@@ -155,7 +155,7 @@ class RelayStatementsIT extends EachPostgresVersion {
             assertThat(shards.join()).containsExactly("a");
             Lease lease = shards.claim(1).get(0);
             assertThat(shards.renew()).containsExactly(lease);
-            assertThat(ShardTable.batch(connection, TABLE, lease)).hasValue(0);
+            assertThat(ShardTable.batchIfLeased(connection, TABLE, lease)).hasValue(0);
             ShardTable.release(connection, TABLE, lease);
             assertThat(shards.renew()).isEmpty();
             shards.leave();
