@@ -276,15 +276,16 @@ public final class SlotMonitor implements AutoCloseable {
         StateFile.SavedIncidents open = new StateFile.SavedIncidents(incidents, notifier.saveNotifications());
         try {
             stateFile.write(new StateFile.State(
-                            now,
-                            sampler.save(),
-                            engine.save(),
-                            notifier.saveAlerts(),
-                            actions.save(),
-                            watch.save(),
-                            open,
-                            recoveryServices.save())
-                    .with(savedBindings));
+                    StateFile.FORM,
+                    Optional.of(now),
+                    sampler.save(),
+                    engine.save(),
+                    notifier.saveAlerts(),
+                    actions.save(),
+                    Optional.of(watch.save()),
+                    Optional.of(open),
+                    Optional.of(recoveryServices.save()),
+                    savedBindings));
         } catch (IOException e) {
             LOG.warn("The state file {} cannot be written: {}", configuration.stateFile(), e.getMessage());
         }

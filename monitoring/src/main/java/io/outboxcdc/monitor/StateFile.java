@@ -40,7 +40,7 @@ import java.util.stream.Collectors;
 record StateFile(Path file) {
 
     private static final Logger LOG = LoggerFactory.getLogger(StateFile.class);
-    private static final int FORM = 3;
+    static final int FORM = 3;
     private static final Set<String> RULES =
             Arrays.stream(AlertRule.values()).map(AlertRule::name).collect(Collectors.toUnmodifiableSet());
     private static final ObjectMapper JSON = JsonMapper.builder()
@@ -70,35 +70,7 @@ record StateFile(Path file) {
             Optional<KafkaHistory.Saved> kafka,
             Optional<SavedIncidents> incidents,
             Optional<Map<String, Boolean>> recoveryServices,
-            Optional<Bindings> bindings) {
-
-        State(
-                Instant written,
-                Sampler.Saved samples,
-                List<AlertEngine.Track> alerts,
-                Map<String, NotificationQueue.Saved<Alert>> receivers,
-                Map<String, RestartPlan> restarts,
-                KafkaHistory.Saved kafka,
-                SavedIncidents incidents,
-                Map<String, Boolean> recoveryServices) {
-            this(
-                    FORM,
-                    Optional.of(written),
-                    samples,
-                    alerts,
-                    receivers,
-                    restarts,
-                    Optional.of(kafka),
-                    Optional.of(incidents),
-                    Optional.of(recoveryServices),
-                    Optional.empty());
-        }
-
-        State with(Optional<Bindings> found) {
-            return new State(
-                    form, written, samples, alerts, receivers, restarts, kafka, incidents, recoveryServices, found);
-        }
-    }
+            Optional<Bindings> bindings) {}
 
     /** The open incidents, and the sent and pending notifications of each receiver. */
     record SavedIncidents(List<Incident> open, Map<String, NotificationQueue.Saved<Notification>> receivers) {}

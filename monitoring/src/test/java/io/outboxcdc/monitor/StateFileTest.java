@@ -49,18 +49,20 @@ class StateFileTest {
     void theStateRoundTrips() throws IOException {
         StateFile file = new StateFile(folder.resolve("state"));
         StateFile.State state = new StateFile.State(
-                Instant.parse("2026-03-01T12:00:00Z"),
+                StateFile.FORM,
+                Optional.of(Instant.parse("2026-03-01T12:00:00Z")),
                 new Sampler.Saved(
                         Map.of(), Map.of(), Optional.of(Map.of("main/outbox", Map.of("topic.prefix", "shop")))),
                 List.of(),
                 Map.of("log", NotificationQueue.Saved.none()),
                 Map.of("main/outbox", new RestartPlan()),
-                new KafkaHistory.Saved(
+                Optional.of(new KafkaHistory.Saved(
                         Map.of("shop/outbox", Instant.EPOCH),
                         Map.of("shop/outbox", new KafkaFacts(Optional.empty(), 2, Map.of(Instant.EPOCH, 2L))),
-                        Map.of("shop/outbox", "5000")),
-                incidents(),
-                Map.of("shop/outbox", true));
+                        Map.of("shop/outbox", "5000"))),
+                Optional.of(incidents()),
+                Optional.of(Map.of("shop/outbox", true)),
+                Optional.empty());
 
         file.write(state);
 
@@ -118,14 +120,16 @@ class StateFileTest {
         Alert other = new Alert(AlertRule.LAG_HIGH, Map.of("slot", "outbox"), "", "", Instant.EPOCH, Optional.empty());
         new StateFile(path)
                 .write(new StateFile.State(
-                        Instant.EPOCH,
+                        StateFile.FORM,
+                        Optional.of(Instant.EPOCH),
                         new Sampler.Saved(Map.of(), Map.of(), Optional.empty()),
                         List.of(),
                         Map.of("log", new NotificationQueue.Saved<>(Map.of(), List.of(other, lost))),
                         Map.of(),
-                        new KafkaHistory().save(),
-                        incidents(),
-                        Map.of()));
+                        Optional.of(new KafkaHistory().save()),
+                        Optional.of(incidents()),
+                        Optional.of(Map.of()),
+                        Optional.empty()));
         Files.writeString(path, Files.readString(path).replace("LAG_HIGH", "OF_ANOTHER_VERSION"));
 
         assertThat(new StateFile(path).read())
