@@ -6,6 +6,7 @@ import io.outboxcdc.devcli.demo.CommitClock;
 import io.outboxcdc.devcli.demo.DemoSchema;
 import io.outboxcdc.devcli.demo.EventReader;
 import io.outboxcdc.devcli.demo.OrderWriters;
+import io.outboxcdc.devcli.demo.OutagePolicy;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -49,7 +50,12 @@ class PartitionMoveUnderLoadIT {
                                                     ? ledger::seenAsDeadLetter
                                                     : ledger::seen));
                     OrderWriters writers = OrderWriters.start(
-                            pipeline.stack().postgres(), ledger, new CommitClock(), Long.MAX_VALUE, 500)) {
+                            pipeline.stack().postgres(),
+                            ledger,
+                            new CommitClock(),
+                            Long.MAX_VALUE,
+                            500,
+                            OutagePolicy.FATAL)) {
                 awaitMore(ledger);
                 outbox.execute(script("1_prepare"));
                 if (connectorIsDown) {

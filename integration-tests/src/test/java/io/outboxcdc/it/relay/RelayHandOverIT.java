@@ -6,6 +6,7 @@ import io.outboxcdc.devcli.demo.CommitClock;
 import io.outboxcdc.devcli.demo.DemoSchema;
 import io.outboxcdc.devcli.demo.EventReader;
 import io.outboxcdc.devcli.demo.OrderWriters;
+import io.outboxcdc.devcli.demo.OutagePolicy;
 import io.outboxcdc.it.fixture.DocumentedSql;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -71,7 +72,12 @@ class RelayHandOverIT {
                             pipeline.stack().bootstrapServers(),
                             event -> event.id().ifPresent(ledger::seen));
                     OrderWriters writers = OrderWriters.start(
-                            pipeline.stack().postgres(), ledger, new CommitClock(), Long.MAX_VALUE, RATE)) {
+                            pipeline.stack().postgres(),
+                            ledger,
+                            new CommitClock(),
+                            Long.MAX_VALUE,
+                            RATE,
+                            OutagePolicy.FATAL)) {
                 awaitSome(ledger);
                 scripts("10_roles.sql", "15_event_rules.sql", "20_outbox.sql", "65_polling.sql");
                 RelayStack.letRelayLogIn(pipeline.stack().postgres());

@@ -8,6 +8,7 @@ import io.outboxcdc.devcli.demo.CommitClock;
 import io.outboxcdc.devcli.demo.DemoSchema;
 import io.outboxcdc.devcli.demo.EventReader;
 import io.outboxcdc.devcli.demo.OrderWriters;
+import io.outboxcdc.devcli.demo.OutagePolicy;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
@@ -330,8 +331,8 @@ abstract class PipelineContract {
                                         event.deadLetterReason().isPresent()
                                                 ? ledger::seenAsDeadLetter
                                                 : ledger::seen));
-                OrderWriters writers =
-                        OrderWriters.start(pipeline.postgres(), ledger, new CommitClock(), events, 1_000)) {
+                OrderWriters writers = OrderWriters.start(
+                        pipeline.postgres(), ledger, new CommitClock(), events, 1_000, OutagePolicy.FATAL)) {
             await().atMost(SOON).until(() -> ledger.verdict().committed() - ledger.outstanding() > events / 10);
             fault.run();
             assertThat(writers.await(AFTER_A_RESTART)).isTrue();

@@ -6,6 +6,7 @@ import io.outboxcdc.client.ledger.Ledger;
 import io.outboxcdc.devcli.demo.CommitClock;
 import io.outboxcdc.devcli.demo.DemoSchema;
 import io.outboxcdc.devcli.demo.OrderWriters;
+import io.outboxcdc.devcli.demo.OutagePolicy;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -365,7 +366,12 @@ class VerifyIT extends VerifiedPipeline {
     private static void writeOrders(int events) throws Exception {
         try (DemoSchema schema = DemoSchema.create(pipeline.stack().postgres());
                 OrderWriters writers = OrderWriters.start(
-                        pipeline.stack().postgres(), new Ledger(), new CommitClock(), events, 1_000)) {
+                        pipeline.stack().postgres(),
+                        new Ledger(),
+                        new CommitClock(),
+                        events,
+                        1_000,
+                        OutagePolicy.FATAL)) {
             assertThat(writers.await(SOON)).isTrue();
         }
     }

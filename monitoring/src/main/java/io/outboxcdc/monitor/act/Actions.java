@@ -56,10 +56,6 @@ public final class Actions {
         void perform() throws SQLException;
     }
 
-    public Actions(Configuration.Actions settings, Sources sources) {
-        this(settings, sources, Map.of());
-    }
-
     /** {@code holds} has the configured delays of the alerts, by name. */
     public Actions(Configuration.Actions settings, Sources sources, Map<String, Duration> holds) {
         this.blockedSenders = new BlockedSenders(holds);

@@ -87,7 +87,7 @@ class ActionsTest {
                 List.of(),
                 List.of(new ConnectTarget(
                         "main", url, Optional.empty(), Optional.empty(), Set.of("outbox"), Map.of(), List.of())));
-        actions = new Actions(new Configuration.Actions(true, false, 0, false, false, false), sources);
+        actions = new Actions(new Configuration.Actions(true, false, 0, false, false, false), sources, Map.of());
     }
 
     @AfterEach
@@ -140,7 +140,7 @@ class ActionsTest {
     @Test
     void aRestartedMonitorRemembersItsActions() {
         standStill(NOW, Duration.ofMinutes(1), false);
-        Actions next = new Actions(new Configuration.Actions(true, false, 0, false, false, false), sources);
+        Actions next = new Actions(new Configuration.Actions(true, false, 0, false, false, false), sources, Map.of());
         next.restore(actions.save());
         actions = next;
 
@@ -282,7 +282,7 @@ class ActionsTest {
         see(NOW, SlotState.LOST, healthy().build());
         assertThat(stops).hasValue(0);
 
-        actions = new Actions(new Configuration.Actions(false, false, 0, true, false, false), sources);
+        actions = new Actions(new Configuration.Actions(false, false, 0, true, false, false), sources, Map.of());
         see(NOW, SlotState.LOST, healthy().build());
         assertThat(stops).hasValue(1);
     }
@@ -290,7 +290,7 @@ class ActionsTest {
     /** The monitor's own URL may be the one that leads to the wrong server. */
     @Test
     void aConnectorIsNotStoppedForASlotThatIsMissingOnAnotherServer() {
-        actions = new Actions(new Configuration.Actions(false, false, 0, true, false, false), sources);
+        actions = new Actions(new Configuration.Actions(false, false, 0, true, false, false), sources, Map.of());
 
         see(NOW, SlotState.MISSING, healthy().serverChange("another one").build());
 
@@ -299,7 +299,7 @@ class ActionsTest {
 
     @Test
     void aConnectorThatReadsAnotherServerByNowIsNotStoppedForTheSlotItHasLeft() {
-        actions = new Actions(new Configuration.Actions(false, false, 0, true, false, false), sources);
+        actions = new Actions(new Configuration.Actions(false, false, 0, true, false, false), sources, Map.of());
         see(
                 NOW,
                 SlotState.OK,
@@ -318,7 +318,7 @@ class ActionsTest {
 
     @Test
     void nothingIsStartedAgainWhereThatIsSwitchedOff() {
-        actions = new Actions(new Configuration.Actions(false, false, 0, false, false, false), sources);
+        actions = new Actions(new Configuration.Actions(false, false, 0, false, false, false), sources, Map.of());
 
         see(NOW, healthy().taskFailure("reset").build());
         see(NOW.plus(AN_HOUR), healthy().taskFailure("reset").build());

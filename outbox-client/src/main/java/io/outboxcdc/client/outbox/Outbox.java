@@ -21,11 +21,7 @@ public final class Outbox {
     private final EventRows rows;
     private final boolean locking;
 
-    Outbox(String table, EventRows rows, boolean locking) {
-        this(table, rows, locking, new RowWriter(table));
-    }
-
-    private Outbox(String table, EventRows rows, boolean locking, RowWriter writer) {
+    Outbox(String table, EventRows rows, boolean locking, RowWriter writer) {
         this.table = table;
         this.rows = rows;
         this.locking = locking;

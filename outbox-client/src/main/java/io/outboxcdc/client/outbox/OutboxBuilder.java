@@ -84,7 +84,7 @@ public final class OutboxBuilder {
                 new PropagatedHeaders(trace == null ? TraceContext.detect() : trace, maxRecordBytes),
                 json == null ? defaultJson() : json,
                 new EventChecks(maxRecordBytes));
-        return new Outbox(table, rows, false);
+        return new Outbox(table, rows, false, new RowWriter(table));
     }
 
     private static JsonWriter defaultJson() {

@@ -57,12 +57,6 @@ public final class OrderWriters implements AutoCloseable {
                 .build();
     }
 
-    /** Starts the writers, which stop at the first failure. */
-    public static OrderWriters start(
-            PostgresAddress database, Ledger ledger, CommitClock clock, long events, double transactionsPerSecond) {
-        return start(database, ledger, clock, events, transactionsPerSecond, OutagePolicy.FATAL);
-    }
-
     /**
      * Starts to write.
      *

@@ -259,7 +259,7 @@ final class Engine {
                 Optional.empty(),
                 List.of());
         return new PublicationFacts(
-                PIPELINE, catalog, Set.of(), Optional.of(new OutboxWrites(sample.events(), sample.events())));
+                PIPELINE, catalog, Set.of(), Optional.of(new OutboxWrites(sample.events(), sample.events())), "");
     }
 
     private static Evaluator evaluator() {

@@ -4,6 +4,7 @@ import io.outboxcdc.client.ledger.Ledger;
 import io.outboxcdc.devcli.demo.CommitClock;
 import io.outboxcdc.devcli.demo.DemoSchema;
 import io.outboxcdc.devcli.demo.OrderWriters;
+import io.outboxcdc.devcli.demo.OutagePolicy;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.outboxcdc.it.sql.fixture.TestServer;
@@ -33,8 +34,8 @@ class DemoOrdersIT {
                 for (int run = 0; run < RUNS; run++) {
                     int events = 1 + run % 3;
                     server.run("DELETE FROM outbox");
-                    try (OrderWriters writers =
-                            OrderWriters.start(server.address(), new Ledger(), new CommitClock(), events, 1_000)) {
+                    try (OrderWriters writers = OrderWriters.start(
+                            server.address(), new Ledger(), new CommitClock(), events, 1_000, OutagePolicy.FATAL)) {
                         assertThat(writers.await(Duration.ofMinutes(3))).isTrue();
                     }
 

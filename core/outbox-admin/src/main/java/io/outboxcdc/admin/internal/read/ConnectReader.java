@@ -41,10 +41,6 @@ public final class ConnectReader {
     /** The resolved {@code topic.prefix} of connectors that take it from a config provider. */
     private final Map<String, String> prefixes = new ConcurrentHashMap<>();
 
-    public ConnectReader(ConnectTarget target) {
-        this(target, TIMEOUT);
-    }
-
     public ConnectReader(ConnectTarget target, Duration timeout) {
         this.target = target;
         this.client = target.client(timeout);

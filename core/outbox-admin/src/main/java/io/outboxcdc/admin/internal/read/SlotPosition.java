@@ -12,7 +12,7 @@ import java.util.Optional;
 public record SlotPosition(Optional<Integer> reader, Optional<Lsn> confirmed, Outlook outlook) {
 
     /** The slot is missing, or its database did not answer. */
-    public static final SlotPosition UNKNOWN = new SlotPosition(Optional.empty(), Optional.empty());
+    public static final SlotPosition UNKNOWN = new SlotPosition(Optional.empty(), Optional.empty(), Outlook.ADVANCE);
 
     /** What the previous sample lets expect. */
     public enum Outlook {
@@ -22,10 +22,6 @@ public record SlotPosition(Optional<Integer> reader, Optional<Lsn> confirmed, Ou
         IDLE,
         /** Kafka could not be read. An offset request tells whether Connect can. */
         KAFKA_UNREADABLE
-    }
-
-    public SlotPosition(Optional<Integer> reader, Optional<Lsn> confirmed) {
-        this(reader, confirmed, Outlook.ADVANCE);
     }
 
     /** The later of the positions of a slot and its copy on a standby. The stored offset must have reached it. */

@@ -11,9 +11,5 @@ import java.util.Optional;
 public record WorkerSettings(
         Optional<Boolean> exactlyOnce, Optional<Duration> offsetFlushInterval, boolean lacksKeepalives) {
 
-    public static final WorkerSettings UNKNOWN = new WorkerSettings(Optional.empty(), Optional.empty());
-
-    public WorkerSettings(Optional<Boolean> exactlyOnce, Optional<Duration> offsetFlushInterval) {
-        this(exactlyOnce, offsetFlushInterval, false);
-    }
+    public static final WorkerSettings UNKNOWN = new WorkerSettings(Optional.empty(), Optional.empty(), false);
 }

@@ -252,7 +252,7 @@ class ConnectReaderAnswersTest {
     }
 
     private ConnectReader reader(Set<String> watched) {
-        return new ConnectReader(target(watched));
+        return new ConnectReader(target(watched), ConnectReader.TIMEOUT);
     }
 
     private ConnectTarget target(Set<String> watched) {

@@ -35,10 +35,6 @@ public record PublicationFacts(
 
     private static final int SHOWN = 5;
 
-    public PublicationFacts(Pipeline pipeline, Catalog catalog, Set<String> accepted, Optional<OutboxWrites> writes) {
-        this(pipeline, catalog, accepted, writes, "");
-    }
-
     /** The publication's name. */
     public String name() {
         return pipeline.publication().orElse("");

@@ -57,7 +57,7 @@ class ExcludedRowsTest {
     void acceptingARowFilterEndsOnlyTheFaultThatItBegan() {
         PublicationFacts filtered = healthy().rowFilter("(id > 5)").publicationFacts();
         PublicationFacts accepted = new PublicationFacts(
-                filtered.pipeline(), filtered.catalog(), Set.of(PublicationFacts.ROW_FILTER), filtered.writes());
+                filtered.pipeline(), filtered.catalog(), Set.of(PublicationFacts.ROW_FILTER), filtered.writes(), "");
 
         assertThat(after(INTACT, filtered, accepted).fault()).isEmpty();
         assertThat(after(INTACT, filtered, INTACT).fault()).isPresent();

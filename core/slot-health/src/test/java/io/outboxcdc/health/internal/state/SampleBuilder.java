@@ -803,6 +803,6 @@ public final class SampleBuilder {
                 Optional.empty(),
                 Optional.empty(),
                 List.of());
-        return new PublicationFacts(configured ? Pipeline.of(all) : assumed, catalog, accepted, writes);
+        return new PublicationFacts(configured ? Pipeline.of(all) : assumed, catalog, accepted, writes, "");
     }
 }
