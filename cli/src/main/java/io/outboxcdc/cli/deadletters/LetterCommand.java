@@ -22,9 +22,7 @@ import io.outboxcdc.operations.topic.EventTopics;
 import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -37,9 +35,6 @@ import java.util.Set;
 /** The options and connections that all dead-letter commands share. */
 @Command(exitCodeListHeading = "Exit codes:%n")
 abstract class LetterCommand extends PipelineCommand {
-
-    @Spec
-    CommandSpec command = CommandSpec.create();
 
     @Mixin
     private PipelineArguments pipeline;

@@ -107,24 +107,24 @@ public final class StackArguments {
      */
     public StackOptions stackOptions(Path home) {
         if (jdbcUrl != null && postgresPort != null) {
-            throw usage(
+            throw new UsageError(
                     "--jdbc-url and --postgres-port are mutually exclusive: use an existing database or an embedded one.");
         }
         if (jdbcUrl == null && applySql) {
-            throw usage("--apply-sql requires --jdbc-url; an embedded database gets the scripts anyway.");
+            throw new UsageError("--apply-sql requires --jdbc-url; an embedded database gets the scripts anyway.");
         }
         if (jdbcUrl == null && takeSlot) {
-            throw usage("--take-slot requires --jdbc-url; an embedded database has a slot of its own.");
+            throw new UsageError("--take-slot requires --jdbc-url; an embedded database has a slot of its own.");
         }
         if (workFolder != null && workFolder.toString().isEmpty()) {
-            throw usage("--work-folder is empty; specify a new or empty directory.");
+            throw new UsageError("--work-folder is empty; specify a new or empty directory.");
         }
         Stream.of(postgresPort, kafkaPort, connectPort, monitorPort)
                 .filter(Objects::nonNull)
                 .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()))
                 .forEach((port, times) -> {
                     if (times > 1) {
-                        throw usage(
+                        throw new UsageError(
                                 "Port " + port + " is specified " + times + " times; each component needs its own.");
                     }
                 });
@@ -150,7 +150,7 @@ public final class StackArguments {
         try {
             new ServerSocket(monitorPort(), 1, InetAddress.getLoopbackAddress()).close();
         } catch (IOException e) {
-            throw usage("--monitor-port " + monitorPort + " is not available: " + e.getMessage());
+            throw new UsageError("--monitor-port " + monitorPort + " is not available: " + e.getMessage());
         }
     }
 
@@ -158,7 +158,7 @@ public final class StackArguments {
         PostgresAddress address =
                 PostgresAddress.of(DatabaseArgument.address(command, url).url());
         if (address.host().contains(",") || !address.tls().isEmpty()) {
-            throw usage(
+            throw new UsageError(
                     "--jdbc-url: the local pipeline does not support "
                             + (address.host().contains(",")
                                     ? "several hosts"
@@ -175,26 +175,23 @@ public final class StackArguments {
      */
     public PostgresAddress databaseOfRunningPipeline() {
         if (jdbcUrl == null) {
-            throw usage(
+            throw new UsageError(
                     "--bootstrap-servers needs --jdbc-url: the database to write demo events to. JDBC_URL is not used.");
         }
         boolean start = Stream.of(postgresPort, kafkaPort, connectPort, monitorPort, workFolder)
                 .anyMatch(Objects::nonNull);
         if (start || applySql || takeSlot) {
-            throw usage("With --bootstrap-servers nothing is started or prepared; remove --apply-sql, --take-slot,"
-                    + " --work-folder and the ports.");
+            throw new UsageError(
+                    "With --bootstrap-servers nothing is started or prepared; remove --apply-sql, --take-slot,"
+                            + " --work-folder and the ports.");
         }
         return PostgresAddress.of(DatabaseArgument.address(command, jdbcUrl).url());
     }
 
     private int port(String option, int value) {
         if (value < 1 || value > 65535) {
-            throw usage(option + " is " + value + "; a port is a number from 1 to 65535.");
+            throw new UsageError(option + " is " + value + "; a port is a number from 1 to 65535.");
         }
         return value;
-    }
-
-    private UsageError usage(String message) {
-        return new UsageError(message);
     }
 }
