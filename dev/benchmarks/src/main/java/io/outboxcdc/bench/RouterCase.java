@@ -1,5 +1,6 @@
 package io.outboxcdc.bench;
 
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -9,33 +10,20 @@ import java.util.Map;
 @SuppressWarnings("ImmutableEnumChecker") // the fields are immutable; @Immutable would need a dependency
 public enum RouterCase {
     DEFAULT_OPTIONS(
-            "default-options",
-            "no option set, 240 bytes of jsonb",
-            new RowShape("Order", Payloads.ORDER, null),
-            Map.of(),
-            Map.of()),
+            "no option set, 240 bytes of jsonb", new RowShape("Order", Payloads.ORDER, null), Map.of(), Map.of()),
     HEADERS_COLUMN(
-            "headers-column",
             "jsonb headers of three members: ours makes three headers, the stock router copies the column as one",
             new RowShape("Order", Payloads.ORDER, Payloads.HEADERS),
             Map.of("table.field.event.headers", "headers"),
             Map.of("table.fields.additional.placement", "headers:header")),
-    SMALL_PAYLOAD(
-            "small-payload",
-            "no option set, 20 bytes",
-            new RowShape("Order", Payloads.SMALL, null),
-            Map.of(),
-            Map.of()),
-    LARGE_PAYLOAD(
-            "large-payload", "no option set, 64 kB", new RowShape("Order", Payloads.LARGE, null), Map.of(), Map.of()),
+    SMALL_PAYLOAD("no option set, 20 bytes", new RowShape("Order", Payloads.SMALL, null), Map.of(), Map.of()),
+    LARGE_PAYLOAD("no option set, 64 kB", new RowShape("Order", Payloads.LARGE, null), Map.of(), Map.of()),
     EXPANDED_PAYLOAD(
-            "expanded-payload",
             "table.expand.json.payload, a document of 4 kB",
             new RowShape("Order", Payloads.DOCUMENT, null),
             Map.of("table.expand.json.payload", "true"),
             Map.of("table.expand.json.payload", "true")),
     DEAD_LETTER(
-            "dead-letter",
             "an aggregate type that makes no legal topic: ours writes a dead letter, the stock router hands on a record"
                     + " that no broker takes",
             new RowShape("Order Item", Payloads.ORDER, null),
@@ -43,7 +31,7 @@ public enum RouterCase {
             Map.of());
 
     /** The name in reports and on the command line. */
-    public final String label;
+    public final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');
 
     /** What is measured, in a few words. */
     public final String description;
@@ -52,13 +40,7 @@ public enum RouterCase {
     final Map<String, String> oursOptions;
     final Map<String, String> stockOptions;
 
-    RouterCase(
-            String label,
-            String description,
-            RowShape row,
-            Map<String, String> oursOptions,
-            Map<String, String> stockOptions) {
-        this.label = label;
+    RouterCase(String description, RowShape row, Map<String, String> oursOptions, Map<String, String> stockOptions) {
         this.description = description;
         this.row = row;
         this.oursOptions = oursOptions;

@@ -1,30 +1,26 @@
 package io.outboxcdc.bench.pipeline;
 
+import java.util.Locale;
+
 /** The contenders: ways to get events out of the outbox. */
 public enum Publisher {
-    OURS("ours"),
+    OURS,
     /** With {@code on.invalid.event=hold}. */
-    OURS_HOLD("ours-hold"),
-    STOCK_TUNED("stock-tuned"),
-    STOCK_DEFAULT("stock-default"),
-    RELAY("relay"),
+    OURS_HOLD,
+    STOCK_TUNED,
+    STOCK_DEFAULT,
+    RELAY,
     /** Reads the slot and discards the rows, which shows the limit that PostgreSQL sets. */
-    RAW_SLOT("raw-slot"),
+    RAW_SLOT,
     /** With the README's short configuration. */
-    OURS_MINIMAL("ours-minimal"),
+    OURS_MINIMAL,
     /** The README's configuration, with the lines that the manual suggests for distant brokers. */
-    OURS_DISTANT("ours-distant"),
+    OURS_DISTANT,
     /** Tuned for latency: it neither pauses between polls nor lingers. */
-    STOCK_EAGER("stock-eager");
-
-    private final String label;
-
-    Publisher(String label) {
-        this.label = label;
-    }
+    STOCK_EAGER;
 
     @Override
     public String toString() {
-        return label;
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

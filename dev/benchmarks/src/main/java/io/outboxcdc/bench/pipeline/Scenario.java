@@ -1,5 +1,7 @@
 package io.outboxcdc.bench.pipeline;
 
+import java.util.Locale;
+
 import static io.outboxcdc.bench.pipeline.Publisher.OURS;
 import static io.outboxcdc.bench.pipeline.Publisher.OURS_HOLD;
 import static io.outboxcdc.bench.pipeline.Publisher.RAW_SLOT;
@@ -8,51 +10,51 @@ import static io.outboxcdc.bench.pipeline.Publisher.STOCK_TUNED;
 
 /** The workloads, in the order in which they run. */
 public enum Scenario {
-    DRAIN_240B_X10("drain-240b-x10", Kind.DRAIN, 240, 10),
-    DRAIN_30P("drain-30p", Kind.DRAIN, Shape.P30),
-    DRAIN_300P("drain-300p", Kind.DRAIN, Shape.P300),
+    DRAIN_240B_X10(Kind.DRAIN, 240, 10),
+    DRAIN_30P(Kind.DRAIN, Shape.P30),
+    DRAIN_300P(Kind.DRAIN, Shape.P300),
     /** Each transaction has one event, and inserts and updates a row of another table. */
-    DRAIN_BUSINESS("drain-business", Kind.DRAIN, 240, 1, Shape.P300),
-    DRAIN_1200P("drain-1200p", Kind.DRAIN, Shape.P1200),
-    SHARDS_1("shards-1", Kind.DRAIN, 240, 10),
-    SHARDS_2("shards-2", Kind.DRAIN, 240, 10),
-    SHARDS_4("shards-4", Kind.DRAIN, 240, 10),
-    HELD("held", Kind.HELD, 240, 1000),
-    DRAIN_240B_X1("drain-240b-x1", Kind.DRAIN, 240, 1),
-    DRAIN_4KB_X1("drain-4kb-x1", Kind.DRAIN, 4096, 1),
-    DRAIN_4KB_X10("drain-4kb-x10", Kind.DRAIN, 4096, 10),
+    DRAIN_BUSINESS(Kind.DRAIN, 240, 1, Shape.P300),
+    DRAIN_1200P(Kind.DRAIN, Shape.P1200),
+    SHARDS_1(Kind.DRAIN, 240, 10),
+    SHARDS_2(Kind.DRAIN, 240, 10),
+    SHARDS_4(Kind.DRAIN, 240, 10),
+    HELD(Kind.HELD, 240, 1000),
+    DRAIN_240B_X1(Kind.DRAIN, 240, 1),
+    DRAIN_4KB_X1(Kind.DRAIN, 4096, 1),
+    DRAIN_4KB_X10(Kind.DRAIN, 4096, 10),
     /** The payload column is json instead of jsonb. */
-    DRAIN_4KB_JSON("drain-4kb-json", Kind.DRAIN, 4096, 10),
+    DRAIN_4KB_JSON(Kind.DRAIN, 4096, 10),
     /** A separate drain, because its forced garbage collections would distort the other results. */
-    MEMORY("memory", Kind.MEMORY, 4096, 10),
-    LATENCY("latency", Kind.LATENCY, 240, 1),
-    LATENCY_200("latency-200", Kind.LATENCY, Shape.P30),
-    LATENCY_2000("latency-2000", Kind.LATENCY, 240, 2, Shape.P30),
-    LATENCY_5000("latency-5000", Kind.LATENCY, 240, 5),
-    LATENCY_10("latency-10", Kind.LATENCY, 240, 1),
+    MEMORY(Kind.MEMORY, 4096, 10),
+    LATENCY(Kind.LATENCY, 240, 1),
+    LATENCY_200(Kind.LATENCY, Shape.P30),
+    LATENCY_2000(Kind.LATENCY, 240, 2, Shape.P30),
+    LATENCY_5000(Kind.LATENCY, 240, 5),
+    LATENCY_10(Kind.LATENCY, 240, 1),
     /** Runs after the latency rounds, which make the JIT compiler optimize the code that each heartbeat runs. */
-    IDLE_20("idle-20", Kind.IDLE, 240, 1),
-    IDLE_1("idle-1", Kind.IDLE, 240, 1),
-    WRITER("writer", Kind.WRITER, 240, 1),
+    IDLE_20(Kind.IDLE, 240, 1),
+    IDLE_1(Kind.IDLE, 240, 1),
+    WRITER(Kind.WRITER, 240, 1),
     /** These come last on their stack, because they restart the worker. */
-    AT_LEAST_ONCE_DRAIN("at-least-once-drain", Kind.DRAIN, 240, 10),
-    AT_LEAST_ONCE_300P("at-least-once-300p", Kind.DRAIN, Shape.P300),
-    AT_LEAST_ONCE_LATENCY("at-least-once-latency", Kind.LATENCY, 240, 1),
-    AT_LEAST_ONCE_200("at-least-once-200", Kind.LATENCY, Shape.P30),
-    AT_LEAST_ONCE_2000("at-least-once-2000", Kind.LATENCY, 240, 2, Shape.P30),
+    AT_LEAST_ONCE_DRAIN(Kind.DRAIN, 240, 10),
+    AT_LEAST_ONCE_300P(Kind.DRAIN, Shape.P300),
+    AT_LEAST_ONCE_LATENCY(Kind.LATENCY, 240, 1),
+    AT_LEAST_ONCE_200(Kind.LATENCY, Shape.P30),
+    AT_LEAST_ONCE_2000(Kind.LATENCY, 240, 2, Shape.P30),
     /**
      * This and the following scenarios run on a second stack. Those with many partitions come last, because idle partitions slow
      * replication down.
      */
-    CLUSTER_2MS_3P("cluster-2ms-3p", Kind.DRAIN, Shape.P3.onCluster(2)),
-    CLUSTER_20MS_3P("cluster-20ms-3p", Kind.DRAIN, Shape.P3.onCluster(20)),
-    CLUSTER_2MS_LATENCY("cluster-2ms-latency", Kind.LATENCY, Shape.P30.onCluster(2)),
-    CLUSTER_20MS_LATENCY("cluster-20ms-latency", Kind.LATENCY, Shape.P30.onCluster(20)),
-    CLUSTER_2MS_300P("cluster-2ms-300p", Kind.DRAIN, Shape.P300.onCluster(2)),
-    CLUSTER_20MS_300P("cluster-20ms-300p", Kind.DRAIN, Shape.P300.onCluster(20)),
-    CLUSTER_300P_LATENCY("cluster-300p-latency", Kind.LATENCY, Shape.P300.onCluster(2)),
-    CLUSTER_20MS_AT_LEAST_ONCE("cluster-20ms-at-least-once", Kind.DRAIN, Shape.P3.onCluster(20)),
-    CLUSTER_AT_LEAST_ONCE("cluster-at-least-once", Kind.LATENCY, Shape.P300.onCluster(2));
+    CLUSTER_2MS_3P(Kind.DRAIN, Shape.P3.onCluster(2)),
+    CLUSTER_20MS_3P(Kind.DRAIN, Shape.P3.onCluster(20)),
+    CLUSTER_2MS_LATENCY(Kind.LATENCY, Shape.P30.onCluster(2)),
+    CLUSTER_20MS_LATENCY(Kind.LATENCY, Shape.P30.onCluster(20)),
+    CLUSTER_2MS_300P(Kind.DRAIN, Shape.P300.onCluster(2)),
+    CLUSTER_20MS_300P(Kind.DRAIN, Shape.P300.onCluster(20)),
+    CLUSTER_300P_LATENCY(Kind.LATENCY, Shape.P300.onCluster(2)),
+    CLUSTER_20MS_AT_LEAST_ONCE(Kind.DRAIN, Shape.P3.onCluster(20)),
+    CLUSTER_AT_LEAST_ONCE(Kind.LATENCY, Shape.P300.onCluster(2));
 
     enum Kind {
         DRAIN,
@@ -70,19 +72,16 @@ public enum Scenario {
     @SuppressWarnings("ImmutableEnumChecker") // a record of immutable values
     final Shape shape;
 
-    private final String label;
-
-    Scenario(String label, Kind kind, int payloadBytes, int rowsPerTransaction) {
-        this(label, kind, payloadBytes, rowsPerTransaction, Shape.P3);
+    Scenario(Kind kind, int payloadBytes, int rowsPerTransaction) {
+        this(kind, payloadBytes, rowsPerTransaction, Shape.P3);
     }
 
-    Scenario(String label, Kind kind, Shape shape) {
-        this(label, kind, 240, kind == Kind.DRAIN ? 10 : 1, shape);
+    Scenario(Kind kind, Shape shape) {
+        this(kind, 240, kind == Kind.DRAIN ? 10 : 1, shape);
     }
 
-    Scenario(String label, Kind kind, int payloadBytes, int rowsPerTransaction, Shape shape) {
+    Scenario(Kind kind, int payloadBytes, int rowsPerTransaction, Shape shape) {
         this.shape = shape;
-        this.label = label;
         this.kind = kind;
         this.payloadBytes = payloadBytes;
         this.rowsPerTransaction = rowsPerTransaction;
@@ -134,7 +133,7 @@ public enum Scenario {
     }
 
     boolean exactlyOnce() {
-        return !label.contains("at-least-once");
+        return !name().contains("AT_LEAST_ONCE");
     }
 
     int shards() {
@@ -160,6 +159,6 @@ public enum Scenario {
 
     @Override
     public String toString() {
-        return label;
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }
