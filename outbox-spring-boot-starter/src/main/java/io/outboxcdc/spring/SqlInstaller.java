@@ -16,20 +16,11 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /** Applies the bundled scripts at startup. They are idempotent, so they need no migration history. */
-final class SqlInstaller implements InitializingBean {
+record SqlInstaller(
+        Supplier<DataSource> dataSource, Supplier<Optional<DataSource>> inboxSource, OutboxProperties properties)
+        implements InitializingBean {
 
     private static final Log LOG = LogFactory.getLog(SqlInstaller.class);
-
-    private final Supplier<DataSource> dataSource;
-    private final Supplier<Optional<DataSource>> inboxSource;
-    private final OutboxProperties properties;
-
-    SqlInstaller(
-            Supplier<DataSource> dataSource, Supplier<Optional<DataSource>> inboxSource, OutboxProperties properties) {
-        this.dataSource = dataSource;
-        this.inboxSource = inboxSource;
-        this.properties = properties;
-    }
 
     @Override
     public void afterPropertiesSet() throws SQLException, InterruptedException {

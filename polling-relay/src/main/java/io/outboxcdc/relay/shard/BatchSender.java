@@ -18,7 +18,7 @@ import java.util.Set;
  * Publishes a batch in one transaction. If Kafka refuses records, it halves the batch until it finds the cause. Each refusal aborts a
  * transaction, so it predicts further ones where it can, and otherwise postpones events. Not thread-safe.
  */
-final class BatchSender {
+record BatchSender(Transactions transactions, KnownRefusals known, Duration maxLifetime) {
 
     /** The transactions of a shard. */
     interface Transactions {
@@ -39,16 +39,6 @@ final class BatchSender {
 
     /** A refusal is remembered this many times as long as it took to find, which bounds the time spent on finding it again. */
     private static final int LIFETIME_FACTOR = 10;
-
-    private final Transactions transactions;
-    private final KnownRefusals known;
-    private final Duration maxLifetime;
-
-    BatchSender(Transactions transactions, KnownRefusals known, Duration maxLifetime) {
-        this.transactions = transactions;
-        this.known = known;
-        this.maxLifetime = maxLifetime;
-    }
 
     /** Afterwards, each event of the batch is published, has failed, is postponed, or follows such an event. */
     void send(Batch batch) throws SQLException {

@@ -24,32 +24,16 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Runs a {@link Plan}: a warm-up, then each scenario in rounds in which the contenders take turns. */
-public final class PipelineBenchmark {
+public record PipelineBenchmark(
+        Plan plan,
+        Testbed testbed,
+        ExecutorService threads,
+        Consumer<String> progress,
+        Consumer<PipelineReport> save,
+        PipelineReport report) {
 
     private static final Set<Scenario.Kind> READING_HEAP =
             Set.of(Scenario.Kind.MEMORY, Scenario.Kind.IDLE, Scenario.Kind.HELD);
-
-    private final Plan plan;
-    private final Testbed testbed;
-    private final ExecutorService threads;
-    private final Consumer<String> progress;
-    private final Consumer<PipelineReport> save;
-    private final PipelineReport report;
-
-    private PipelineBenchmark(
-            Plan plan,
-            Testbed testbed,
-            ExecutorService threads,
-            Consumer<String> progress,
-            Consumer<PipelineReport> save,
-            PipelineReport report) {
-        this.save = save;
-        this.plan = plan;
-        this.testbed = testbed;
-        this.threads = threads;
-        this.progress = progress;
-        this.report = report;
-    }
 
     /**
      * Starts a stack for each cluster size, and passes the report so far to {@code save} after each trial. Throws {@link StackException} if a
