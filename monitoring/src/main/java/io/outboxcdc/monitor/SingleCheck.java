@@ -3,7 +3,6 @@ package io.outboxcdc.monitor;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.health.internal.metric.KafkaHistory;
 import io.outboxcdc.health.internal.metric.Measurements;
-import io.outboxcdc.health.internal.metric.Metric;
 import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.sample.Sampler;
 import io.outboxcdc.health.internal.sample.Sources;
@@ -46,8 +45,7 @@ final class SingleCheck {
                 healthSample,
                 Measurements.of(healthSample, new Measurements.Extras(kafka)),
                 configuration.alerts().disabled(),
-                (rule, labels) -> rule.metrics().contains(Metric.LOST_ETA_SECONDS)
-                        || rule.metrics().contains(Metric.DISK_FULL_ETA_SECONDS));
+                (rule, labels) -> rule.isForecast());
         Health verdict = Health.worst(Stream.of(
                         healthSample.databases().stream()
                                 .map(database ->

@@ -1,5 +1,7 @@
 package io.outboxcdc.stack;
 
+import io.outboxcdc.service.Daemons;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -43,11 +45,7 @@ public final class DelayingProxy implements AutoCloseable {
     private final Set<Closeable> silenced = ConcurrentHashMap.newKeySet();
     private final Map<Integer, Set<Socket>> byClientPort = new ConcurrentHashMap<>();
     private final Map<Socket, OutputStream> filtered = new ConcurrentHashMap<>();
-    private final ExecutorService threads = Executors.newCachedThreadPool(work -> {
-        Thread thread = new Thread(work, "delaying-proxy");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService threads = Executors.newCachedThreadPool(Daemons.named("delaying-proxy"));
     private volatile long oneWayNanos;
     private volatile long heldUntilNanos = System.nanoTime();
     private volatile boolean splitsWrites;

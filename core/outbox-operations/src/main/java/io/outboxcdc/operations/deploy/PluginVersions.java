@@ -2,7 +2,6 @@ package io.outboxcdc.operations.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,13 +12,10 @@ record PluginVersions(List<String> versions) {
 
     /** Reads the response of {@code /connector-plugins}. */
     static PluginVersions of(JsonNode plugins, String simpleClassName) {
-        List<String> versions = new ArrayList<>();
-        for (JsonNode plugin : plugins) {
-            if (plugin.path("class").asText().endsWith("." + simpleClassName)) {
-                versions.add(plugin.path("version").asText());
-            }
-        }
-        return new PluginVersions(versions);
+        return new PluginVersions(plugins.valueStream()
+                .filter(plugin -> plugin.path("class").asText().endsWith("." + simpleClassName))
+                .map(plugin -> plugin.path("version").asText())
+                .toList());
     }
 
     /** Whether even the newest, which Connect runs, is known to precede this release. */

@@ -15,6 +15,7 @@ import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
+import java.util.Arrays;
 import java.util.Date;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -41,12 +42,9 @@ public enum TimeFormat {
     }
 
     static Optional<TimeFormat> of(Schema schema) {
-        for (TimeFormat format : values()) {
-            if (format.schemaName.equals(schema.name())) {
-                return Optional.of(format);
-            }
-        }
-        return Optional.empty();
+        return Arrays.stream(values())
+                .filter(format -> format.schemaName.equals(schema.name()))
+                .findFirst();
     }
 
     /** Milliseconds since 1970, rounded down; empty when the value is infinite or cannot be read. */
