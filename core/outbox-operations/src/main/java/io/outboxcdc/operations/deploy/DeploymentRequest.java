@@ -27,12 +27,7 @@ public record DeploymentRequest(
         Set<String> accepted) {
 
     /** Reads the database and Kafka for a configuration. A source that cannot be read adds a finding. */
-    public Facts facts(Map<String, String> config, List<Facts.Connector> connectors, List<Finding> findings)
-            throws InterruptedException {
-        return facts(config, connectors, Optional::empty, findings);
-    }
-
-    Facts facts(
+    public Facts facts(
             Map<String, String> config,
             List<Facts.Connector> connectors,
             Supplier<Optional<Boolean>> exactlyOnceWorkers,

@@ -144,7 +144,10 @@ public record DoctorReport(Pipeline pipeline, List<Finding> findings) {
         Pipeline pipeline = Pipeline.of(request.settings());
         List<Finding> findings = new ArrayList<>();
         Facts facts = request.facts(
-                request.settings(), List.of(new Facts.Connector(request.name(), "RUNNING", "", pipeline)), findings);
+                request.settings(),
+                List.of(new Facts.Connector(request.name(), "RUNNING", "", pipeline)),
+                Optional::empty,
+                findings);
         findings.addAll(Checks.run(pipeline, facts));
         boolean slotIsInactive = facts.database().flatMap(Catalog::slot).stream()
                 .anyMatch(slot -> slot.activePid().isEmpty());

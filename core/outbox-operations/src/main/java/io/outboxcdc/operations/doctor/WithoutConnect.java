@@ -25,7 +25,8 @@ final class WithoutConnect {
 
     static List<Finding> check(DeploymentRequest target) throws InterruptedException {
         List<Finding> findings = new ArrayList<>();
-        Optional<Catalog> server = target.facts(Map.of(), List.of(), findings).database();
+        Optional<Catalog> server =
+                target.facts(Map.of(), List.of(), Optional::empty, findings).database();
         if (server.isPresent()) {
             findings.addAll(Checks.run(server.get().server()));
             try (Connection connection = target.database().orElseThrow().connect()) {
