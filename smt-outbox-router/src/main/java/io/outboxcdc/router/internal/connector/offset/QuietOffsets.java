@@ -12,22 +12,23 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Lets heartbeats confirm WAL that has no events. A {@link QuietRange} is WAL without a commit or message of the slot, and ends at
- * a keepalive of the server. This class moves the offsets that lie in such a range to its end. That skips nothing, however far the
- * reader is ahead, because records that are still queued lie outside the range. Use one instance per stream, on the task's thread.
+ * Moves offsets past WAL that has no events, so that heartbeats let an idle slot release that WAL. A {@link QuietRange} is WAL without
+ * a commit or logical message for the slot, and ends at a keepalive of the server. An offset inside it can therefore move to its end
+ * without skipping anything. Use one instance per stream, on the task's thread.
  */
 public final class QuietOffsets {
 
-    /** Where the offsets would be without keepalives: at the end of a message if {@code afterMessage}, else at a stream's start. */
+    /** The position without keepalives: the end of the last commit or message, or else the stream's start. */
     private long unmovedLsn;
 
+    /** Whether a commit or message ends at {@link #unmovedLsn}. If so, the next start expects to find it there. */
     private boolean afterMessage;
+
+    /** The position that offsets report. It equals {@link #unmovedLsn} until a keepalive moves it forward. */
     private long movedLsn;
 
-    /** The keepalives since {@link #unmovedLsn} that offsets were moved to. A later start recognizes its slot by them. */
-    private QuietPositions keepalives = QuietPositions.NONE;
-
-    private String keepalivesText = "";
+    /** Where keepalives have moved offsets since {@link #unmovedLsn}. The slot can be confirmed to any of these. */
+    private QuietPositions visited = QuietPositions.NONE;
 
     /** {@code resumed} is the stored offset, if the stream starts exactly there. */
     public QuietOffsets(Optional<StoredPosition> resumed) {
@@ -35,13 +36,13 @@ public final class QuietOffsets {
             unmovedLsn = stored.lastMessageEnd();
             movedLsn = stored.commit();
             afterMessage = stored.quiet().map(Quiet::afterMessage).orElse(stored.kind() == Kind.BETWEEN_TRANSACTIONS);
-            setKeepalives(stored.quiet().map(Quiet::positions).orElse(QuietPositions.NONE));
+            visited = stored.quiet().map(Quiet::positions).orElse(QuietPositions.NONE);
         });
     }
 
     /** {@code start} is where the stream started, and {@code slotRestart} a recent {@code restart_lsn} of its slot. */
     public List<SourceRecord> advanced(List<SourceRecord> records, long start, QuietRange range, long slotRestart) {
-        resetIfPassed(start, /* endsMessage= */ false);
+        resetIfNewer(start, /* endsMessage= */ false);
         List<SourceRecord> advanced = new ArrayList<>(records.size());
         for (SourceRecord record : records) {
             advanced.add(record.sourceOffset() == null ? record : advance(record, range, slotRestart));
@@ -51,48 +52,41 @@ public final class QuietOffsets {
 
     private SourceRecord advance(SourceRecord record, QuietRange range, long slotRestart) {
         Map<String, ?> offset = record.sourceOffset();
-        resetIfPassed(OffsetKey.COMMIT.number(offset), /* endsMessage= */ true);
-        if (range.since() <= movedLsn && movedLsn < range.until() && SourceOffset.isBetweenTransactions(offset)) {
-            moveToKeepalive(range.until(), slotRestart);
+        resetIfNewer(OffsetKey.COMMIT.number(offset), /* endsMessage= */ true);
+        // The reader can be far ahead of this record. Before the range, queued events may still follow it.
+        boolean inRange = range.since() <= movedLsn && movedLsn < range.until();
+        if (inRange && SourceOffset.isBetweenTransactions(offset)) {
+            visited = visited.notBefore(slotRestart).plusIfRoom(range.until(), movedLsn);
+            // If the list was full, stop one byte earlier. A start recognizes that odd LSN without an entry.
+            movedLsn = visited.includes(range.until()) ? range.until() : range.until() - 1;
         }
-        if (movedLsn == unmovedLsn) {
-            return record;
+        return movedLsn == unmovedLsn ? record : SourceOffset.replaced(record, moved(offset, slotRestart));
+    }
+
+    /** A commit, message or start after the moved position replaces that position, and ends the move. */
+    private void resetIfNewer(long lsn, boolean endsMessage) {
+        if (lsn > movedLsn) {
+            unmovedLsn = lsn;
+            afterMessage = endsMessage;
+            movedLsn = lsn;
+            visited = QuietPositions.NONE;
         }
-        // At a start, Debezium searches for an ordinary offset's last message, but no message ends at a keepalive.
-        Map<String, Object> moved = new HashMap<>(
-                SourceOffset.isBetweenTransactions(offset)
-                        ? SourceOffset.startingAt(offset, movedLsn, OffsetKey.COMMIT_TIME.number(offset))
-                        : offset);
+    }
+
+    private Map<String, Object> moved(Map<String, ?> offset, long slotRestart) {
+        Map<String, ?> base = offset;
+        if (SourceOffset.isBetweenTransactions(offset)) {
+            // This drops the keys of the last message, which a restarted Debezium would search for in vain.
+            base = SourceOffset.startingAt(offset, movedLsn, OffsetKey.COMMIT_TIME.number(offset));
+        }
+        Map<String, Object> moved = new HashMap<>(base);
         // The next transaction's rows also get the moved LSN, or their offsets would be before the confirmed slot.
         OffsetKey.COMMIT.put(moved, movedLsn);
+        // With these keys, the next start checks that the range is still empty, and that the slot was not recreated.
         OffsetKey.QUIET_SINCE.put(moved, unmovedLsn);
         OffsetKey.QUIET_AFTER_MESSAGE.put(moved, afterMessage);
         OffsetKey.SLOT_RESTART.put(moved, slotRestart);
-        OffsetKey.QUIET_POSITIONS.put(moved, keepalivesText);
-        return SourceOffset.replaced(record, moved);
-    }
-
-    /**
-     * Stops one byte short if the list has no room for the keepalive. That LSN needs no entry, because it is odd, and no recreated
-     * slot begins at an odd LSN. If the same keepalive is seen again, the server is idle, and the list may grow longer.
-     */
-    private void moveToKeepalive(long keepalive, long slotRestart) {
-        boolean serverIdle = movedLsn == keepalive - 1;
-        setKeepalives(keepalives.notBefore(slotRestart).plusIfRoom(keepalive, serverIdle));
-        movedLsn = keepalives.includes(keepalive) ? keepalive : keepalive - 1;
-    }
-
-    private void resetIfPassed(long lsn, boolean endsMessage) {
-        if (lsn > movedLsn) {
-            unmovedLsn = lsn;
-            movedLsn = lsn;
-            afterMessage = endsMessage;
-            setKeepalives(QuietPositions.NONE);
-        }
-    }
-
-    private void setKeepalives(QuietPositions latest) {
-        keepalives = latest;
-        keepalivesText = latest.text();
+        OffsetKey.QUIET_POSITIONS.put(moved, visited.text());
+        return moved;
     }
 }

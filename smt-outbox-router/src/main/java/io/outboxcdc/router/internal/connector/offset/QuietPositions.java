@@ -6,17 +6,25 @@ import java.util.StringJoiner;
 import java.util.stream.Stream;
 
 /**
- * The keepalive positions at which a task may have left its slot. They tell that slot from a new one on a restored server, which can
- * be just as empty. To bound the list, a task can stop one byte short of a keepalive: no slot is created at an odd position.
+ * The positions to which keepalives have moved a task's offset, and so perhaps its slot. A slot that was recreated on a restored server
+ * has skipped events, yet can be as empty as the task's own. A start tells the two apart by whether the slot is at one of these positions.
+ *
+ * <p>Offsets carry the list, so its length is limited. When it is full, the task stops one byte before a keepalive. PostgreSQL aligns WAL
+ * records and creates no slot at such an odd LSN, so every odd LSN counts as the task's without being listed. Immutable.
  *
  * @param listed in ascending order
+ * @param text the list as an offset stores it, which is computed once because many records share it
  */
-public record QuietPositions(List<Long> listed) {
+public record QuietPositions(List<Long> listed, String text) {
 
     static final QuietPositions NONE = new QuietPositions(List.of());
 
     private static final int MAX_WHILE_BUSY = 32;
     private static final int MAX = 128;
+
+    QuietPositions(List<Long> listed) {
+        this(listed, format(listed));
+    }
 
     /** Text that is not from {@link #text} lists nothing. */
     static QuietPositions parse(String text) {
@@ -32,7 +40,7 @@ public record QuietPositions(List<Long> listed) {
         return new QuietPositions(List.copyOf(listed));
     }
 
-    String text() {
+    private static String format(List<Long> listed) {
         StringJoiner text = new StringJoiner(" ");
         long previous = 0;
         for (long position : listed) {
@@ -52,9 +60,12 @@ public record QuietPositions(List<Long> listed) {
                 listed.stream().filter(position -> position >= slotRestart).toList());
     }
 
-    /** Lists a keepalive if there is room. Most room is kept for an idle server, where others wait for the slot to reach the WAL's end. */
-    QuietPositions plusIfRoom(long keepalive, boolean idle) {
-        return listed.size() < (idle ? MAX : MAX_WHILE_BUSY)
+    /** Lists the keepalive if there is room. {@code offsetLsn} is where the offset is now. */
+    QuietPositions plusIfRoom(long keepalive, long offsetLsn) {
+        // If the offset has already stopped before this same keepalive, the server has sent no newer position.
+        boolean serverIdle = offsetLsn == keepalive - 1;
+        // Most room is kept for an idle server, where others wait for the slot to reach the very end of the WAL.
+        return listed.size() < (serverIdle ? MAX : MAX_WHILE_BUSY)
                 ? new QuietPositions(
                         Stream.concat(listed.stream(), Stream.of(keepalive)).toList())
                 : this;
