@@ -24,7 +24,7 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
     private static final String OTHER_DATABASE =
             "SELECT database FROM pg_replication_slots WHERE slot_name = ? AND database <> current_database()";
 
-    /** Lists the given publication's slots first. It omits other databases' slots, which the registry of a copied database lists. */
+    /** Includes dropped slots, but not those of other databases, which a copied database still lists. The given publication's come first. */
     private static final String INSTALLED_SLOTS = """
             SELECT slot_name FROM %s r LEFT JOIN pg_replication_slots s USING (slot_name)
             WHERE s.slot_name IS NULL OR database = current_database()
@@ -49,13 +49,15 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
             return;
         }
         String installed = registration.get().publication();
-        if (!installed.equals(settings.publication()) && !publicationCanReplace(installed)) {
+        if (!installed.equals(settings.publication()) && publicationSkipsEventsOf(installed)) {
             throw new ConfigException(
                     "publication.name is %s, which would skip events of slot %s. Set publication.name to the installed value, %s."
                             .formatted(settings.publication(), settings.slot(), installed));
         }
         for (Names outbox : registry.outboxes()) {
-            if (!passesFilters(outbox.table()) && listsConfiguredSlot(outbox) && capturesNothing()) {
+            boolean excludesOwnOutbox = !passesFilters(outbox.table()) && listsConfiguredSlot(outbox);
+            // That can be intended, if the connector captures other tables or logical messages.
+            if (excludesOwnOutbox && !capture.mayWantMessages() && capturesNoTable()) {
                 throw new ConfigException(
                         "With %s, the connector captures no table, and would skip the events of slot %s. Include the installed outbox, %s."
                                 .formatted(capture.filters(), settings.slot(), outbox.table()));
@@ -63,7 +65,24 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
         }
     }
 
-    /** For a slot that Debezium is about to create. It would lack the events of an installed slot that no other connector reads. */
+    /** Whether the configured publication, which is not the installed one, is certain to miss the slot's events. */
+    private boolean publicationSkipsEventsOf(String installed) throws SQLException {
+        // Another shard's publication selects other aggregates.
+        String base = ShardNames.base(settings.publication());
+        if (!base.equals(settings.publication()) && base.equals(ShardNames.base(installed))) {
+            return true;
+        }
+        // PostgreSQL decodes a row with the publication as it was at the time, so creating one now comes too late.
+        if (!publicationExists()) {
+            return true;
+        }
+        // Any other publication may be the operator's choice, unless it offers the connector nothing.
+        List<TableId> outboxes = registry.outboxes().stream().map(Names::table).toList();
+        return !capture.mayWantMessages()
+                && published().stream().noneMatch(table -> outboxes.contains(table) || passesFilters(table));
+    }
+
+    /** For a slot that Debezium is about to create. A mistyped {@code slot.name} would strand the events in the installed slot. */
     void beforeCreating(boolean standby, String kafkaCluster) throws SQLException {
         List<String> elsewhere = session.list(OTHER_DATABASE, row -> row.getString(1), settings.slot());
         if (!elsewhere.isEmpty()) {
@@ -77,8 +96,10 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
             }
             for (String slot : session.list(
                     INSTALLED_SLOTS.formatted(outbox.slots()), row -> row.getString(1), settings.publication())) {
-                // Activity can mislead: this connector's last WAL sender may linger, and a standby's copy is inactive.
-                if (wasLastReadByThisConnector(slot, kafkaCluster) || (!standby && isInactive(slot))) {
+                // The connector's own slot counts even if it is active, because its last WAL sender may linger.
+                boolean ownSlot = wasLastReadByThisConnector(slot, kafkaCluster);
+                // An inactive slot has no other reader, except on a standby, where a slot's copy is always inactive.
+                if (ownSlot || (!standby && isInactive(slot))) {
                     throw wouldSkipEventsOf(slot, outbox.table());
                 }
             }
@@ -109,51 +130,32 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
     }
 
     private boolean isInactive(String slot) throws SQLException {
-        return new ServerReader(session)
-                .releasedSlot(slot)
-                .filter(found -> !found.active())
-                .isPresent();
-    }
-
-    /**
-     * Whether the connector's publication can stand in for the installed one. One that Debezium has yet to create or extend cannot,
-     * because PostgreSQL decodes each row with the publication as it was when the row was written.
-     */
-    private boolean publicationCanReplace(String installed) throws SQLException {
-        String base = ShardNames.base(settings.publication());
-        boolean ofAnotherShard = !base.equals(settings.publication()) && base.equals(ShardNames.base(installed));
-        if (ofAnotherShard || !publicationExists()) {
-            return false;
-        }
-        return capture.mayWantMessages()
-                || published().stream().anyMatch(table -> isOutbox(table) || passesFilters(table));
-    }
-
-    /** A connector for logical messages needs no table. */
-    private boolean capturesNothing() throws SQLException {
-        if (capture.mayWantMessages()) {
-            return false;
-        }
-        List<TableId> candidates = capture.autoPublishes(publicationExists()) ? tables(ALL_TABLES) : published();
-        return candidates.stream().noneMatch(this::passesFilters);
-    }
-
-    /** Debezium's own publishing counts only with an include list. Without one, the connector may be meant for other tables. */
-    private boolean isOrWillBePublished(TableId outbox) throws SQLException {
-        return published().contains(outbox) || (capture.hasIncludeList() && capture.autoPublishes(publicationExists()));
+        Optional<ServerSnapshot.Slot> found = new ServerReader(session).releasedSlot(slot);
+        return found.isPresent() && !found.get().active();
     }
 
     private boolean passesFilters(TableId table) {
         return settings.captures().test(table);
     }
 
-    private boolean isOutbox(TableId table) {
-        return registry.outboxes().stream().anyMatch(outbox -> outbox.table().equals(table));
-    }
-
     private boolean listsConfiguredSlot(Names outbox) throws SQLException {
         return SlotRow.read(session.jdbc(), outbox.slots(), outbox.log(), settings.slot())
                 .isPresent();
+    }
+
+    /** Without an include list, the connector may be meant for other tables, whatever Debezium would publish. */
+    private boolean isOrWillBePublished(TableId outbox) throws SQLException {
+        return published().contains(outbox) || (capture.hasIncludeList() && debeziumWillPublish());
+    }
+
+    private boolean capturesNoTable() throws SQLException {
+        List<TableId> candidates = debeziumWillPublish() ? tables(ALL_TABLES) : published();
+        return candidates.stream().noneMatch(this::passesFilters);
+    }
+
+    /** Whether {@code publication.autocreate.mode} makes Debezium publish every table that passes the filters. */
+    private boolean debeziumWillPublish() throws SQLException {
+        return capture.autoPublishes(publicationExists());
     }
 
     private boolean publicationExists() throws SQLException {
