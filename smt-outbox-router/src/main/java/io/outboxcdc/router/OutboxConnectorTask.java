@@ -42,8 +42,9 @@ import java.util.ServiceConfigurationError;
  * The task of {@link OutboxConnector}. Before it reads, it establishes that no event lies between its offset and its slot. It fails
  * with the cause where Debezium's task would skip events or stall. Only Kafka Connect or Debezium's engine creates and calls it.
  *
- * <p>Debezium stops and restarts the same instance after a retriable error. Each start replaces {@code stream}, and the other fields
- * last as long as the task. The task's thread starts and polls it. The runtime can commit and stop on other threads.
+ * <p>Debezium stops and restarts the same instance after a retriable error. Each start replaces {@code stream}, which reads the slot.
+ * The other fields last as long as the task, including {@code delivery}, which guards the Kafka producer. The task's thread starts and
+ * polls it. The runtime can acknowledge records, commit and stop on other threads. The methods appear in the order of the task's life.
  */
 public final class OutboxConnectorTask extends PostgresConnectorTask {
 
@@ -85,6 +86,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         errors.connecting();
         ChangeEventSourceCoordinator<PostgresPartition, PostgresOffsetContext> started;
         try {
+            // This calls validateSchemaHistory, then createReplicationConnection. Both use the stream set above.
             started = super.start(config);
         } catch (RuntimeException e) {
             throw errors.classify(StreamErrors.retriableIfDisconnected(e, hasConnected));
@@ -96,10 +98,7 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         return started;
     }
 
-    /**
-     * Runs the continuity check, and replaces Debezium's offset in {@code offsets} with the start that it chooses. This method is the
-     * hook because Debezium calls it at every start and reconnect, before it creates or reads the slot.
-     */
+    /** Chooses where to read. This is the hook for that, because Debezium calls it at every start, before it creates or reads the slot. */
     @Override
     @SuppressWarnings("rawtypes") // as Debezium declares it
     protected void validateSchemaHistory(
@@ -111,21 +110,22 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         PostgresConnectorConfig postgres = (PostgresConnectorConfig) config;
         PostgresPartition partition = offsets.getTheOnlyPartition();
         delivery.orElseThrow().storeUnder(partition.getSourcePartition());
-        ContinuityGuard.Start start =
-                stream.orElseThrow().check(postgres, snapshotter, smtLink).orElse(null);
+        ContinuityGuard.Start start = stream.orElseThrow()
+                .checkContinuity(postgres, snapshotter, smtLink)
+                .orElse(null);
         if (start == null) {
             // The task only takes a snapshot, and reads no slot.
             super.validateSchemaHistory(config, validator, offsets, schema, snapshotter);
             return;
         }
-        // If the check trusted the slot without evidence, fall back on Debezium's weaker check of the stored offset.
-        boolean available = start.established() || validator.validate(partition, offsets.getTheOnlyOffset(), config);
-        // To Debezium, null means that there is no offset.
+        // Debezium's validator is the weaker check. Ask it about the stored offset only if ours found no evidence.
+        boolean valid = start.established() || validator.validate(partition, offsets.getTheOnlyOffset(), config);
+        // Debezium then gets the chosen offset, or null for none, and that answer instead of a second validation.
         PostgresOffsetContext chosen =
                 start.offset().isEmpty() ? null : new PostgresOffsetContext.Loader(postgres).load(start.offset());
         offsets.getOffsets().put(partition, chosen);
-        super.validateSchemaHistory(
-                config, (anyPartition, anyOffset, anyConfig) -> available, offsets, schema, snapshotter);
+        LogPositionValidator decided = (anyPartition, anyOffset, anyConfig) -> valid;
+        super.validateSchemaHistory(config, decided, offsets, schema, snapshotter);
     }
 
     @Override
@@ -145,18 +145,6 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
                 .attachment()
                 .orElseThrow(() -> DebeziumSupport.unsupported("connected before the continuity check"));
         return stream.orElseThrow().connect(debezium, slot);
-    }
-
-    @Override
-    protected void doStop() {
-        stream.flatMap(TaskStream::confirmer).ifPresent(SlotConfirmer::close);
-        try {
-            super.doStop();
-        } finally {
-            stream.ifPresent(TaskStream::close);
-            smtLink.stop();
-            continuity.stop();
-        }
     }
 
     @Override
@@ -202,10 +190,24 @@ public final class OutboxConnectorTask extends PostgresConnectorTask {
         }
     }
 
-    /** Debezium calls this only when the task stops, because {@link #commit} omits the super call. */
+    /** Confirms a last time. Because {@link #commit} omits the super call, Debezium calls this only at the final stop, before {@link #doStop}. */
     @Override
     public void performCommit() {
         stream.flatMap(TaskStream::confirmer).ifPresent(SlotConfirmer::finish);
         continuity.recordPosition();
+    }
+
+    /** Ends the stream, at the final stop or before a restart. */
+    @Override
+    protected void doStop() {
+        // Stop the confirmer first, because it uses the connection that Debezium is about to close.
+        stream.flatMap(TaskStream::confirmer).ifPresent(SlotConfirmer::close);
+        try {
+            super.doStop();
+        } finally {
+            stream.ifPresent(TaskStream::close);
+            smtLink.stop();
+            continuity.stop();
+        }
     }
 }

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a task keeps from one of Debezium's starts until its stop. During a start, Debezium causes {@link #check}, {@link #connect} and
+ * What a task keeps from one of Debezium's starts until its stop. During a start, Debezium causes {@link #checkContinuity}, {@link #connect} and
  * {@link #started} in that order, and can fail after any of them.
  */
 public final class TaskStream implements AutoCloseable {
@@ -51,7 +51,7 @@ public final class TaskStream implements AutoCloseable {
     }
 
     /** Decides where to read, and aligns the holds and the recovery list with that. Empty if the task only takes a snapshot. */
-    public Optional<ContinuityGuard.Start> check(
+    public Optional<ContinuityGuard.Start> checkContinuity(
             PostgresConnectorConfig postgres, Snapshotter snapshotter, OutboxTaskLink link) {
         if (!snapshotter.shouldStream()) {
             checked = true;
