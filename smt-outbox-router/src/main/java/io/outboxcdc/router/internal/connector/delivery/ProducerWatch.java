@@ -1,0 +1,98 @@
+package io.outboxcdc.router.internal.connector.delivery;
+
+import io.outboxcdc.router.internal.connector.DaemonThreads;
+import io.outboxcdc.router.internal.connector.acks.KafkaLogs;
+import io.outboxcdc.router.internal.connector.acks.LossDetector;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.config.AbstractConfig;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Owns a task's {@link GuardedProducer}, and the admin client and background threads that support it. The <em>watchdog</em> threads
+ * fail the producer when a write stalls. The task's thread creates and starts the watch, and any thread may close it.
+ */
+final class ProducerWatch {
+
+    private static final int ADMIN_TIMEOUT_MILLIS = 10_000;
+    private static final long RELEASE_MILLIS = 250;
+
+    /** One entry for each running task of this worker. Their number matters, because they share the heap for their batches. */
+    private static final Set<ProducerWatch> RUNNING = ConcurrentHashMap.newKeySet();
+
+    final Map<String, String> settings;
+    final AbstractConfig config;
+    final Admin admin;
+    final KafkaTopicCatalog catalog;
+    final Optional<LossDetector> losses;
+    final GuardedProducer producer;
+    final Optional<String> offsetsTopic; // present only with transactions
+    final Optional<PromptFlush> promptFlush;
+    private final ScheduledExecutorService watchdog;
+
+    ProducerWatch(WorkerTaskAccess worker, Map<String, String> settings) throws ReflectiveOperationException {
+        this.settings = settings;
+        offsetsTopic = worker.transactionalOffsetsTopic();
+        config = worker.producerConfig();
+        Producer<byte[], byte[]> original = worker.producer();
+        String name = config.getString(ProducerConfig.CLIENT_ID_CONFIG) + "-guard";
+        // The producer's settings reach the same cluster as the same principal.
+        Map<String, Object> adminSettings = new HashMap<>(config.originals());
+        adminSettings.put(AdminClientConfig.CLIENT_ID_CONFIG, name);
+        adminSettings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, ADMIN_TIMEOUT_MILLIS);
+        adminSettings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, ADMIN_TIMEOUT_MILLIS);
+        admin = Admin.create(adminSettings);
+        catalog = new KafkaTopicCatalog(admin);
+        // With fewer acks, an acknowledged record can be past the end that Kafka reports.
+        losses = Set.of("all", "-1").contains(config.getString(ProducerConfig.ACKS_CONFIG))
+                ? Optional.of(new LossDetector(new KafkaLogs(admin, adminSettings)))
+                : Optional.empty();
+        BatchLimit batchLimit = new BatchLimit(config.getInt(ProducerConfig.BATCH_SIZE_CONFIG), catalog);
+        PartitionGrouping grouping = PartitionGrouping.of(config, settings, catalog, RUNNING::size);
+        producer = new GuardedProducer(original, batchLimit, grouping, offsetsTopic, losses);
+        DaemonThreads threads = new DaemonThreads(name);
+        // Without transactions, the watchdog also sends records, which can block until its second thread sees a stall.
+        watchdog = Executors.newScheduledThreadPool(offsetsTopic.isPresent() ? 1 : 2, threads);
+        promptFlush = offsetsTopic.isEmpty() && PromptFlush.isNeeded(config)
+                ? Optional.of(new PromptFlush(original::flush, threads))
+                : Optional.empty();
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // close() cancels it
+    void start() {
+        RUNNING.add(this);
+        if (offsetsTopic.isPresent()) {
+            watchdog.execute(() -> OffsetsCompaction.enable(admin, offsetsTopic.orElseThrow()));
+            watchdog.execute(() -> BrokerDefects.warn(admin, GuardOption.fixedBrokerVersion(settings)));
+            // The cluster's size and version decide whether a transaction writes to one broker after another.
+            watchdog.scheduleWithFixedDelay(() -> producer.turns().readCluster(admin), 0, 5, TimeUnit.MINUTES);
+        } else {
+            // The producer may still hold records that it has collected, and a paused task does not poll to send them.
+            watchdog.scheduleWithFixedDelay(
+                    producer::releaseIfIdle, RELEASE_MILLIS, RELEASE_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        StallDetector detector = new StallDetector(
+                producer.pending(), topics -> TopicHealth.read(admin, topics), StallDetector.heartbeatTopic(settings));
+        long interval = StallDetector.INTERVAL.toMillis();
+        watchdog.scheduleWithFixedDelay(
+                () -> detector.check().ifPresent(producer::fail), interval, interval, TimeUnit.MILLISECONDS);
+    }
+
+    void close() {
+        RUNNING.remove(this);
+        watchdog.shutdownNow();
+        promptFlush.ifPresent(PromptFlush::close);
+        admin.close(Duration.ZERO);
+    }
+}
