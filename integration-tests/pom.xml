@@ -447,7 +447,7 @@
                   <goal>verify</goal>
                 </goals>
                 <configuration>
-                  <groups>alone</groups>
+                  <groups>faults &amp; alone</groups>
                   <forkCount>1</forkCount>
                   <reportNameSuffix>alone</reportNameSuffix>
                   <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-alone.xml</summaryFile>

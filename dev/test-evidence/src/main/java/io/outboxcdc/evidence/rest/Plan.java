@@ -38,7 +38,7 @@ final class Plan {
                 .toList();
         if (matches.isEmpty()) {
             throw new IllegalArgumentException(
-                    "No class " + name + " has a test that CI omits. The record lists the classes that do.");
+                    "No class " + name + " has a test that CI omits. Check its spelling and its tag.");
         }
         return matches;
     }

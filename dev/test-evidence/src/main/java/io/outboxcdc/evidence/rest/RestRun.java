@@ -77,18 +77,24 @@ public final class RestRun {
         found.stream()
                 .filter(test -> results.of(test).state().equals(Result.FAILED))
                 .forEach(test -> rest.failed.add(test.name()));
-        rest.run(plan, deadline);
+        List<TestClass> omitted = rest.run(plan, deadline);
 
         if (!rest.failed.isEmpty()) {
             System.err.println("These classes have failed. Find the cause, and then run them by name: " + rest.failed);
             System.exit(1);
         }
+        if (!request.classes().isEmpty() && !omitted.isEmpty()) {
+            List<String> names = omitted.stream().map(TestClass::name).toList();
+            System.err.println("These named classes did not run. Allow more minutes: " + names);
+            System.exit(1);
+        }
     }
 
-    private void run(List<TestClass> plan, Instant deadline)
+    /** Returns the classes that did not fit in the time. */
+    private List<TestClass> run(List<TestClass> plan, Instant deadline)
             throws IOException, InterruptedException, ExecutionException {
         List<TestClass> waiting = new ArrayList<>(plan);
-        int ran = 0;
+        List<TestClass> omitted = new ArrayList<>(plan);
         try {
             while (true) {
                 waiting.removeIf(test -> !Plan.fits(results.of(test), Instant.now(), deadline));
@@ -96,7 +102,7 @@ public final class RestRun {
                 if (next.isPresent()) {
                     waiting.remove(next.get());
                     start(next.get());
-                    ran++;
+                    omitted.remove(next.get());
                 } else if (running.isEmpty()) {
                     break;
                 } else {
@@ -107,7 +113,8 @@ public final class RestRun {
             threads.shutdown();
             idle.forEach(finished -> finished.jvm().close());
         }
-        System.out.printf("%d classes ran, and %d did not fit in the time.%n", ran, plan.size() - ran);
+        System.out.printf("%d classes ran, and %d did not fit in the time.%n", plan.size() - omitted.size(), omitted.size());
+        return omitted;
     }
 
     private void start(TestClass test) throws IOException {
