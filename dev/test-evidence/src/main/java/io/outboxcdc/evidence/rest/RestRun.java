@@ -113,7 +113,8 @@ public final class RestRun {
             threads.shutdown();
             idle.forEach(finished -> finished.jvm().close());
         }
-        System.out.printf("%d classes ran, and %d did not fit in the time.%n", plan.size() - omitted.size(), omitted.size());
+        System.out.printf(
+                "%d classes ran, and %d did not fit in the time.%n", plan.size() - omitted.size(), omitted.size());
         return omitted;
     }
 

@@ -52,6 +52,7 @@ class HoldLedgerIT extends EachPostgresVersion {
         Map<String, Row> expected = new LinkedHashMap<>();
         Set<String> resolved = new HashSet<>();
         try (SimulatedWorker worker = new SimulatedWorker(database, "outbox", exactlyOnce)) {
+            worker.oneTransaction = seed % 4 >= 2;
             worker.restart();
             for (int step = 0; step < 600; step++) {
                 int choice = random.nextInt(100);
@@ -224,6 +225,74 @@ class HoldLedgerIT extends EachPostgresVersion {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "'', false",
+        "poll crash, false",
+        "poll crash poll crash, false",
+        "store poll crash, false",
+        "poll reconnect, false",
+        "poll crash, true",
+        "store poll crash, true",
+        "store poll crash poll reconnect, true"
+    })
+    void aFrozenWorkersOffsetDoesNotSkipHeldEventsThatItsSuccessorsHaveUndone(String successors, boolean oneTransaction)
+            throws Exception {
+        try (SimulatedWorker worker = heldButNotStored(oneTransaction)) {
+            Runnable wake = worker.freeze();
+            for (String action : successors.split(" ", -1)) {
+                switch (action) {
+                    case "poll" -> worker.poll(10, Integer.MAX_VALUE);
+                    case "crash" -> worker.restart();
+                    case "reconnect" -> worker.reconnect();
+                    case "store" -> storeAfterOneRow(worker);
+                    default -> assertThat(action).isEmpty();
+                }
+            }
+
+            wake.run();
+
+            assertThatThrownBy(worker::restart).hasMessageStartingWith("OFFSET_GAP:");
+        }
+    }
+
+    @Test
+    void aFrozenWorkersOffsetThatItsSuccessorHasPassedIsNoGap() throws Exception {
+        try (SimulatedWorker worker = heldButNotStored(false)) {
+            worker.storeOffset();
+            Runnable wake = worker.freeze();
+            worker.wal.addAll(List.of(new Row("4", "order", "b", "{}"), valid(5)));
+            storeAfterOneRow(worker);
+            worker.poll(10, Integer.MAX_VALUE);
+            worker.restart();
+
+            wake.run();
+            worker.restart();
+            worker.restart();
+            worker.wal.add(valid(1));
+
+            deliverUntil(worker, () -> worker.ids(ORDERS).containsAll(List.of("1", "2", "3", "4", "5")));
+        }
+    }
+
+    @Test
+    void anOffsetThatIsStoredAfterSeveralReconnectsIsNoGap() throws Exception {
+        try (SimulatedWorker worker = heldButNotStored(true)) {
+            worker.restart();
+            worker.poll(10, Integer.MAX_VALUE);
+            worker.reconnect();
+            worker.reconnect();
+            worker.acknowledge(Integer.MAX_VALUE);
+            worker.storeOffset();
+            worker.restart();
+            worker.restart();
+
+            worker.wal.add(valid(1));
+
+            deliverUntil(worker, () -> worker.ids(ORDERS).containsAll(List.of("1", "2", "3")));
+        }
+    }
+
     @Test
     void withoutItsTablesTheTaskDoesNotStart() throws Exception {
         database.run("DROP TABLE outbox_held CASCADE");
@@ -238,6 +307,24 @@ class HoldLedgerIT extends EachPostgresVersion {
         worker.deliver();
         worker.deliver();
         return worker;
+    }
+
+    /** At-least-once. Kafka has acknowledged an event after the held event 2, but the stored offset is before the dead letter. */
+    private SimulatedWorker heldButNotStored(boolean oneTransaction) throws Exception {
+        SimulatedWorker worker = new SimulatedWorker(database, "outbox", false);
+        worker.oneTransaction = oneTransaction;
+        worker.restart();
+        worker.deliver();
+        worker.wal.addAll(List.of(new Row("1", "order", "a", null), valid(2), new Row("3", "order", "b", "{}")));
+        worker.poll(10, Integer.MAX_VALUE);
+        worker.acknowledge(Integer.MAX_VALUE);
+        return worker;
+    }
+
+    private static void storeAfterOneRow(SimulatedWorker worker) throws InterruptedException {
+        worker.poll(1, Integer.MAX_VALUE);
+        worker.acknowledge(Integer.MAX_VALUE);
+        worker.storeOffset();
     }
 
     private static Row valid(int id) {

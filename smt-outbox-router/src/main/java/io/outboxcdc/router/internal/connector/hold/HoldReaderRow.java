@@ -1,5 +1,7 @@
 package io.outboxcdc.router.internal.connector.hold;
 
+import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
+import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import io.outboxcdc.sql.internal.task.HoldPosition;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 
@@ -11,7 +13,7 @@ import java.sql.SQLException;
  * @param startLsn where the stream started; 0 if it started where the slot was created
  * @param committedStep changes up to this step are never undone
  * @param version counts the writes to the held events
- * @param undoneAfter the latest undo covered the steps between this one and {@code undoneBefore}; earlier undos are not recorded
+ * @param undoneAfter the steps between this one and {@code undoneBefore} were undone, and so may be earlier tasks' steps before it
  */
 record HoldReaderRow(
         long firstStep, long startLsn, long committedStep, long version, long undoneAfter, long undoneBefore) {
@@ -41,5 +43,16 @@ record HoldReaderRow(
     /** Whether the offset covers changes that a failover lost, or that were undone before a frozen worker stored the offset. */
     boolean lacks(HoldPosition offset) {
         return offset.version() > version || (offset.step() > undoneAfter && offset.step() < undoneBefore);
+    }
+
+    /**
+     * Whether resuming at the offset could skip events that were undone before the recorded range. Only a frozen worker stores such
+     * an old step, and that is harmless unless it had read further than where this stream started.
+     */
+    boolean mayLackEarlierSteps(HoldPosition offset, ContinuityGuard.Start start) {
+        // The offsets inside one transaction share their position.
+        boolean mayBeFurther = start.position() > startLsn
+                || (start.position() == startLsn && !SourceOffset.isBetweenTransactions(start.stored()));
+        return offset.step() < Math.min(undoneAfter, committedStep) && mayBeFurther;
     }
 }

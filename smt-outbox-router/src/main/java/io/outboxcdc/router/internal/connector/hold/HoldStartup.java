@@ -31,7 +31,10 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
         session.allowTableScans();
         HoldReaderRow previous = HoldReaderRow.lock(session);
         Optional<HoldPosition> offset = HoldPosition.of(start.stored());
-        if (offset.stream().anyMatch(previous::lacks) || sent.stream().anyMatch(previous::lacks)) {
+        boolean resumesAtOffset = offset.isPresent() && !start.skipsAhead();
+        if (offset.stream().anyMatch(previous::lacks)
+                || sent.stream().anyMatch(previous::lacks)
+                || (resumesAtOffset && previous.mayLackEarlierSteps(offset.get(), start))) {
             throw ContinuityGuard.gap(
                     settings,
                     "has an offset that covers held events which the database lacks, as after a failover or restore");
@@ -43,7 +46,7 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
 
         // A row that the stream does not read again stays held, because a duplicate is better than a gap.
         long sentStep = Math.max(committedStep, sent.map(HoldPosition::step).orElse(0L));
-        boolean readsAgain = (offset.isPresent() && !start.skipsAhead()) || previous.isRepeatedFrom(start.position());
+        boolean readsAgain = resumesAtOffset || previous.isRepeatedFrom(start.position());
         boolean undone = undoAfter(settings.slot(), sentStep, readsAgain ? ALL_ROWS : ONLY_COPIES);
 
         // If no sent step awaits its commit, the whole table counts as committed, so that no later start undoes a row.
@@ -51,13 +54,18 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
         boolean settled = sentStep == committedStep;
         boolean adopted = settled && adoptFromFormerSlots();
         long firstStep = Math.max(previous.firstStep(), Math.max(sentStep, highestAddedStep())) + STREAM_GAP;
+
+        // Record the undo, because a frozen worker can still store an offset for it. An unsettled start undoes only
+        // its own task's unsent steps. The range begins no later than the offset, so that an older step is never valid.
+        boolean recordsUndo = undone && settled;
+        long undoneAfter = recordsUndo ? sentStep : previous.undoneAfter();
         HoldReaderRow next = new HoldReaderRow(
                 firstStep,
                 start.position(),
                 settled ? firstStep : committedStep,
                 previous.version() + (undone || adopted ? 1 : 0),
-                undone ? sentStep : previous.undoneAfter(),
-                undone ? firstStep : previous.undoneBefore());
+                settled && offset.isPresent() ? Math.min(undoneAfter, offsetStep) : undoneAfter,
+                recordsUndo ? firstStep : previous.undoneBefore());
         next.store(session);
         session.claimed(firstStep, next.version());
         new HoldDecisions(session).apply();

@@ -15,7 +15,8 @@
  *   <li>While a key has entries, all its events pass through the ledger, and none leaves before an earlier dead letter of its
  *       aggregate is resolved. A redrive takes its dead letter's place.
  *   <li>Every write first checks the slot's row in {@code outbox_hold_reader}, which fences an earlier task. That row and the offset both
- *       count the writes, so one that a failover has lost fails the task with {@code OFFSET_GAP}.
+ *       count the writes, so one that a failover has lost fails the task with {@code OFFSET_GAP}. So does an offset that a
+ *       frozen worker stores for steps that were undone, however often its successors have started since.
  *   <li>A follower that no longer fits the settings is published as it was held, or becomes a dead letter. Other aggregates flow.
  *   <li>A dead letter that omits a column waits until its row is protected from retention. If the server refuses that, the safeguard
  *       is reported as off.

@@ -37,7 +37,7 @@ public final class SourceOffset {
     }
 
     /** Whether the offset is a stream's start, or follows a commit or a message outside a transaction. */
-    static boolean isBetweenTransactions(Map<String, ?> offset) {
+    public static boolean isBetweenTransactions(Map<String, ?> offset) {
         return !isOfSnapshotRow(offset)
                 && (!OffsetKey.PROCESSED.isIn(offset)
                         || OffsetKey.TRANSACTION.number(offset) == 0
