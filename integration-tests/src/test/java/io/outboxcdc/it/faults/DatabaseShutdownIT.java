@@ -2,6 +2,7 @@ package io.outboxcdc.it.faults;
 
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.OutboxRow;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.TestStacks;
 import org.junit.jupiter.api.BeforeAll;
@@ -72,7 +73,10 @@ class DatabaseShutdownIT extends OperatedPipeline {
         try (RepairPipeline own = new RepairPipeline(pipeline.stack(), "stock", RepairPipeline.Layout.SHIPPED, stock)) {
             own.awaitRunning(own.shards.get(0));
 
-            assertThat(run(0, "pause --connector=stock").everything())
+            Map<String, String> environment = TestStacks.environment(own.stack, own.address.jdbcUrl());
+            assertThat(Outboxctl.startWith(environment, "pause", "--connector=stock")
+                            .expect(0, SOON)
+                            .everything())
                     .contains("warning", "outboxctl stop --connector stock");
             own.stop(own.shards.get(0));
         }
