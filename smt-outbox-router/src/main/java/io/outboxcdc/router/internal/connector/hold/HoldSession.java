@@ -89,7 +89,7 @@ final class HoldSession implements AutoCloseable {
         return result;
     }
 
-    /** Runs a transaction that first locks the slot's row, and fails if the row no longer has this session's fencing token. */
+    /** Runs a transaction that first locks the slot's row, and fails if the row no longer has the stream's fencing token. */
     <T> T fenced(Work<T> work) throws SQLException {
         String lock = "SELECT FROM {hold_reader} WHERE (slot_name, first_step, version) = ({slot}, ?, ?) FOR UPDATE";
         return transaction(() -> {
