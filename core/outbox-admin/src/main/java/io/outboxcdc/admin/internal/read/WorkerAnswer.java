@@ -15,7 +15,7 @@ import java.util.Optional;
  *
  * @param server empty if the worker could not log in, or its plugin does not tell
  * @param loginError why the worker could not log in
- * @param silence why Connect did not respond
+ * @param silence why Connect did not respond, or failed to validate
  */
 public record WorkerAnswer(
         String connector, Optional<ServerIdentity> server, Optional<String> loginError, Optional<String> silence) {
@@ -39,12 +39,12 @@ public record WorkerAnswer(
         if (hasOurJar && !pipeline.usesOutboxConnector() && !pipeline.readsBinlog()) {
             Map<String, String> substitute = new HashMap<>(request);
             substitute.put("connector.class", OUR_CLASS);
-            Optional<WorkerAnswer> answer = validate(connect, connector, substitute);
+            Optional<WorkerAnswer> answer = validate(connect, connector, substitute, true);
             if (answer.isPresent()) {
                 return answer.get();
             }
         }
-        return validate(connect, connector, request)
+        return validate(connect, connector, request, false)
                 .orElse(new WorkerAnswer(connector, Optional.empty(), Optional.empty(), Optional.empty()));
     }
 
@@ -86,9 +86,9 @@ public record WorkerAnswer(
                         + ". If it does, name it with --connector or OUTBOX_CONNECTOR.");
     }
 
-    /** Empty if Connect refuses the request, as a proxy may, or a worker that lacks the class. */
+    /** Empty if Connect refuses the request, as a proxy may, or a worker that lacks the substitute class. */
     private static Optional<WorkerAnswer> validate(
-            ConnectClient connect, String connector, Map<String, String> settings) {
+            ConnectClient connect, String connector, Map<String, String> settings, boolean isSubstitute) {
         try {
             JsonNode validation = connect.validate(connector, settings);
             Optional<ServerIdentity> server = setting(validation, ServerIdentity.REQUEST)
@@ -97,7 +97,8 @@ public record WorkerAnswer(
             return setting(validation, ServerIdentity.HOST)
                     .map(host -> new WorkerAnswer(connector, server, first(host.path("errors")), Optional.empty()));
         } catch (ConnectRestException e) {
-            return e.status() == 0
+            // A login that hangs can end in a server error. So can a class that the worker lacks.
+            return e.status() == 0 || (e.status() >= 500 && !isSubstitute)
                     ? Optional.of(new WorkerAnswer(
                             connector, Optional.empty(), Optional.empty(), Optional.ofNullable(e.getMessage())))
                     : Optional.empty();
