@@ -207,9 +207,14 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
                         .step("Start outboxctl slot recover --watch again, or read its log.");
             case HEARTBEAT_OLD, HEARTBEAT_DEAD -> stating("The next heartbeat is " + Words.duration(value) + " late.");
             case LAG_HIGH, LAG_VERY_HIGH -> stating("The lag is " + Words.duration(value) + ".");
-            case SPILL_STORM ->
-                stating(Words.bytes(count) + " in the last ten minutes, for large transactions.")
+            case SPILL_STORM -> {
+                String files = Measurement.ofSlot(measurements, Metric.SPILL_ON_DISK_BYTES, slot.expected())
+                        .filter(bytes -> bytes > 0)
+                        .map(bytes -> " Their files now take " + Words.bytes(Math.round(bytes)) + ".")
+                        .orElse("");
+                yield stating(Words.bytes(count) + " in the last ten minutes, for large transactions." + files)
                         .step("Raise logical_decoding_work_mem, or use smaller transactions.");
+            }
             case SLOT_LOST_SOON, SLOT_LOST_IN_HOURS -> {
                 boolean betweenRuns = state == SlotState.OK && !sample.isSlotActive();
                 yield Diagnosis.of(STEP, betweenRuns ? "Run its client now, or raise max_slot_wal_keep_size." : "");

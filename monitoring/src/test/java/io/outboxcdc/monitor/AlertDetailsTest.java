@@ -44,6 +44,20 @@ class AlertDetailsTest {
     }
 
     @Test
+    void aSpillAlertQuotesTheFilesThatRaisedIt() {
+        HealthSample sample = TestSamples.of(healthy(), Forecast.NONE, OptionalDouble.empty());
+        List<Measurement> measurements =
+                List.of(new Measurement(Metric.SPILL_ON_DISK_BYTES, List.of("shop", "outbox"), (double) (6 * GB)));
+
+        String text = new AlertDetails(Set.of(), Duration.ofSeconds(60), Map.of(), Map.of())
+                .of(sample, measurements, Map.of())
+                .of(AlertRule.SPILL_STORM, SLOT, false)
+                .text();
+
+        assertThat(text).contains("6.0 GB");
+    }
+
+    @Test
     void aFillingDiskIsAttributedToTheTransactionThatRetainsWal() {
         String text = said(
                 healthy().retained(3 * GB).writer(7200),
