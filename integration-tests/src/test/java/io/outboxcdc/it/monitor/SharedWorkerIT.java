@@ -181,6 +181,19 @@ class SharedWorkerIT {
         original.assertArrive(List.of(waiting));
     }
 
+    @Test
+    void aCopyChangesNothingWhileValidationTimesOut() throws Exception {
+        Team original = team("outbox", "original").install().deploy(Map.of());
+        original.fail();
+        Team copy = copyOf(original, "outbox");
+        copy.timeOutValidation();
+
+        assertThat(copy.run("slot recover --yes --accept-loss").expect(1).everything())
+                .contains("--connector");
+
+        assertThat(copy.changedConnectors()).isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
     void recoveringACopyWithoutTheWorkersAnswerCostsItsOriginalNoEvent(boolean ownTable, boolean copyHasMissingEvent)

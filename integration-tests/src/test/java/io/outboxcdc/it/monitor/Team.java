@@ -126,6 +126,13 @@ final class Team implements AutoCloseable {
 
     /** From now on, its commands get no answer from the worker, as with an earlier command. */
     void forbidValidation() {
+        connect.refuseWith(403);
+        validates = false;
+    }
+
+    /** From now on, a validation ends as it does when a gateway gives up on the worker's login. */
+    void timeOutValidation() {
+        connect.refuseWith(504);
         validates = false;
     }
 
