@@ -40,7 +40,7 @@ class PerformancePageChartTest {
         Map<String, List<JsonNode>> panels = new LinkedHashMap<>();
         for (JsonNode result : report.get("results")) {
             String scenario = result.get("scenario").asText();
-            if (scenario.startsWith("drain-") && result.get("figure").asText().equals("events_per_second")) {
+            if (result.get("figure").asText().equals("events_per_second")) {
                 panels.computeIfAbsent(scenario, unused -> new ArrayList<>()).add(result);
             }
         }
