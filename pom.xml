@@ -56,8 +56,6 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, so that two builds of one commit give the same bytes (reproducible-builds.org). -->
     <project.build.outputTimestamp>2026-11-30T00:00:00Z</project.build.outputTimestamp>
-    <former.version>0.1.0-SNAPSHOT</former.version>
-    <former.names>${maven.multiModuleProjectDirectory}/dev/former-names.xml</former.names>
 
     <!-- Runtime dependencies. Kafka determines the versions of slf4j and Jackson. -->
     <debezium.version>3.8.0.Final</debezium.version>
@@ -999,39 +997,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <!-- Installs a POM that redirects the former coordinates of each shipped module to this version. -->
-      <id>relocation</id>
-      <activation>
-        <file>
-          <exists>${basedir}/src/main</exists>
-        </file>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
-              <execution>
-                <!-- Uses Ant instead of install-file, whose aggregator goal empties the class paths of modules that are built in parallel. -->
-                <id>relocation</id>
-                <phase>install</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <target>
-                    <property name="repository" value="${settings.localRepository}"/>
-                    <ant antfile="${former.names}" target="relocation"/>
-                  </target>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <profile>
       <!-- Lets -Dit.test name any test of the quality tier, and fails a selection that runs no test. -->
       <id>selection</id>

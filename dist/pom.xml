@@ -116,19 +116,6 @@
               </target>
             </configuration>
           </execution>
-          <execution>
-            <!-- After the assembly plugin, whose archive it links. -->
-            <id>former-names</id>
-            <phase>package</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <ant antfile="${former.names}" target="distribution-links"/>
-              </target>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
     </plugins>

@@ -335,7 +335,6 @@
                 <checksum algorithm="SHA-512" fileext=".sha512" format="MD5SUM" forceoverwrite="true">
                   <fileset refid="released"/>
                 </checksum>
-                <ant antfile="${former.names}" target="plugin-links"/>
                 <copy file="${project.basedir}/src/main/bin/install-plugin.sh" todir="${project.build.directory}" overwrite="true">
                   <filterset>
                     <filter token="version" value="${project.version}"/>

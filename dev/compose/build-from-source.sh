@@ -11,7 +11,7 @@ split() {
   cd /outbox
   find . \( -name target -o -path '*/src/main/docker' \) -prune -o -type f \
     \( -name pom.xml -o -path '*/src/main/*' -o -path './.mvn/*' \) -print0 | xargs -0 cp --parents -t /sources
-  cp -R --parents -t /sources CHANGELOG.md LICENSE NOTICE connector-configs dev/former-names.xml docs smt-outbox-router/README.md sql
+  cp -R --parents -t /sources CHANGELOG.md LICENSE NOTICE connector-configs docs smt-outbox-router/README.md sql
 
   cp -R /sources/. /skeleton
   cd /skeleton
@@ -31,7 +31,7 @@ download() {
 compile() {
   package
   cd /build
-  rm cli/target/lib/embedded-postgres-binaries-*.jar smt-outbox-router/target/*-0.1.0-SNAPSHOT-*
+  rm cli/target/lib/embedded-postgres-binaries-*.jar
   mkdir /outbox
   cp -R --parents -t /outbox cli/target/{lib,outboxctl.jar} monitoring/target/lib smt-outbox-router/target/{*-plugin.tar.gz,jmx-exporter}
   rm -r /build

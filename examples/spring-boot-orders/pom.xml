@@ -16,7 +16,7 @@
   <description>A saga over the outbox and inbox: place an order, reserve stock, and release it on cancellation.</description>
 
   <properties>
-    <outbox.version>0.11.0</outbox.version>
+    <outbox.version>0.12.0</outbox.version>
   </properties>
 
   <dependencies>

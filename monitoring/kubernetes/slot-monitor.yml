@@ -66,7 +66,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: slot-monitor
-          image: "registry.example.com/outbox-monitor:0.11.0" # yours
+          image: "registry.example.com/outbox-monitor:0.12.0" # yours
           env:
             - name: OUTBOX_DB_HOST
               value: "postgres" # yours

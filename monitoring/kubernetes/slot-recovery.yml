@@ -24,7 +24,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: slot-recovery
-          image: "registry.example.com/outbox-monitor:0.11.0" # yours
+          image: "registry.example.com/outbox-monitor:0.12.0" # yours
           command: [outboxctl, slot, recover, --watch, --connector=outbox]
           env:
             # Connect directly to the primary, not through a connection pooler.

@@ -22,12 +22,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 class DistributionIT {
 
     private static final Path TARGET = Path.of("target");
-    private static final String DOCUMENTED_JAR = "smt-outbox-router-0.1.0-SNAPSHOT.jar";
+    private static final String JAR = "smt-outbox-router-*[0-9].jar";
     private static final String FOLDER = "debezium-connector-postgres/";
 
     @Test
     void theJarHoldsOurClassesAndTheTwoInterfacesThatOlderWorkersLack() throws IOException {
-        Map<String, byte[]> jar = read(zip(file(DOCUMENTED_JAR)));
+        Map<String, byte[]> jar = read(zip(file(JAR)));
 
         assertThat(jar.keySet().stream().filter(name -> name.endsWith(".class")))
                 .contains("io/outboxcdc/router/OutboxRouter.class")
@@ -43,7 +43,7 @@ class DistributionIT {
 
     @Test
     void bothArchivesHoldTheConnectorsFolderWithOurJarInIt() throws IOException {
-        byte[] jar = Files.readAllBytes(file(DOCUMENTED_JAR));
+        byte[] jar = Files.readAllBytes(file(JAR));
 
         assertThatConnectorHolds(jar, read(zip(file("smt-outbox-router-*-plugin.zip"))));
         assertThatConnectorHolds(jar, read(tar(file("smt-outbox-router-*-plugin.tar.gz"))));

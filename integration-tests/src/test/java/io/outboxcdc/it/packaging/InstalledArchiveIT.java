@@ -81,23 +81,6 @@ class InstalledArchiveIT {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "dist/target/outbox-cdc-%s.tar.gz",
-                "smt-outbox-router/target/smt-outbox-router-%s.jar",
-                "smt-outbox-router/target/smt-outbox-router-%s-plugin.tar.gz",
-                "smt-outbox-router/target/smt-outbox-router-%s-plugin.tar.gz.sha512",
-                "smt-outbox-router/target/smt-outbox-router-%s-plugin.zip",
-                "smt-outbox-router/target/outboxcdc-smt-outbox-router-%s.zip"
-            })
-    void aFormerPathLeadsToThisVersion(String path) throws Exception {
-        assertThat(TestHome.path().resolve(path.formatted("0.1.0-SNAPSHOT")).toRealPath())
-                .isEqualTo(TestHome.path()
-                        .resolve(path.formatted(TestHome.projectVersion()))
-                        .toRealPath());
-    }
-
-    @ParameterizedTest
     @ValueSource(strings = {"slot-monitor", "polling-relay"})
     void aServiceHasNoDevelopmentToolsOnItsClassPath(String program) throws Exception {
         assertThat(Files.readAllLines(home.resolve("lib/" + program + ".classpath")))
