@@ -12,7 +12,6 @@ import io.outboxcdc.health.internal.state.Remedy;
 import io.outboxcdc.health.internal.state.ServerFacts;
 import io.outboxcdc.monitor.alert.AlertEngine;
 import io.outboxcdc.monitor.alert.Diagnosis;
-import io.outboxcdc.monitor.inspect.EventIdFilter;
 import io.outboxcdc.monitor.internal.incident.Fault;
 import io.outboxcdc.monitor.internal.incident.SlotDependencies;
 
@@ -54,7 +53,7 @@ record AlertDetails(Set<String> secrets, Duration writerAge, Map<String, String>
                                 : databaseDetails.of(rule, labels, ended));
                 // If a task's error quotes an event id, the diagnosis is marked, so that outputs can hide its details.
                 return (ended ? diagnosis : withAddresses(diagnosis, sample, labels))
-                        .namingEvents(taskErrors(sample, labels).anyMatch(EventIdFilter::namesEvent))
+                        .namingEvents(taskErrors(sample, labels).anyMatch(TaskFailure::mayNameEvent))
                         .map(AlertDetails.this::withoutSecrets);
             }
 
@@ -62,6 +61,7 @@ record AlertDetails(Set<String> secrets, Duration writerAge, Map<String, String>
             public String reason(AlertRule rule, Map<String, String> labels) {
                 Optional<String> reason = clusterDetails(sample, labels)
                         .flatMap(ClusterDetails::failure)
+                        .map(TaskFailure::cause)
                         .or(() -> slotDetails.reason(rule, labels));
                 return withoutSecrets(reason.orElse("")).replaceAll(VARYING, "");
             }
@@ -78,10 +78,9 @@ record AlertDetails(Set<String> secrets, Duration writerAge, Map<String, String>
         return sample.slots().stream().filter(slot -> SlotDependencies.isAbout(labels, slot.expected()));
     }
 
-    private static Stream<String> taskErrors(HealthSample sample, Map<String, String> labels) {
-        Stream<String> ofSlots = affectedSlots(sample, labels)
-                .flatMap(slot -> slot.observation().failure().stream())
-                .map(TaskFailure::cause);
+    private static Stream<TaskFailure> taskErrors(HealthSample sample, Map<String, String> labels) {
+        Stream<TaskFailure> ofSlots =
+                affectedSlots(sample, labels).flatMap(slot -> slot.observation().failure().stream());
         return Stream.concat(ofSlots, clusterDetails(sample, labels).flatMap(ClusterDetails::failure).stream());
     }
 

@@ -7,6 +7,8 @@ import io.outboxcdc.health.internal.sample.HealthSample.ClusterStatus;
 import io.outboxcdc.health.internal.sample.SlotStatus;
 import io.outboxcdc.monitor.alert.Causes;
 import io.outboxcdc.monitor.alert.Diagnosis;
+import io.outboxcdc.sql.internal.task.TaskCode;
+import io.outboxcdc.sql.internal.task.TaskReason;
 
 import java.util.Map;
 import java.util.Optional;
@@ -39,18 +41,32 @@ record ClusterDetails(ClusterStatus cluster, Map<String, String> labels, Optiona
         return remaining.parts().isEmpty() ? Diagnosis.of(FINDING, "It is reachable again.") : remaining;
     }
 
-    /** The cause of the task failure that the alert reports; empty for an alert about no connector. */
-    Optional<String> failure() {
+    /** The task failure that the alert reports; empty for an alert about no connector. */
+    Optional<TaskFailure> failure() {
         return Optional.ofNullable(cluster.lastKnown().get(labels.getOrDefault("connector", "")))
-                .flatMap(ConnectorFacts::firstFailure)
-                .map(TaskFailure::cause);
+                .flatMap(ConnectorFacts::firstFailure);
     }
 
-    /** The task cannot know of a recovery service, and ends its error with the manual command. */
-    private String quotable(String failure) {
+    /** The task cannot know of a recovery service, and advises the manual command. Beside a service, its code replaces its message. */
+    private String quotable(TaskFailure failure) {
         boolean attended =
                 slot.flatMap(status -> status.observation().recoveryService()).isPresent();
-        return attended ? failure.replaceFirst(" Run: outboxctl slot recover .*", "") : failure;
+        return failure.code()
+                .filter(code -> attended && needsOnlyRecovery(code, failure.reason()))
+                .map(code -> failure.reason()
+                        .map(reason -> code.message(reason.meaning()))
+                        .orElse(code.name()))
+                .orElse(failure.cause());
+    }
+
+    /** A gap of an unknown reason can be a wrong address, which the message then says. */
+    private static boolean needsOnlyRecovery(TaskCode code, Optional<TaskReason> reason) {
+        return switch (code) {
+            case SLOT_MISSING, SLOT_LOST -> true;
+            case OFFSET_GAP ->
+                reason.filter(known -> known != TaskReason.OTHER_KAFKA_CLUSTER).isPresent();
+            default -> false;
+        };
     }
 
     private Diagnosis kafka() {

@@ -128,6 +128,11 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
     private static Optional<String> recoveryServiceStep(SlotStatus slot) {
         return whyServiceWaits(slot)
                 .filter(why -> skipsEvents(slot) && !EventIdFilter.namesEvent(why))
+                // The report can quote the task's failure.
+                .filter(why -> slot.observation()
+                        .failure()
+                        .filter(TaskFailure::mayNameEvent)
+                        .isEmpty())
                 .map(why -> "Act on what the recovery service reports, because it is waiting: \"" + why + "\"");
     }
 

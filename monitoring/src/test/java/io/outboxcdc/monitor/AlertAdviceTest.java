@@ -4,6 +4,7 @@ import io.outboxcdc.admin.internal.state.ServiceReport;
 import io.outboxcdc.health.internal.alert.AlertRule;
 import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.health.internal.state.SampleBuilder;
+import io.outboxcdc.sql.internal.task.TaskReason;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -20,7 +21,7 @@ class AlertAdviceTest {
 
     private static final String TASK =
             "org.apache.kafka.connect.errors.ConnectException: SLOT_LOST: Slot outbox is lost."
-                    + " Run: outboxctl slot recover --connector outbox";
+                    + " Now use outboxctl slot recover --connector outbox";
     private static final Map<String, String> OF_CONNECTOR = Map.of("cluster", "main", "connector", "outbox");
     private static final Map<String, String> OF_SLOT = Map.of("database", "shop", "slot", "outbox");
 
@@ -39,12 +40,22 @@ class AlertAdviceTest {
     }
 
     @Test
+    void aGapThatMayBeAWrongAddressIsQuotedBesideAService() {
+        String gap = "org.apache.kafka.connect.errors.ConnectException: OFFSET_GAP: Check the address.";
+        SampleBuilder attended =
+                healthy().inactive().registered(0).recoveryService(Optional.of(ServiceReport.WATCHING));
+
+        for (String trace : Set.of(gap, TaskReason.OTHER_KAFKA_CLUSTER.addTo(gap))) {
+            assertThat(text(AlertRule.TASK_FAILED, OF_CONNECTOR, attended.taskTrace(trace)))
+                    .contains("Check the address");
+        }
+    }
+
+    @Test
     void aSlotNameThatTheTaskRefusesIsCorrectedInsteadOfRecovered() {
         SampleBuilder renamed = healthy()
                 .slotMissing()
-                .taskTrace(
-                        "org.apache.kafka.common.config.ConfigException: slot.name is outbox, which does not exist and would"
-                                + " skip the undelivered events of public.outbox. Set slot.name to the installed slot orders.");
+                .taskTrace("org.apache.kafka.common.config.ConfigException: Use the installed slot orders.");
 
         assertThat(text(AlertRule.SLOT_MISSING, OF_SLOT, renamed))
                 .contains("installed slot orders")

@@ -41,7 +41,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class EventIdPrivacyTest {
 
     private static final String TOKEN = "0123456789abcdef";
-    private static final String FAILURE = "RECORD_REFUSED: event private-4; run outboxctl restart with hunter2";
+    private static final String FAILURE = "RECORD_REFUSED: private-4; run outboxctl restart with hunter2";
 
     private final AlertEngine engine = new AlertEngine(new AlertEngine.Settings(
             Duration.ofMinutes(1),

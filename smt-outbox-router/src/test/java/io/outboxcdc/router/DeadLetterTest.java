@@ -50,12 +50,14 @@ class DeadLetterTest {
                         "outbox.error.reason",
                         "outbox.error.message",
                         "outbox.error.column",
+                        "outbox.source.table",
                         "outbox.source.lsn",
                         "outbox.source.tx");
         assertThat(RouterUnderTest.header(letter, "id")).isEqualTo(OutboxRow.ID);
         assertThat(RouterUnderTest.header(letter, "outbox.error.column")).isEqualTo("aggregate_type");
         assertThat(RouterUnderTest.header(letter, "outbox.source.lsn")).isEqualTo("1/16B3748");
         assertThat(RouterUnderTest.header(letter, "outbox.source.tx")).isEqualTo("765");
+        assertThat(RouterUnderTest.header(letter, "outbox.source.table")).isEqualTo("public.outbox");
         assertThat(RouterUnderTest.header(letter, "outbox.error.message"))
                 .asString()
                 .contains(OutboxRow.ID, "public.outbox", "aggregate_type")

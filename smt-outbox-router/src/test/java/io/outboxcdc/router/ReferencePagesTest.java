@@ -6,6 +6,7 @@ import io.outboxcdc.router.internal.smt.config.RouterOption;
 import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.TaskCode;
+import io.outboxcdc.sql.internal.task.TaskReason;
 import org.apache.kafka.common.config.ConfigDef;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +70,15 @@ class ReferencePagesTest {
         int start = page.indexOf(heading) + heading.length();
 
         assertIsOrWrite(codes, page.substring(0, start) + taskCodeRows() + page.substring(page.indexOf("\n\n", start)));
+    }
+
+    @Test
+    void theErrorCodesPageListsEveryReason() throws IOException {
+        assertThat(REFERENCE.resolve("findings.md"))
+                .content()
+                .contains(Arrays.stream(TaskReason.values())
+                        .map(reason -> "| `%s` | %s |".formatted(reason, reason.meaning()))
+                        .toList());
     }
 
     /** Codes that differ only by name share a row. */
@@ -204,6 +214,7 @@ class ReferencePagesTest {
                 | `outbox.error.message` | the row, the problem and the fix; contains no column value except the id |
                 | `outbox.error.column` | the invalid column, if any |
                 | `id` | the event's id, if there is one |
+                | `outbox.source.table` | the row's table, such as `public.outbox`; empty for a logical message |
                 | `outbox.source.lsn` | the WAL position, such as `0/16B3748` |
                 | `outbox.source.binlog` | on MySQL and MariaDB, `file:position:row`, except in a snapshot |
                 | `outbox.source.tx` | the transaction id or GTID |

@@ -32,9 +32,7 @@ record RecoveryReport(CommandOutput output) {
         RecoveryPlan plan = planned.plan();
         SlotReport report = new SlotReport(output.text(), target.slot());
         report.found(target.address(), planned.context());
-        if (!planned.facts().failure().isEmpty()) {
-            output.say("  task       failed: " + planned.facts().failure());
-        }
+        planned.facts().failure().ifPresent(failure -> output.say("  task       failed: " + failure.cause()));
         RecoveryFacts.OffsetStatus offset = planned.facts().offset();
         if (offset == RecoveryFacts.OffsetStatus.OTHER_HISTORY || offset == RecoveryFacts.OffsetStatus.OTHER_SYSTEM) {
             output.say(

@@ -86,7 +86,7 @@ public final class Causes {
     }
 
     private static Diagnosis failed(String client, TaskFailure failure) {
-        String what = failure.cause().contains("password authentication failed")
+        String what = failure.isPasswordRejected()
                 ? " cannot log in, because PostgreSQL rejects its password."
                 : failure.isAccessDenied() ? " is denied access." : " has a failed task.";
         return Diagnosis.cause(AlertRule.TASK_FAILED, client + what).quoting(Optional.of(failure.cause()));

@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.health.internal.sample.HealthSample;
 import io.outboxcdc.service.Answer;
-import io.outboxcdc.sql.internal.task.TaskCode;
 
 import java.io.IOException;
 import java.util.Comparator;
@@ -34,11 +33,10 @@ public final class EventIdFilter {
                 .flatMap(cluster -> cluster.lastKnown().values().stream())
                 .flatMap(connector -> connector.tasks().stream())
                 .flatMap(task -> task.failure().stream())
-                .map(TaskFailure::cause)
-                .filter(EventIdFilter::namesEvent)
+                .filter(TaskFailure::mayNameEvent)
                 .forEach(failure -> replacements.put(
-                        failure,
-                        TaskCode.of(failure).map(code -> code + ": ").orElse("") + "the details need the token"));
+                        failure.cause(),
+                        failure.code().map(code -> code + ": ").orElse("") + "the details need the token"));
         healthSample.databases().stream()
                 .flatMap(database -> database.lastKnown().stream())
                 .flatMap(server -> server.audits().values().stream())
@@ -47,7 +45,7 @@ public final class EventIdFilter {
                 .forEach(events -> replacements.put(events.listed(), ""));
     }
 
-    /** Whether another program's message may have an event's id. */
+    /** Whether the recovery service's report may have an event's id. */
     public static boolean namesEvent(String message) {
         return NAMES_EVENT.matcher(message).find();
     }

@@ -53,6 +53,7 @@ record OversizedRows(String table, List<OutboxColumn> columns, Settings router, 
                 .add(HeaderNames.ID, bytes(row.id()))
                 .add(HeaderNames.ERROR_REASON, bytes(reason))
                 .add(HeaderNames.ERROR_MESSAGE, bytes(message))
+                .add(HeaderNames.SOURCE_TABLE, bytes(table.toString()))
                 .add(HeaderNames.ERROR_COLUMN, bytes(largest.getKey()));
         // The trace is part of a column that fitted, and the columns take at most half of the limit.
         RowHeaders.trace(

@@ -3,87 +3,79 @@ package io.outboxcdc.admin.connect;
 import io.outboxcdc.admin.internal.kafka.KafkaAcls;
 import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.sql.internal.task.TaskCode;
+import io.outboxcdc.sql.internal.task.TaskReason;
 
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /**
- * Why a connector or task failed.
+ * Why a connector or task failed. Callers decide by the code, the reason and the questions below, and only show the cause.
  *
  * @param cause the root cause, without secrets or row data
+ * @param code empty unless the origin is {@code CODED}, and for the code of a newer plugin
+ * @param reason empty if the failure needs none, or the plugin is of another release
  * @param retriable whether a restart alone can help
  */
-public record TaskFailure(String cause, boolean retriable) {
-    /** Kafka rejects topics whose names differ only in '.' and '_'. */
-    private static final String COLLISION = "collides with existing topic";
+public record TaskFailure(
+        String cause, Origin origin, Optional<TaskCode> code, Optional<TaskReason> reason, boolean retriable) {
 
-    private static final String COLLISION_FIX = ". All later events are blocked: list the allowed aggregate types in"
-            + " transforms.outbox.route.topic.allow.list and redeploy the connector";
+    public enum Origin {
+        /** The task's message begins with a code. */
+        CODED,
+        /** The task or one of its parts refuses the connector's settings. */
+        SETTINGS,
+        /** The router refuses a row or a table. */
+        ROUTER,
+        /** Any other exception, usually of PostgreSQL, Kafka or Debezium. */
+        UPSTREAM
+    }
 
-    private static final Pattern ACCESS_DENIED = Pattern.compile(
-            "SaslAuthenticationException|AuthorizationException"
-                    + "|password authentication failed|SQLSTATE\\(?:? ?28|no pg_hba.conf entry|role .* does not exist|is not permitted to log in");
+    private static final Set<TaskCode> QUOTE_SQL_ERROR = EnumSet.of(
+            TaskCode.LOGIN_REFUSED,
+            TaskCode.STREAM_FAILED,
+            TaskCode.ROW_NOT_KEPT,
+            TaskCode.LIST_UNREADABLE,
+            TaskCode.HOLD_TABLES_UNUSABLE);
 
-    private static final List<Pattern> PERMANENT = Stream.of(
-                    "RecordTooLargeException",
-                    COLLISION,
-                    "PostgreSQL cannot send a row",
-                    "was updated, but only inserts are published",
-                    "SerializationException",
-                    "SchemaBuilderException",
-                    "org\\.apache\\.kafka\\.connect\\.errors\\.DataException",
-                    // An unresolved name may be a DNS outage.
-                    "ConfigException(?!: No resolvable bootstrap urls)",
-                    ACCESS_DENIED.pattern(),
-                    "no longer available on the server",
-                    "WAL segment .* has already been removed",
-                    "publication .* does not exist",
-                    "replication slot .* does not exist",
-                    "can no longer (?:get changes|access replication slot)",
-                    "This connector was configured to (?:stop|fail)")
-            .map(pattern -> Pattern.compile(pattern, Pattern.CASE_INSENSITIVE))
-            .toList();
+    /** A code that is missing here has its message hidden from those who may not see event ids. */
+    private static final Set<TaskCode> NAME_NO_EVENT = EnumSet.of(
+            TaskCode.SLOT_MISSING,
+            TaskCode.SLOT_LOST,
+            TaskCode.OFFSET_GAP,
+            TaskCode.LIST_UNREADABLE,
+            TaskCode.OFFSET_OF_ANOTHER_SERVER,
+            TaskCode.SHARD_CUTOVER_GAP,
+            TaskCode.SHARD_CUTOVER_PENDING,
+            TaskCode.CONTINUITY_UNCHECKED,
+            TaskCode.DELIVERY_GUARD_UNAVAILABLE,
+            TaskCode.HOLD_UNSUPPORTED,
+            TaskCode.HOLD_TABLES_MISSING,
+            TaskCode.HOLD_TABLES_UNUSABLE,
+            TaskCode.HOLDS_REMAIN,
+            TaskCode.HOLD_LIMIT,
+            TaskCode.PLUGIN_CHANGED,
+            TaskCode.OUT_OF_MEMORY,
+            TaskCode.ROW_UNREADABLE,
+            TaskCode.TOPIC_MISSING,
+            TaskCode.TOPIC_STALLED,
+            TaskCode.STREAM_FAILED,
+            TaskCode.LOGIN_REFUSED,
+            TaskCode.SLOT_IN_USE,
+            TaskCode.SERVER_READ_ONLY,
+            TaskCode.SERVER_CHANGED);
 
-    /** The fixes, by a pattern of the cause. The first match wins. */
-    private static final List<Map.Entry<String, String>> FIXES = List.of(
-            Map.entry(
-                    "is not permitted to log in|pg_hba.conf",
-                    "Let the connector's role log in: check its LOGIN attribute and pg_hba.conf."),
-            Map.entry(
-                    "password authentication failed|role .* (does not exist|is not)",
-                    "Correct database.user and database.password, or the password file or variable that they refer to;"
-                            + " see docs/how-to/rotate-passwords.md."),
-            Map.entry(
-                    "(?i)publication .*(does not exist|disabled)",
-                    "Correct publication.name. If the publication was dropped, follow docs/how-to/recover-a-slot.md#after-a-dropped-publication."),
-            Map.entry(
-                    "slot .* is active",
-                    "Another client reads this slot. Stop it, or wait for wal_sender_timeout if it has died."
-                            + " Only a second pipeline needs another slot.name."),
-            Map.entry(
-                    "no longer available on the server|can no longer|WAL segment .* has already been removed",
-                    "The slot no longer has the WAL that the connector needs. See outboxctl slot --help."),
-            Map.entry(
-                    "UnknownHost|[Cc]onnection .*refused",
-                    "Correct database.hostname and database.port; the worker must be able to reach them."),
-            Map.entry(
-                    "target replication factor",
-                    "Start the stopped brokers, or lower topic.creation.*.replication.factor."),
-            Map.entry("^ConfigException", "Correct the settings that it names."));
-
-    /** Reads the {@code trace} of a status; empty if it is blank. */
+    /** Reads the {@code trace} of a status; empty if it is blank. The outermost exception with a code counts, or else the root. */
     public static Optional<TaskFailure> of(String trace) {
-        Optional<String> coded = TraceRedaction.coded(trace);
-        if (coded.isPresent()) {
-            return Optional.of(new TaskFailure(coded.get(), isPassing(coded.get())));
+        List<Thrown> chain = Thrown.allOf(trace);
+        for (Thrown thrown : chain) {
+            Optional<String> message = TraceRedaction.coded(thrown);
+            if (message.isPresent()) {
+                return Optional.of(coded(message.get(), reason(thrown)));
+            }
         }
-        return causes(trace).stream()
-                .reduce((outer, inner) -> inner)
-                .map(cause -> new TaskFailure(
-                        cause.contains(COLLISION) ? cause + COLLISION_FIX : cause, !isPermanent(trace)));
+        return chain.isEmpty() ? Optional.empty() : Optional.of(uncoded(trace, chain.get(chain.size() - 1)));
     }
 
     /** All exceptions of a trace, outermost first, without secrets or row data. */
@@ -91,9 +83,57 @@ public record TaskFailure(String cause, boolean retriable) {
         return TraceRedaction.causes(trace);
     }
 
+    public boolean has(TaskCode expected) {
+        return code.equals(Optional.of(expected));
+    }
+
+    /** Whether Kafka may lack records that it acknowledged. Only a known code and reason rule that out. */
+    public boolean mayReportKafkaLoss() {
+        if (!has(TaskCode.OFFSET_GAP)) {
+            return origin == Origin.CODED && code.isEmpty();
+        }
+        return reason.map(known -> switch (known) {
+                    case SLOT_MISMATCH, STATE_MISMATCH, PUBLICATION_MISSING -> false;
+                    case KAFKA_LOST, OTHER_KAFKA_CLUSTER -> true;
+                })
+                .orElse(true);
+    }
+
+    /** Whether the cause may have an event's id. */
+    public boolean mayNameEvent() {
+        return switch (origin) {
+            case CODED -> code.filter(NAME_NO_EVENT::contains).isEmpty();
+            case SETTINGS -> false;
+            case ROUTER -> true;
+            case UPSTREAM -> UpstreamErrors.mayNameEvent(cause);
+        };
+    }
+
+    /** Whether PostgreSQL or Kafka refused a login or a privilege, which an administrator can repair without changing the connector. */
+    public boolean isAccessDenied() {
+        return has(TaskCode.LOGIN_REFUSED) || UpstreamErrors.isAccessDenied(upstreamText());
+    }
+
+    public boolean isPasswordRejected() {
+        return UpstreamErrors.rejectsPassword(upstreamText());
+    }
+
+    /** What to do, if the cause is a known one. */
+    public Optional<String> fix() {
+        if (reason.equals(Optional.of(TaskReason.PUBLICATION_MISSING))) {
+            return Optional.of(UpstreamErrors.PUBLICATION_FIX);
+        }
+        if (origin == Origin.SETTINGS) {
+            return Optional.of(UpstreamErrors.SETTINGS_FIX);
+        }
+        return has(TaskCode.SLOT_IN_USE)
+                ? Optional.of(UpstreamErrors.SLOT_IN_USE_FIX)
+                : UpstreamErrors.fix(upstreamText());
+    }
+
     /** Like {@link #fix()}, and also names the ACLs that a refused connector needs. Connect does not reveal its group or topics. */
     public Optional<String> fix(String connector, Pipeline pipeline) {
-        if (!cause.matches("(?is).*(authorization|not authorized).*")) {
+        if (!UpstreamErrors.lacksAcl(upstreamText())) {
             return fix();
         }
         return Optional.of(
@@ -103,31 +143,40 @@ public record TaskFailure(String cause, boolean retriable) {
                                 KafkaAcls.ofConnector(connector, pipeline, "WORKER_GROUP_ID", "WORKER_OFFSETS_TOPIC")));
     }
 
-    /** Whether PostgreSQL or Kafka refused a login or a privilege, which an administrator can repair without changing the connector. */
-    public boolean isAccessDenied() {
-        return ACCESS_DENIED.matcher(cause).find();
+    /** The cause, if it is or quotes the error of another program; otherwise empty text. */
+    private String upstreamText() {
+        return origin == Origin.UPSTREAM
+                        || code.filter(QUOTE_SQL_ERROR::contains).isPresent()
+                ? cause
+                : "";
     }
 
-    /** What to do, if the cause is a known one. */
-    public Optional<String> fix() {
-        return FIXES.stream()
-                .filter(fix -> Pattern.compile(fix.getKey()).matcher(cause).find())
-                .map(Map.Entry::getValue)
-                .findFirst();
-    }
-
-    /**
-     * Whether the message has the code of a transient failure. {@code STREAM_FAILED} can quote any SQL error, including a
-     * permanent one such as a lost slot.
-     */
-    private static boolean isPassing(String message) {
-        return TaskCode.of(message)
-                .filter(code -> code.kind() == TaskCode.Kind.PASSING)
-                .filter(code -> code != TaskCode.STREAM_FAILED || !isPermanent(message))
+    /** {@code STREAM_FAILED} can quote any SQL error, including a permanent one such as a lost slot. */
+    private static TaskFailure coded(String message, Optional<TaskReason> reason) {
+        Optional<TaskCode> code = TaskCode.of(message);
+        boolean passing = code.filter(known -> known.kind() == TaskCode.Kind.PASSING)
+                .filter(known -> known != TaskCode.STREAM_FAILED || !UpstreamErrors.isPermanent(message))
                 .isPresent();
+        return new TaskFailure(message, Origin.CODED, code, reason, passing);
     }
 
-    private static boolean isPermanent(String trace) {
-        return PERMANENT.stream().anyMatch(pattern -> pattern.matcher(trace).find());
+    private static TaskFailure uncoded(String trace, Thrown root) {
+        List<String> causes = causes(trace);
+        String cause = causes.get(causes.size() - 1);
+        boolean permanent = UpstreamErrors.isPermanent(trace);
+        if (root.isRouterRefusal()) {
+            return new TaskFailure(cause, Origin.ROUTER, Optional.empty(), reason(root), false);
+        }
+        if (root.isConfigException() && permanent) {
+            return new TaskFailure(cause, Origin.SETTINGS, Optional.empty(), reason(root), false);
+        }
+        return new TaskFailure(
+                UpstreamErrors.explained(cause), Origin.UPSTREAM, Optional.empty(), Optional.empty(), !permanent);
+    }
+
+    private static Optional<TaskReason> reason(Thrown thrown) {
+        return thrown.details().stream()
+                .flatMap(line -> TaskReason.of(line).stream())
+                .findFirst();
     }
 }

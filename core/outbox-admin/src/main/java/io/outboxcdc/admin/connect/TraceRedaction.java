@@ -1,10 +1,12 @@
 package io.outboxcdc.admin.connect;
 
+import io.outboxcdc.sql.internal.task.TaskReason;
+
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Removes secrets and row data from stack traces. An exception about a record may quote it, so messages are shown only
@@ -12,9 +14,6 @@ import java.util.stream.Stream;
  */
 final class TraceRedaction {
 
-    private static final String CAUSE = "Caused by: ";
-    private static final String ROUTER_OPTIONS =
-            "org.apache.kafka.common.config.ConfigException: OutboxRouter cannot start";
     private static final int LONGEST = 640;
 
     /** Matches Debezium's long dump of its offset, which precedes the actual error. */
@@ -35,15 +34,9 @@ final class TraceRedaction {
             "org.apache.kafka.connect.errors.ConnectException: Publication ",
             "org.apache.kafka.connect.errors.ConnectException: LSN flush ");
 
-    /** Matches the router's errors about an invalid row or table. They name the row and the column, but quote no value. */
-    private static final Pattern ROUTER_ERROR = Pattern.compile(
-            "org\\.apache\\.kafka\\.connect\\.errors\\.DataException: ([A-Z_]+: row|Table \\S+ cannot be read as an outbox:) .*");
-
     /** The task's own refusals: a code, the cause and the repair, and never row data. */
     private static final Pattern CODED = Pattern.compile(
-            "^(?:Caused by: )?(?:org\\.apache\\.kafka\\.connect\\.errors\\.ConnectException|io\\.outboxcdc\\.[\\w.$]+):"
-                    + " (\\[?[A-Z]+_[A-Z_]+\\b.*)",
-            Pattern.MULTILINE);
+            "(?:org\\.apache\\.kafka\\.connect\\.errors\\.ConnectException|io\\.outboxcdc\\.[\\w.$]+): (\\[?[A-Z]+_[A-Z_]+\\b.*)");
 
     /** The worker configures its converters before the task starts, so such an exception cannot quote a record. */
     private static final Pattern CONVERTER_START = Pattern.compile(
@@ -67,30 +60,27 @@ final class TraceRedaction {
     /** The exceptions of a trace, outermost first. */
     static List<String> causes(String trace) {
         boolean beforeRecords = CONVERTER_START.matcher(trace).find();
-        return Stream.concat(
-                        trace.strip().lines().limit(1),
-                        trace.lines()
-                                .filter(line -> line.startsWith(CAUSE))
-                                .map(line -> line.substring(CAUSE.length())))
-                .map(line -> coded(line).orElseGet(() -> shown(line.strip(), beforeRecords))
-                        + (line.startsWith(ROUTER_OPTIONS) ? wrongOptions(trace) : ""))
+        return Thrown.allOf(trace).stream()
+                .map(thrown -> coded(thrown).orElseGet(() -> shown(thrown, beforeRecords) + wrongOptions(thrown)))
                 .toList();
     }
 
-    /** The whole message of the outermost exception that starts with a code. */
-    static Optional<String> coded(String trace) {
-        return CODED.matcher(trace).results().findFirst().map(found -> withoutSecrets(found.group(1)));
+    /** The first line of the message, however long, if it starts with a code. */
+    static Optional<String> coded(Thrown thrown) {
+        Matcher coded = CODED.matcher(thrown.headline());
+        return coded.matches() ? Optional.of(withoutSecrets(coded.group(1))) : Optional.empty();
     }
 
     /**
-     * The invalid options, which the router lists below its message. Further lines of other exceptions may quote a row, and are
+     * The invalid options, which the plugin lists below its message. Further lines of other exceptions may quote a row, and are
      * dropped.
      */
-    private static String wrongOptions(String trace) {
-        return trace.lines()
-                .dropWhile(line -> !line.contains(ROUTER_OPTIONS))
-                .skip(1)
-                .takeWhile(line -> line.startsWith("- "))
+    private static String wrongOptions(Thrown thrown) {
+        if (!thrown.isConfigException() || !thrown.isFromPlugin()) {
+            return "";
+        }
+        return thrown.details().stream()
+                .filter(line -> TaskReason.of(line).isEmpty())
                 .map(line -> " " + withoutSecrets(line))
                 .collect(Collectors.joining());
     }
@@ -102,12 +92,10 @@ final class TraceRedaction {
         return SECRET_SETTING.matcher(inUrls).replaceAll("Invalid value *** for");
     }
 
-    private static String shown(String cause, boolean beforeRecords) {
-        int colon = cause.indexOf(": ");
-        String type = colon < 0 ? cause : cause.substring(0, colon);
-        if (!beforeRecords
-                && SAFE_TYPES.stream().noneMatch(cause::startsWith)
-                && !ROUTER_ERROR.matcher(cause).matches()) {
+    private static String shown(Thrown thrown, boolean beforeRecords) {
+        String cause = thrown.headline();
+        String type = thrown.type();
+        if (!beforeRecords && SAFE_TYPES.stream().noneMatch(cause::startsWith) && !thrown.isRouterRefusal()) {
             return type;
         }
         String message = POSITION.matcher(cause.substring(type.length())).replaceAll("its position");

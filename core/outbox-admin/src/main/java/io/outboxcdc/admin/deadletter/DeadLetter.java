@@ -61,11 +61,14 @@ public record DeadLetter(ConsumerRecord<?, ?> record) {
                 .findFirst();
     }
 
-    /**
-     * Extracts the table from the error message, the only place that names it. The search skips the event id, which can contain
-     * any text.
-     */
+    /** Empty for a logical message. */
     Optional<String> table() {
+        Optional<String> named = RecordText.header(record.headers(), "outbox.source.table");
+        return named.isPresent() ? named.filter(name -> !name.isEmpty()) : tableInMessage();
+    }
+
+    /** Letters stored before 0.12.0 name their table only here. The search skips the event id, which can contain any text. */
+    private Optional<String> tableInMessage() {
         String id = id();
         String prefix = reason() + ": row " + id.substring(0, Math.min(id.length(), ID_CHARACTERS_IN_MESSAGE));
         String message = message();

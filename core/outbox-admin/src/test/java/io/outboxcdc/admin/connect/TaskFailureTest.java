@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class TaskFailureTest {
 
+    private static final String PLUGIN_FRAME = "\n\tat io.outboxcdc.router.OutboxRouter.apply(OutboxRouter.java:1)\n";
     private static final String FRAME = "\n\tat org.example.Some.method(Some.java:1)\n";
 
     @Test
@@ -64,7 +65,7 @@ class TaskFailureTest {
     @Test
     void theRowThatStoppedAStrictRouterIsNamed() {
         TaskFailure failure = TaskFailure.of("org.apache.kafka.connect.errors.DataException: TOPIC_ILLEGAL: row 42 of"
-                        + " table public.outbox, column aggregate_type: not a topic name" + FRAME)
+                        + " table public.outbox, column aggregate_type: not a topic name" + PLUGIN_FRAME)
                 .orElseThrow();
 
         assertThat(failure.cause()).startsWith("DataException: TOPIC_ILLEGAL: row 42 ");
@@ -76,8 +77,17 @@ class TaskFailureTest {
         String found = "Table public.outbox cannot be read as an outbox: there is no column aggregateid or aggregate_id"
                 + " (table.field.event.key). Columns found: id, agg_id.";
 
-        assertThat(TaskFailure.of("org.apache.kafka.connect.errors.DataException: " + found + FRAME))
+        assertThat(TaskFailure.of("org.apache.kafka.connect.errors.DataException: " + found + PLUGIN_FRAME))
                 .hasValueSatisfying(failure -> assertThat(failure.cause()).isEqualTo("DataException: " + found));
+    }
+
+    @Test
+    void onlyThePluginsOwnListOfWrongOptionsIsShown() {
+        String refusal =
+                "org.apache.kafka.common.config.ConfigException: Wrong:\n- a\n- b\n[reason=PUBLICATION_MISSING]";
+
+        assertThat(cause(refusal + PLUGIN_FRAME)).isEqualTo("ConfigException: Wrong: - a - b");
+        assertThat(cause(refusal)).isEqualTo("ConfigException: Wrong:");
     }
 
     @Test
@@ -176,7 +186,10 @@ class TaskFailureTest {
         String own = type + ": " + message + "secret" + FRAME + "Caused by: java.io.IOException: closed";
 
         for (String trace : List.of(own, "a.Wrapper: failed" + FRAME + "Caused by: " + own)) {
-            assertThat(TaskFailure.of(trace)).contains(new TaskFailure(message + "***", false));
+            assertThat(TaskFailure.of(trace))
+                    .get()
+                    .extracting(TaskFailure::cause, TaskFailure::retriable)
+                    .containsExactly(message + "***", false);
             assertThat(TaskFailure.causes(trace)).contains(message + "***");
         }
     }
@@ -197,7 +210,9 @@ class TaskFailureTest {
     })
     void anOutageIsRetriedButNotALostSlotOrAnUnknownCode(String message, boolean retriable) {
         assertThat(TaskFailure.of("io.outboxcdc.router.Failure: " + message + FRAME))
-                .contains(new TaskFailure(message, retriable));
+                .get()
+                .extracting(TaskFailure::cause, TaskFailure::retriable)
+                .containsExactly(message, retriable);
     }
 
     private static String cause(String trace) {

@@ -32,7 +32,13 @@ class LetterOwnersTest {
         ConsumerRecord<String, String> record = new ConsumerRecord<>("dead", 0, 0, "", "");
         record.headers()
                 .add("outbox.error.message", ("KEY_MISSING: row 1 of table " + table + ": no key").getBytes(UTF_8));
+        ConsumerRecord<String, String> reworded = new ConsumerRecord<>("dead", 0, 0, "", "");
+        reworded.headers()
+                .add("outbox.error.message", "A row of table other.table: no key".getBytes(UTF_8))
+                .add("outbox.source.table", table.getBytes(UTF_8));
 
         assertThat(owners.of(new DeadLetter(record))).isEqualTo(own ? Optional.of(outbox) : Optional.empty());
+        assertThat(owners.of(new DeadLetter(reworded))).isEqualTo(owners.of(new DeadLetter(record)));
+        assertThat(new DeadLetter(reworded).fingerprint()).isEqualTo(new DeadLetter(record).fingerprint());
     }
 }

@@ -1,17 +1,20 @@
 package io.outboxcdc.operations.slot;
 
+import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.OffsetCheck;
 import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.sql.internal.task.TaskCode;
 
-import java.util.List;
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What decides whether and how a slot is recovered.
  *
  * @param replayPending whether events are known to have been skipped, or an earlier recovery is unfinished
- * @param failure the cause of a failed task, or empty text
+ * @param failure why the task has failed
  * @param formerDelivery see {@link FormerDelivery}; read only for a replay that nothing else blocks
  */
 public record RecoveryFacts(
@@ -19,10 +22,11 @@ public record RecoveryFacts(
         OffsetStatus offset,
         ConnectorStatus connector,
         boolean replayPending,
-        String failure,
+        Optional<TaskFailure> failure,
         Optional<String> formerDelivery) {
     /** The task's failure codes that indicate a gap. The task can detect gaps that the positions do not show. */
-    private static final List<String> GAP_CODES = List.of("OFFSET_GAP", "SLOT_MISSING", "SLOT_LOST", "LIST_UNREADABLE");
+    private static final Set<TaskCode> GAP_CODES =
+            EnumSet.of(TaskCode.OFFSET_GAP, TaskCode.SLOT_MISSING, TaskCode.SLOT_LOST, TaskCode.LIST_UNREADABLE);
 
     enum SlotStatus {
         /** Missing, or invalidated by the server. */
@@ -56,12 +60,17 @@ public record RecoveryFacts(
     }
 
     RecoveryFacts(
-            SlotStatus slot, OffsetStatus offset, ConnectorStatus connector, boolean replayPending, String failure) {
+            SlotStatus slot,
+            OffsetStatus offset,
+            ConnectorStatus connector,
+            boolean replayPending,
+            Optional<TaskFailure> failure) {
         this(slot, offset, connector, replayPending, failure, Optional.empty());
     }
 
     /** Interprets a reading in which the offset was read before the server. */
-    static RecoveryFacts of(Pipeline pipeline, SlotContext found, ConnectorStatus connector, String failure) {
+    static RecoveryFacts of(
+            Pipeline pipeline, SlotContext found, ConnectorStatus connector, Optional<TaskFailure> failure) {
         SlotStatus slot = found.slot()
                 .filter(each -> !each.lost())
                 .map(each -> each.activePid().isPresent() ? SlotStatus.ACTIVE : SlotStatus.IDLE)
@@ -69,13 +78,14 @@ public record RecoveryFacts(
         // Pass no timeline, so that an offset from before a promotion is evaluated here instead of being left to the
         // task.
         OffsetCheck check = found.offsetCheck(pipeline, 0);
+        Optional<TaskCode> code = failure.flatMap(TaskFailure::code);
         OffsetStatus offset;
         if (slot == SlotStatus.ACTIVE && connector == ConnectorStatus.RUNNING) {
             // Both positions are moving, so only a comparison with Kafka can show a gap.
             offset = check.ahead().isPresent() ? OffsetStatus.OTHER_HISTORY : OffsetStatus.COVERED;
         } else if (check.result() == OffsetCheck.Result.OTHER_SYSTEM) {
             offset = OffsetStatus.OTHER_SYSTEM;
-        } else if (check.ahead().isPresent() || failure.contains("OFFSET_OF_ANOTHER_SERVER")) {
+        } else if (check.ahead().isPresent() || code.equals(Optional.of(TaskCode.OFFSET_OF_ANOTHER_SERVER))) {
             offset = OffsetStatus.OTHER_HISTORY;
         } else {
             // Without an offset, nothing shows that the registry's positions are from this server.
@@ -85,7 +95,7 @@ public record RecoveryFacts(
                             .equals(found.server().registered());
             offset = comparable
                             && check.result() == OffsetCheck.Result.COVERED
-                            && GAP_CODES.stream().noneMatch(failure::contains)
+                            && code.filter(GAP_CODES::contains).isEmpty()
                     ? OffsetStatus.COVERED
                     : OffsetStatus.GAP;
         }
@@ -100,6 +110,15 @@ public record RecoveryFacts(
         return (offset == OffsetStatus.GAP || offset == OffsetStatus.OTHER_HISTORY)
                 && taskStopsAtGaps
                 && !mayHavePassedGap;
+    }
+
+    /**
+     * Whether the offset cannot prove delivery, because events went missing beside a running task, or Kafka may have lost records.
+     * For an own table, the task's failure can be the only sign of such a loss.
+     */
+    boolean contradictsOffset() {
+        return slot == SlotStatus.ACTIVE
+                || failure.filter(TaskFailure::mayReportKafkaLoss).isPresent();
     }
 
     /** Whether a recovery can read the slot without getting in the way of a task, which may be starting. */

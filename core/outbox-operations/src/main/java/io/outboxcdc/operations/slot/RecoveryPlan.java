@@ -1,6 +1,8 @@
 package io.outboxcdc.operations.slot;
 
+import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.connect.ReportedState;
+import io.outboxcdc.admin.internal.state.ServiceReport;
 import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.operations.delivery.ReusedIds;
 import io.outboxcdc.operations.internal.selection.SkipReason;
@@ -199,12 +201,15 @@ public record RecoveryPlan(
             return Optional.of("an operator has stopped or paused the connector. Resume it to allow a recovery.");
         }
         if (facts.connector() == ConnectorStatus.RUNNING && facts.slot() != SlotStatus.ACTIVE) {
-            return Optional.of(
-                    "the task has not failed, and is not reading this server's slot. It may be starting, or reading another server.");
+            return Optional.of(ServiceReport.AWAITS_FAILURE
+                    + ", and is not reading this server's slot. It may be starting, or reading another server.");
         }
-        if (facts.failure().contains("ConfigException: slot.name")) {
-            // A recovery would create the mistyped slot.
-            return Optional.of("the connector may name the wrong slot: " + facts.failure());
+        String cause = facts.failure().map(TaskFailure::cause).orElse("no cause is given");
+        if (facts.failure()
+                .filter(failure -> failure.origin() == TaskFailure.Origin.SETTINGS)
+                .isPresent()) {
+            // A recovery would create a mistyped slot, and the task could deliver nothing afterwards.
+            return Optional.of("the task refuses its settings, so the connector may name the wrong slot: " + cause);
         }
         if (facts.offset() == OffsetStatus.OTHER_SYSTEM) {
             return Optional.of(
@@ -215,7 +220,7 @@ public record RecoveryPlan(
                     + " If you have renamed or moved the pipeline, recover without --watch.");
         }
         return action == Action.RESTART
-                ? Optional.of("the slot is intact, and the task failed for another reason: " + facts.failure())
+                ? Optional.of("the slot is intact, and the task failed for another reason: " + cause)
                 : Optional.empty();
     }
 

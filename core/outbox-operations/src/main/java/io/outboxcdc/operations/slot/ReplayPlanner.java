@@ -99,10 +99,10 @@ record ReplayPlanner(
                 .listPosition()
                 .filter(position -> !position.isFinished())
                 .isPresent();
-        // An older plugin takes the offset of a list for another server's.
-        boolean rejected = facts.failure().contains(TaskCode.OFFSET_OF_ANOTHER_SERVER.name())
-                && facts.offset() != RecoveryFacts.OffsetStatus.OTHER_SYSTEM;
-        if (offsetInList && (rejected || facts.failure().contains(TaskCode.LIST_UNREADABLE.name()))) {
+        if (offsetInList
+                && facts.failure()
+                        .filter(failure -> failure.has(TaskCode.LIST_UNREADABLE))
+                        .isPresent()) {
             return Optional.of("the task could not read the previous list");
         }
         if (plan.action() != RecoveryPlan.Action.RECREATE) {
@@ -135,14 +135,8 @@ record ReplayPlanner(
         }
     }
 
-    /**
-     * The offset proves nothing if events went missing beside a running task, or Kafka has lost records. For an own table, the
-     * task's failure can be the only sign of such a loss.
-     */
     private Optional<PassedEvidence> passed(RecoveryFacts facts) throws SQLException {
-        boolean contradicted = facts.slot() == RecoveryFacts.SlotStatus.ACTIVE
-                || facts.failure().contains("recover-from-kafka-data-loss");
-        return options.trustsPast() && !contradicted
+        return options.trustsPast() && !facts.contradictsOffset()
                 ? OffsetHistory.read(target).passed(target.scope().tables().pipeline())
                 : Optional.empty();
     }

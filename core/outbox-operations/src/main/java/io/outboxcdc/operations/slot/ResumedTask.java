@@ -1,5 +1,6 @@
 package io.outboxcdc.operations.slot;
 
+import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.slot.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.sql.internal.task.ListPosition;
@@ -105,7 +106,8 @@ public final class ResumedTask {
     private void requireNotFailed(SlotConnector.Status status) {
         if (status.state() == ConnectorStatus.FAILED) {
             throw new OperationException("Slot " + slot + " was kept, but the task of connector " + connector.name()
-                    + " fails: " + status.failure().replaceAll("\\R", " ") + "\nFix that, then rerun the command.");
+                    + " fails: " + status.failure().map(TaskFailure::cause).orElse("no cause is given")
+                    + "\nFix that, then rerun the command.");
         }
     }
 }

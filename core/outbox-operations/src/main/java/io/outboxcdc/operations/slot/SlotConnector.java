@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The connector that reads a slot, in its Connect cluster.
@@ -48,9 +48,9 @@ public record SlotConnector(
     /**
      * The combined state of a connector and its task.
      *
-     * @param failure the causes of a failure, or empty text
+     * @param failure empty unless the state is {@code FAILED}
      */
-    record Status(ConnectorStatus state, boolean taskRuns, String failure) {
+    record Status(ConnectorStatus state, boolean taskRuns, Optional<TaskFailure> failure) {
         boolean mayBeStopped() {
             return state == ConnectorStatus.STOPPED || state == ConnectorStatus.UNASSIGNED;
         }
@@ -66,21 +66,19 @@ public record SlotConnector(
                 ReportedState.readSettled(() -> client.status(name).orElseThrow(this::missing), ReportedState::of);
         ReportedState state = ReportedState.of(status);
         if (state.mayHideStop()) {
-            return new Status(ConnectorStatus.UNASSIGNED, false, "");
+            return new Status(ConnectorStatus.UNASSIGNED, false, Optional.empty());
         }
         if (state.isHalted()) {
-            return new Status(ConnectorStatus.STOPPED, false, "");
+            return new Status(ConnectorStatus.STOPPED, false, Optional.empty());
         }
         if (state.hasFailed()) {
-            return new Status(
-                    ConnectorStatus.FAILED,
-                    false,
-                    status.findValuesAsText("trace").stream()
-                            .flatMap(trace -> TaskFailure.causes(trace).stream())
-                            .distinct()
-                            .collect(Collectors.joining("; ")));
+            // Only the task's failure can be evidence of a loss, so it precedes the connector's.
+            Optional<TaskFailure> failure = Stream.of("/tasks/0/trace", "/connector/trace")
+                    .flatMap(trace -> TaskFailure.of(status.at(trace).asText("")).stream())
+                    .findFirst();
+            return new Status(ConnectorStatus.FAILED, false, failure);
         }
-        return new Status(ConnectorStatus.RUNNING, state.taskRuns(), "");
+        return new Status(ConnectorStatus.RUNNING, state.taskRuns(), Optional.empty());
     }
 
     /** Whether the offset was stored by a task that checks continuity, and does not let the slot lead. */

@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.slot;
 
 import io.outboxcdc.admin.catalog.ReplicationSlot;
+import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.admin.internal.state.SlotRegistration;
 import io.outboxcdc.admin.internal.state.StoredOffset;
@@ -32,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class RecoveryPlanTest {
     private static final Duration PAUSE = Duration.ofSeconds(10);
     private static final RecoveryFacts LOST =
-            new RecoveryFacts(SlotStatus.GONE, OffsetStatus.GAP, ConnectorStatus.FAILED, false, "");
+            new RecoveryFacts(SlotStatus.GONE, OffsetStatus.GAP, ConnectorStatus.FAILED, false, Optional.empty());
 
     @ParameterizedTest
     @CsvSource(textBlock = """
@@ -67,7 +68,7 @@ class RecoveryPlanTest {
             Action action,
             boolean byHand,
             boolean unattended) {
-        RecoveryFacts facts = new RecoveryFacts(slot, offset, connector, pending, "");
+        RecoveryFacts facts = new RecoveryFacts(slot, offset, connector, pending, Optional.empty());
 
         assertThat(RecoveryPlan.of(facts, options(false, false)).action()).isEqualTo(action);
         assertThat(RecoveryPlan.of(facts, options(false, false)).refusals().isEmpty())
@@ -76,16 +77,43 @@ class RecoveryPlanTest {
                 .isEqualTo(unattended);
     }
 
+    /** A gap without a reason is how 0.11.0 also reports a loss in Kafka. */
+    @ParameterizedTest
+    @CsvSource({
+        "OFFSET_GAP, '', true",
+        "OFFSET_GAP, [reason=KAFKA_LOST], true",
+        "OFFSET_GAP, [reason=SLOT_MISMATCH], false",
+        "SLOT_LOST, '', false"
+    })
+    void theOffsetProvesNoDeliveryUnlessTheFailureRulesOutALossInKafka(
+            String code, String token, boolean contradicted) {
+        for (String wording : List.of("Failed.", "See docs/how-to/recover-from-kafka-data-loss.md.")) {
+            RecoveryFacts facts = new RecoveryFacts(
+                    SlotStatus.IDLE,
+                    OffsetStatus.GAP,
+                    ConnectorStatus.FAILED,
+                    false,
+                    coded(code + ": " + wording + "\n" + token));
+
+            assertThat(facts.contradictsOffset()).as(wording).isEqualTo(contradicted);
+        }
+    }
+
+    private static Optional<TaskFailure> coded(String message) {
+        return TaskFailure.of("org.apache.kafka.connect.errors.ConnectException: " + message);
+    }
+
     @Test
     void onlyAnOperatorMayCreateASlotWhoseNameTheTaskRefused() {
-        String failure = "ConfigException: slot.name is outbx, which does not exist";
+        Optional<TaskFailure> failure =
+                TaskFailure.of("org.apache.kafka.common.config.ConfigException: There is no outbx.");
         RecoveryFacts facts =
                 new RecoveryFacts(SlotStatus.GONE, OffsetStatus.GAP, ConnectorStatus.FAILED, false, failure);
 
         assertThat(RecoveryPlan.of(facts, options(false, true)).refusals())
                 .singleElement()
                 .asString()
-                .contains("slot.name", "outbx");
+                .contains("wrong slot", "outbx");
         assertThat(RecoveryPlan.of(facts, options(false, false)).refusals()).isEmpty();
     }
 
@@ -162,7 +190,11 @@ class RecoveryPlanTest {
                                 WorkerSettings.UNKNOWN,
                                 Set.of())))));
 
-        assertThat(RecoveryFacts.of(Pipeline.of(Map.of()), found, ConnectorStatus.FAILED, failure)
+        assertThat(RecoveryFacts.of(
+                                Pipeline.of(Map.of()),
+                                found,
+                                ConnectorStatus.FAILED,
+                                failure.isEmpty() ? Optional.empty() : coded(failure + ": Failed."))
                         .offset())
                 .isEqualTo(expected);
     }
@@ -240,7 +272,8 @@ class RecoveryPlanTest {
     })
     void removedRecordsCountAsDeliveredOnlyIfNoGapCanHaveBeenPassed(
             OffsetStatus offset, boolean taskStopsAtGaps, boolean mayHavePassedGap, boolean contiguous) {
-        RecoveryFacts facts = new RecoveryFacts(SlotStatus.GONE, offset, ConnectorStatus.FAILED, true, "");
+        RecoveryFacts facts =
+                new RecoveryFacts(SlotStatus.GONE, offset, ConnectorStatus.FAILED, true, Optional.empty());
 
         assertThat(facts.deliveryWasContiguous(taskStopsAtGaps, mayHavePassedGap))
                 .isEqualTo(contiguous);

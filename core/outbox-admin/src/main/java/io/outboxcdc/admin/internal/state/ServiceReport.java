@@ -21,6 +21,9 @@ public record ServiceReport(Activity activity, String reason) {
     /** Also stands for a service of a version that reports nothing, and for a role that cannot see its statement. */
     public static final ServiceReport WATCHING = new ServiceReport(Activity.WATCHING, "");
 
+    /** Begins a reason to wait. The monitor reads these words from services of other versions, so they must stay. */
+    public static final String AWAITS_FAILURE = "the task has not failed";
+
     /** PostgreSQL shows 1,023 bytes of a statement by default. */
     private static final int ROOM = 1000;
 
@@ -63,9 +66,9 @@ public record ServiceReport(Activity activity, String reason) {
         return activity == Activity.WAITING;
     }
 
-    /** Whether it waits only because the task was still running. Services of all versions use these words. */
+    /** Whether it waits only because the task was still running. */
     public boolean awaitsFailure() {
-        return waits() && reason.contains("the task has not failed");
+        return waits() && reason.contains(AWAITS_FAILURE);
     }
 
     private static ServiceReport in(String statement, String slot) {

@@ -27,11 +27,10 @@ final class LossStates {
                     missing + ", and " + sample.serverChange().get(),
                     "First check which servers the monitor and the connector connect to.");
         }
-        // The task has found the slot that holds the events. A recovery would leave that one behind, retaining WAL.
+        // With a mistyped slot.name, a recovery would leave behind the slot that holds the events, retaining WAL.
         Optional<String> refusal = sample.failure()
-                .map(TaskFailure::cause)
-                .filter(cause ->
-                        cause.contains("slot.name is " + sample.expected().slot() + ", which does not exist"));
+                .filter(failure -> failure.origin() == TaskFailure.Origin.SETTINGS)
+                .map(TaskFailure::cause);
         if (refusal.isPresent()) {
             return new StateFinding(
                     SlotState.MISSING, missing, "Correct the connector, whose task reports: " + refusal.get());

@@ -1,6 +1,7 @@
 package io.outboxcdc.health.internal.verdict;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.admin.internal.connect.ReportedState;
 import io.outboxcdc.admin.internal.connect.RunState;
 import io.outboxcdc.admin.internal.state.ConnectorFacts;
@@ -123,9 +124,7 @@ public record Stage(
                             FAILING,
                             "task FAILED: " + failure.cause(),
                             "task FAILED"
-                                    + TaskCode.of(failure.cause())
-                                            .map(code -> ": " + code)
-                                            .orElse("")))
+                                    + failure.code().map(code -> ": " + code).orElse("")))
                     .orElse(new Stage(
                             "Connector",
                             FAILING,
@@ -216,7 +215,7 @@ public record Stage(
     private static Optional<String> topicFailure(Observation sample) {
         return sample.connectorFacts()
                 .flatMap(ConnectorFacts::firstFailure)
-                .flatMap(failure -> TaskCode.of(failure.cause()))
+                .flatMap(TaskFailure::code)
                 .map(TOPIC_FAILURES::get);
     }
 

@@ -27,6 +27,7 @@ import io.outboxcdc.health.internal.state.SlotFacts.Decoding;
 import io.outboxcdc.health.internal.state.SlotFacts.Walsender;
 import io.outboxcdc.health.internal.state.SlotMemory.PublicationId;
 import io.outboxcdc.sql.internal.task.SlotRow;
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.postgresql.replication.LogSequenceNumber;
 
 import java.time.Duration;
@@ -348,7 +349,9 @@ public final class SampleBuilder {
     /** A task that has failed for a reason that a restart can mend. */
     public SampleBuilder taskFailure(String cause) {
         taskState = "FAILED";
-        failure = Optional.of(new TaskFailure(cause, true));
+        Optional<TaskCode> code = TaskCode.of(cause);
+        TaskFailure.Origin origin = code.isPresent() ? TaskFailure.Origin.CODED : TaskFailure.Origin.UPSTREAM;
+        failure = Optional.of(new TaskFailure(cause, origin, code, Optional.empty(), true));
         return this;
     }
 

@@ -16,6 +16,7 @@ import io.outboxcdc.sql.internal.task.OffsetFacts;
 import io.outboxcdc.sql.internal.task.Receipt;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
+import io.outboxcdc.sql.internal.task.TaskReason;
 import org.postgresql.replication.LogSequenceNumber;
 
 import java.sql.SQLException;
@@ -80,9 +81,9 @@ record Continuity(
         return new Continuity(connector, name, stored, deliveredUpTo, its, kafka, slotMayLead, Optional.of(outline));
     }
 
-    static Fail lostByKafka(String loss) {
-        return new Fail(
-                TaskCode.OFFSET_GAP,
+    static Fail lostByKafka(TaskReason reason, String loss) {
+        return Fail.gap(
+                reason,
                 "has delivered records that this Kafka cluster lacks: " + loss
                         + " (docs/how-to/recover-from-kafka-data-loss.md)");
     }
@@ -117,8 +118,8 @@ record Continuity(
                     TaskCode.SERVER_READ_ONLY, "the server is a standby that has not replayed the stored offset yet");
         }
         if (isStartOfEmptyRecovery(offset) && slot.confirmed() < offset.commit()) {
-            return new Fail(
-                    TaskCode.OFFSET_GAP,
+            return Fail.gap(
+                    TaskReason.SLOT_MISMATCH,
                     "is older than the slot that the last recovery created, so that recovery may have run on a copy of this server");
         }
         OffsetLabels labels = new OffsetLabels(stored);
@@ -145,7 +146,7 @@ record Continuity(
 
     private Decision withOffset(long slotLsn, StoredPosition offset, OffsetLabels labels) throws SQLException {
         if (kafka.kafka() == GapRule.Kafka.LOST) {
-            return lostByKafka(kafka.loss());
+            return lostByKafka(kafka.lossReason(), kafka.loss());
         }
         Optional<Long> fork = labels.fork(server);
         // The server can share the task's WAL only up to the fork, or without one, up to the end of its own WAL.
@@ -180,8 +181,8 @@ record Continuity(
                 || server.registration().filter(row -> row.wasReadTo(slotLsn)).isPresent()) {
             return startAt(slotLsn, Optional.of(new Abandoned(slotLsn, offset.farthest())));
         }
-        return new Fail(
-                TaskCode.OFFSET_GAP,
+        return Fail.gap(
+                TaskReason.SLOT_MISMATCH,
                 "does not contain the stored offset " + text(offset.commit())
                         + ", as after a restore, and nothing shows that the events before its position " + text(slotLsn)
                         + " were delivered");
@@ -223,7 +224,7 @@ record Continuity(
 
     private Decision gap(GapRule rule) {
         if (rule.kafka() == GapRule.Kafka.LOST) {
-            return lostByKafka(kafka.loss());
+            return lostByKafka(kafka.lossReason(), kafka.loss());
         }
         String other = rule.row()
                 .flatMap(SlotRow::receipt)
@@ -231,8 +232,8 @@ record Continuity(
                 .filter(name -> !name.equals(connector))
                 .map(name -> ", and its last reader was connector " + name)
                 .orElse("");
-        return new Fail(
-                TaskCode.OFFSET_GAP,
+        return Fail.gap(
+                TaskReason.SLOT_MISMATCH,
                 "is at " + text(rule.slot()) + ", but delivery is established only up to " + text(rule.established())
                         + other);
     }

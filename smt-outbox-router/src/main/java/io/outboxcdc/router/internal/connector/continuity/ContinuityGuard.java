@@ -18,7 +18,7 @@ import io.outboxcdc.router.internal.connector.offset.StoredPosition;
 import io.outboxcdc.sql.internal.task.OffsetFacts;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.SlotRow;
-import io.outboxcdc.sql.internal.task.TaskCode;
+import io.outboxcdc.sql.internal.task.TaskReason;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -86,7 +86,8 @@ public final class ContinuityGuard {
             Supplier<Map<String, ?>> storedOffset,
             Map<String, Object> otherLabels) {
         StreamSettings settings = StreamSettings.of(config, parsed);
-        detector.ifPresent(kafka -> kafka.failWith(loss -> StartCheck.failure(settings, Continuity.lostByKafka(loss))));
+        detector.ifPresent(kafka -> kafka.failWith(
+                loss -> StartCheck.failure(settings, Continuity.lostByKafka(TaskReason.KAFKA_LOST, loss))));
         StartCheck check;
         try {
             check = StartCheck.run(settings, new CaptureSettings(config), storedOffset, extent, snapshotter, detector);
@@ -168,7 +169,7 @@ public final class ContinuityGuard {
     public static ConnectException gap(StreamSettings settings, String problem) throws SQLException {
         try (Session session = Session.plain(settings)) {
             RegistryTables registry = RegistryTables.find(session, settings);
-            Decision.Fail gap = new Decision.Fail(TaskCode.OFFSET_GAP, problem);
+            Decision.Fail gap = Decision.Fail.gap(TaskReason.STATE_MISMATCH, problem);
             return StartCheck.failure(settings, gap, registry, registry.read(session, settings.slot()));
         }
     }

@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
 import io.outboxcdc.sql.internal.task.TaskCode;
+import io.outboxcdc.sql.internal.task.TaskReason;
 
 import java.util.Optional;
 
@@ -30,7 +31,15 @@ sealed interface Decision {
 
     record Wait(TaskCode code, String reason) implements Decision {}
 
-    record Fail(TaskCode code, String problem) implements Decision {}
+    record Fail(TaskCode code, Optional<TaskReason> reason, String problem) implements Decision {
+        Fail(TaskCode code, String problem) {
+            this(code, Optional.empty(), problem);
+        }
+
+        static Fail gap(TaskReason reason, String problem) {
+            return new Fail(TaskCode.OFFSET_GAP, Optional.of(reason), problem);
+        }
+    }
 
     /** The part of a former history that was delivered, and that this server may not have. */
     record Abandoned(long from, long to) {}

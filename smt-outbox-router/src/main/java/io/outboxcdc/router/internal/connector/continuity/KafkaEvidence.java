@@ -7,6 +7,7 @@ import io.outboxcdc.router.internal.connector.acks.TopicMarks;
 import io.outboxcdc.sql.internal.task.AcksEntry;
 import io.outboxcdc.sql.internal.task.GapRule.Kafka;
 import io.outboxcdc.sql.internal.task.Receipt;
+import io.outboxcdc.sql.internal.task.TaskReason;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,16 +22,22 @@ import java.util.Optional;
  * @param cluster empty if the task cannot watch Kafka
  * @param loss empty unless {@code kafka} is {@code LOST}
  * @param answered false if some partition is unavailable
+ * @param otherCluster whether the loss is that the events went to another cluster, which can also be a wrong address
  */
-public record KafkaEvidence(String cluster, Kafka kafka, String loss, boolean answered) {
+public record KafkaEvidence(String cluster, Kafka kafka, String loss, boolean answered, boolean otherCluster) {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaEvidence.class);
 
-    /** Begins a loss that can also be a wrong address. The receipt stores a loss as text, so only this tells it from others. */
-    static final String OTHER_CLUSTER = "they went to cluster ";
-
     private static final String ENTRY_LOST = "the entry " + AcksEntry.PARTITION_KEY
             + " in Connect's offsets is missing or older than the stored offset requires, so events can be missing too";
+
+    KafkaEvidence(String cluster, Kafka kafka, String loss, boolean answered) {
+        this(cluster, kafka, loss, answered, false);
+    }
+
+    TaskReason lossReason() {
+        return otherCluster ? TaskReason.OTHER_KAFKA_CLUSTER : TaskReason.KAFKA_LOST;
+    }
 
     /** Whether every partition still has what a receipt and an offset say that it acknowledged. For a recovery, when no task runs. */
     public static boolean keepsAcknowledged(Logs logs, Optional<Receipt> receipt, Map<String, ?> offset) {
@@ -51,7 +58,11 @@ public record KafkaEvidence(String cluster, Kafka kafka, String loss, boolean an
                 && !receipt.loss().isEmpty()
                 && (cluster.isEmpty() || ReceiptJson.of(receipt).lossCluster().equals(cluster));
         if (receipt != null && reported && !isDisproved(receipt, detector)) {
-            return lost(cluster, receipt.loss());
+            String lacking = ReceiptJson.of(receipt).lossCluster();
+            boolean otherCluster = !receipt.cluster().isEmpty()
+                    && !lacking.isEmpty()
+                    && !receipt.cluster().equals(lacking);
+            return new KafkaEvidence(cluster, Kafka.LOST, receipt.loss(), true, otherCluster);
         }
         if (detector.isEmpty()) {
             return new KafkaEvidence(cluster, Kafka.UNPROVEN, "", true);
@@ -65,7 +76,8 @@ public record KafkaEvidence(String cluster, Kafka kafka, String loss, boolean an
             return ofOffset(cluster, detector.get(), acks);
         }
         if (!receipt.cluster().equals(cluster)) {
-            return lost(cluster, OTHER_CLUSTER + receipt.cluster() + ", and this is cluster " + cluster);
+            String loss = "they went to cluster " + receipt.cluster() + ", and this is cluster " + cluster;
+            return new KafkaEvidence(cluster, Kafka.LOST, loss, true, true);
         }
         LossDetector kafka = detector.get();
         kafka.adopt(AcksLabel.merge(ReceiptJson.of(receipt).marks(), acks));

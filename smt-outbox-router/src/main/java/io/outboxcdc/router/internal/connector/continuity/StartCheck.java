@@ -8,6 +8,7 @@ import io.outboxcdc.sql.internal.task.GapRule;
 import io.outboxcdc.sql.internal.task.ListPosition;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
+import io.outboxcdc.sql.internal.task.TaskReason;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 
@@ -91,8 +92,8 @@ record StartCheck(
             if (!(decision instanceof Fail || decision instanceof Decision.Wait)
                     && ListPosition.of(continuity.stored()).isEmpty()
                     && awaitsList) {
-                decision =
-                        new Fail(TaskCode.OFFSET_GAP, "follows a recovery list that the stored offset does not cover");
+                decision = Fail.gap(
+                        TaskReason.STATE_MISMATCH, "follows a recovery list that the stored offset does not cover");
             }
             check = new StartCheck(continuity.stored(), server, registry, kafka, decision);
             probed = probe.wasUsed();
@@ -173,11 +174,13 @@ record StartCheck(
             case SHARD_CUTOVER_GAP ->
                 "Run outboxctl slot recreate --replay-since for each new slot: see docs/how-to/scale-out.md";
             default ->
-                fail.problem().contains(KafkaEvidence.OTHER_CLUSTER)
+                fail.reason().equals(Optional.of(TaskReason.OTHER_KAFKA_CLUSTER))
                         ? "Check database.hostname and the worker's bootstrap.servers. If both are right, run: "
                                 + recover
                         : "Run: " + recover;
         };
-        return new ConnectException(fail.code() + ": Slot " + settings.slot() + " " + fail.problem() + ". " + repair);
+        String message = fail.code().message("Slot " + settings.slot() + " " + fail.problem() + ". " + repair);
+        return new ConnectException(
+                fail.reason().map(reason -> reason.addTo(message)).orElse(message));
     }
 }

@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
+import io.outboxcdc.sql.internal.task.TaskReason;
 import org.apache.kafka.common.config.ConfigException;
 
 import java.sql.SQLException;
@@ -20,8 +21,9 @@ final class SettingErrors {
         }
         return Optional.of(
                 new ConfigException(
-                        "The publication in publication.name does not exist, and its autocreation"
-                                + " is disabled. Correct publication.name, which defaults to dbz_publication, or create the publication."));
+                        TaskReason.PUBLICATION_MISSING.addTo(
+                                "The publication in publication.name does not exist, and its autocreation"
+                                        + " is disabled. Correct publication.name, which defaults to dbz_publication, or create the publication.")));
     }
 
     /** What to do about an SQL error that has lasted. */

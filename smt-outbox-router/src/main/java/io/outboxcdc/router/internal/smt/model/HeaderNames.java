@@ -13,6 +13,7 @@ public final class HeaderNames {
     public static final String ERROR_REASON = "outbox.error.reason";
     public static final String ERROR_MESSAGE = "outbox.error.message";
     public static final String ERROR_COLUMN = "outbox.error.column";
+    public static final String SOURCE_TABLE = "outbox.source.table";
     public static final String SOURCE_LSN = "outbox.source.lsn";
     public static final String SOURCE_BINLOG = "outbox.source.binlog";
     public static final String SOURCE_TX = "outbox.source.tx";

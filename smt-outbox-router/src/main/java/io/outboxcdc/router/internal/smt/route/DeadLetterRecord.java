@@ -120,6 +120,9 @@ public record DeadLetterRecord(
         headers.addString(HeaderNames.ERROR_REASON, letter.reason().name());
         headers.addString(HeaderNames.ERROR_MESSAGE, message(letter));
         letter.column().ifPresent(column -> headers.addString(HeaderNames.ERROR_COLUMN, column));
+        headers.addString(
+                HeaderNames.SOURCE_TABLE,
+                event.isMessage() ? "" : source.table().map(Object::toString).orElse(""));
         source.lsn().ifPresent(lsn -> headers.addString(HeaderNames.SOURCE_LSN, lsn));
         event.binlog().ifPresent(position -> headers.addString(HeaderNames.SOURCE_BINLOG, position.toString()));
         source.transaction().ifPresent(transaction -> headers.addString(HeaderNames.SOURCE_TX, transaction));
