@@ -34,7 +34,7 @@ x-passwords:
 # Builds an official image with the stack's configuration files.
 x-configured: &configured
   context: .
-  dockerfile: dev/compose/Dockerfile
+  dockerfile: dist/compose/Dockerfile
   args:
     POSTGRES_IMAGE: ${POSTGRES_IMAGE}
     PROMETHEUS_IMAGE: ${PROMETHEUS_IMAGE}

@@ -4,7 +4,7 @@
 
   <groupId>io.outboxcdc</groupId>
   <artifactId>outbox-cdc-parent</artifactId>
-  <!-- Set in .mvn/maven.config, where dev/spring-boot3-tests, which has another parent, also finds it. -->
+  <!-- Set in .mvn/maven.config, where integration-tests/spring-boot3-tests, which has another parent, also finds it. -->
   <version>${revision}</version>
   <packaging>pom</packaging>
 
@@ -26,28 +26,28 @@
   </developers>
 
   <modules>
-    <module>core/outbox-sql</module>
-    <module>dev/test-evidence</module>
-    <module>dev/property-seed</module>
+    <!-- In the order of the code map in CONTRIBUTING.md. A module uses only those before it, and ModuleArrowsTest checks that. -->
+    <module>outbox-sql</module>
+    <module>service</module>
     <module>smt-outbox-router</module>
     <module>outbox-client</module>
+    <module>pipeline</module>
+    <module>health</module>
+    <module>polling-relay</module>
     <module>outbox-spring-boot-starter</module>
     <module>outbox-spring-boot-test</module>
-    <module>core/service</module>
-    <module>core/outbox-admin</module>
-    <module>core/slot-health</module>
-    <module>core/outbox-operations</module>
-    <module>dev/local-broker</module>
-    <module>dev/local-stack</module>
+    <module>operations</module>
     <module>monitoring</module>
-    <module>polling-relay</module>
-    <module>dev/benchmarks</module>
     <module>cli</module>
-    <module>dev/cli</module>
-    <module>dev/debezium-router-tests</module>
-    <module>dev/plugin-sbom</module>
+    <module>demo/local-broker</module>
+    <module>demo/local-stack</module>
+    <module>demo</module>
+    <module>dist/plugin-sbom</module>
     <module>dist</module>
-    <module>dev/spring-boot-tests</module>
+    <module>integration-tests/test-evidence</module>
+    <module>integration-tests/property-seed</module>
+    <module>integration-tests/debezium-router-tests</module>
+    <module>integration-tests/spring-boot-tests</module>
     <module>integration-tests</module>
   </modules>
 
@@ -95,7 +95,7 @@
     <java-uuid-generator.version>5.2.0</java-uuid-generator.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <jackson3.version>3.1.8</jackson3.version>
-    <!-- The starter compiles against these versions. dev/spring-boot3-tests runs the same jar on Spring Boot 3.5. -->
+    <!-- The starter compiles against these versions. integration-tests/spring-boot3-tests runs the same jar on Spring Boot 3.5. -->
     <spring-boot.version>4.2.1</spring-boot.version>
     <spring-boot.framework.version>7.1.1</spring-boot.framework.version>
     <spring-modulith.version>2.1.1</spring-modulith.version>
@@ -224,12 +224,7 @@
       </dependency>
       <dependency>
         <groupId>io.outboxcdc</groupId>
-        <artifactId>outbox-admin</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.outboxcdc</groupId>
-        <artifactId>outbox-benchmarks</artifactId>
+        <artifactId>outbox-pipeline</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -249,7 +244,7 @@
       </dependency>
       <dependency>
         <groupId>io.outboxcdc</groupId>
-        <artifactId>outbox-slot-health</artifactId>
+        <artifactId>outbox-health</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -259,7 +254,7 @@
       </dependency>
       <dependency>
         <groupId>io.outboxcdc</groupId>
-        <artifactId>outbox-dev-cli</artifactId>
+        <artifactId>outbox-demo</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -1021,7 +1016,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>${maven.multiModuleProjectDirectory}/dev/check-test-selection</executable>
+                  <executable>${maven.multiModuleProjectDirectory}/integration-tests/check-test-selection</executable>
                   <arguments combine.self="override">
                     <argument>before</argument>
                     <argument>${it.test}</argument>
@@ -1035,7 +1030,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>${maven.multiModuleProjectDirectory}/dev/check-test-selection</executable>
+                  <executable>${maven.multiModuleProjectDirectory}/integration-tests/check-test-selection</executable>
                   <arguments combine.self="override">
                     <argument>after</argument>
                     <argument>${it.test}</argument>
@@ -1075,7 +1070,7 @@
     <profile>
       <id>full</id>
       <modules>
-        <module>dev/spring-boot3-tests</module>
+        <module>integration-tests/spring-boot3-tests</module>
       </modules>
       <properties>
         <checks.phase>process-sources</checks.phase>

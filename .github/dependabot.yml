@@ -1,7 +1,7 @@
 version: 2
 updates:
   - package-ecosystem: maven
-    directories: [/, /dev/spring-boot3-tests, /examples/spring-boot-orders]
+    directories: [/, /integration-tests/spring-boot3-tests, /examples/spring-boot-orders]
     schedule:
       interval: weekly
     # The plugin uses private fields of Debezium and of Kafka Connect, so each needs its own pull request and qualification.

@@ -23,7 +23,7 @@
     </dependency>
     <dependency>
       <groupId>io.outboxcdc</groupId>
-      <artifactId>outbox-slot-health</artifactId>
+      <artifactId>outbox-health</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

@@ -22,7 +22,7 @@
   <dependencies>
     <dependency>
       <groupId>io.outboxcdc</groupId>
-      <artifactId>outbox-dev-cli</artifactId>
+      <artifactId>outbox-demo</artifactId>
     </dependency>
     <dependency>
       <groupId>io.outboxcdc</groupId>
@@ -104,8 +104,8 @@
                 <program name="outboxctl" dir="cli/target" jars="outboxctl.jar,lib/*.jar"/>
                 <program name="slot-monitor" dir="monitoring/target" jars="slot-monitor-${project.version}.jar,lib/*.jar"/>
                 <program name="polling-relay" dir="polling-relay/target" jars="polling-relay-${project.version}.jar,lib/*.jar"/>
-                <program name="kafka" dir="dev/local-broker/target/kafka"/>
-                <program name="connect" dir="dev/local-stack/target/runtime/connect"/>
+                <program name="kafka" dir="demo/local-broker/target/kafka"/>
+                <program name="connect" dir="demo/local-stack/target/runtime/connect"/>
                 <mkdir dir="${staging}/completion"/>
                 <java classname="io.outboxcdc.cli.Outboxctl" fork="true" failonerror="true" logError="true" output="${staging}/completion/outboxctl.bash">
                   <classpath>

@@ -63,7 +63,7 @@
     </dependency>
     <dependency>
       <groupId>io.outboxcdc</groupId>
-      <artifactId>outbox-dev-cli</artifactId>
+      <artifactId>outbox-demo</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

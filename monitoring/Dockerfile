@@ -12,12 +12,12 @@ FROM ${MAVEN_IMAGE:-$JAVA_IMAGE} AS checkout
 ARG MAVEN_IMAGE
 USER root
 COPY . /outbox/
-RUN mkdir /skeleton /sources && { [ -z "$MAVEN_IMAGE" ] || bash /outbox/dev/compose/build-from-source.sh split; }
+RUN mkdir /skeleton /sources && { [ -z "$MAVEN_IMAGE" ] || bash /outbox/dist/compose/build-from-source.sh split; }
 
 FROM ${MAVEN_IMAGE:-$JAVA_IMAGE} AS checkout-built
 ARG MAVEN_IMAGE
 USER root
-COPY dev/compose/build-from-source.sh /
+COPY dist/compose/build-from-source.sh /
 COPY --from=checkout /skeleton/ /build/
 RUN [ -z "$MAVEN_IMAGE" ] || bash /build-from-source.sh download
 COPY --from=checkout /sources/ /build/
@@ -34,7 +34,7 @@ COPY connector-configs/*.json /layers/own/opt/outbox/connector-configs/
 COPY sql/ /layers/own/opt/outbox/sql/
 COPY monitoring/src/main/docker/ /layers/own/opt/outbox/bin/
 COPY monitoring/slot-monitor.properties /layers/compose/etc/slot-monitor/monitor.properties
-COPY dev/compose/with-logins.sh /layers/compose/opt/outbox/bin/
+COPY dist/compose/with-logins.sh /layers/compose/opt/outbox/bin/
 # The monitor's class path is a folder of its own jars only, linked where outboxctl has the same ones.
 # All files become readable, whatever the umask, and get one timestamp, so that two builds of a commit give the same layers.
 RUN set -eu; \

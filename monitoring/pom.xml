@@ -20,7 +20,7 @@
   <dependencies>
     <dependency>
       <groupId>io.outboxcdc</groupId>
-      <artifactId>outbox-slot-health</artifactId>
+      <artifactId>outbox-health</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -103,7 +103,7 @@
 
     <dependency>
       <groupId>io.outboxcdc</groupId>
-      <artifactId>outbox-slot-health</artifactId>
+      <artifactId>outbox-health</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

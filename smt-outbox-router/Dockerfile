@@ -11,12 +11,12 @@ FROM ${MAVEN_IMAGE:-$KAFKA_IMAGE} AS checkout
 ARG MAVEN_IMAGE
 USER root
 COPY . /outbox/
-RUN mkdir /skeleton /sources && { [ -z "$MAVEN_IMAGE" ] || bash /outbox/dev/compose/build-from-source.sh split; }
+RUN mkdir /skeleton /sources && { [ -z "$MAVEN_IMAGE" ] || bash /outbox/dist/compose/build-from-source.sh split; }
 
 FROM ${MAVEN_IMAGE:-$KAFKA_IMAGE} AS checkout-built
 ARG MAVEN_IMAGE
 USER root
-COPY dev/compose/build-from-source.sh /
+COPY dist/compose/build-from-source.sh /
 COPY --from=checkout /skeleton/ /build/
 RUN [ -z "$MAVEN_IMAGE" ] || bash /build-from-source.sh download
 COPY --from=checkout /sources/ /build/

@@ -24,7 +24,7 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: dev/build-release "$RUNNER_TEMP/release" "$GITHUB_REF_NAME"
+      - run: dist/build-release "$RUNNER_TEMP/release" "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v4
         with:
           name: release

@@ -92,7 +92,7 @@
     </fileSet>
     <!-- The plugin path of the worker that demo and up start. -->
     <fileSet>
-      <directory>${root}/dev/local-stack/target/runtime/plugins</directory>
+      <directory>${root}/demo/local-stack/target/runtime/plugins</directory>
       <outputDirectory>stack/plugins</outputDirectory>
       <!-- Their links lead out of this folder. -->
       <excludes>

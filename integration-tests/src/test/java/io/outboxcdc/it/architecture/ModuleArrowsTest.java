@@ -37,20 +37,19 @@ class ModuleArrowsTest {
     private static final JavaClasses OURS = new ClassFileImporter()
             .importPaths(Stream.of(
                             "smt-outbox-router",
-                            "core/outbox-sql",
+                            "outbox-sql",
                             "outbox-client",
-                            "core/service",
-                            "core/outbox-admin",
-                            "core/slot-health",
-                            "dev/local-stack",
+                            "service",
+                            "pipeline",
+                            "health",
+                            "demo/local-stack",
                             "monitoring",
                             "polling-relay",
-                            "dev/benchmarks",
-                            "core/outbox-operations",
+                            "operations",
                             "outbox-spring-boot-starter",
                             "outbox-spring-boot-test",
-                            "dev/local-broker",
-                            "dev/cli",
+                            "demo/local-broker",
+                            "demo",
                             "cli")
                     .map(module -> HOME.resolve(module).resolve("target/classes"))
                     .toList());

@@ -38,7 +38,7 @@ class RemedyCatalogTest {
     void everyFindingHasARow() throws IOException {
         List<String> findings = new ArrayList<>();
         List<String> settings = new ArrayList<>();
-        for (String module : List.of("cli", "core", "monitoring")) {
+        for (String module : List.of("pipeline", "health", "operations", "monitoring", "cli")) {
             for (File file : javaFiles(new File("..", module))) {
                 String source = file.getPath().contains("/src/main/") ? Files.readString(file.toPath()) : "";
                 if (source.contains("io.outboxcdc.admin.check")) {

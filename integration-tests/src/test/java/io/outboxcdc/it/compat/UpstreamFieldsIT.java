@@ -40,7 +40,7 @@ class UpstreamFieldsIT {
     @Test
     @Tag("ci")
     void theShippedVersionsHaveEveryField() throws Exception {
-        Path runtime = TestHome.path().resolve("dev/local-stack/target/runtime");
+        Path runtime = TestHome.path().resolve("demo/local-stack/target/runtime");
         String connect = runtime.resolve("connect").toString();
 
         assertThat(missing(EnumSet.allOf(ConnectField.class), connect)).isEmpty();

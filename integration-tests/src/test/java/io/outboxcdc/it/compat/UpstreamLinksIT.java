@@ -83,7 +83,7 @@ class UpstreamLinksIT {
 
     private static URLClassLoader loader(Path jar, String version) throws Exception {
         String connect = TestHome.path()
-                .resolve("dev/local-stack/target/runtime/connect")
+                .resolve("demo/local-stack/target/runtime/connect")
                 .toString();
         // As in a worker, Connect's API takes precedence over a copy in Debezium's archive.
         return UpstreamFieldsIT.loader(connect, jar.toString(), Releases.debezium(version));

@@ -27,7 +27,7 @@ class GrafanaPasswordTest {
     }
 
     private static String start(Path folder, String password) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder("sh", "../dev/compose/start-grafana.sh", "echo", "started");
+        ProcessBuilder builder = new ProcessBuilder("sh", "../dist/compose/start-grafana.sh", "echo", "started");
         builder.environment().put("PATH", folder + ":" + System.getenv("PATH"));
         builder.environment().put("GF_SECURITY_ADMIN_PASSWORD", password);
         for (String path : new String[] {"DATA", "HOME", "CONFIG"}) {

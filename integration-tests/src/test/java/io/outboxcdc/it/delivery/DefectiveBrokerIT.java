@@ -100,8 +100,8 @@ class DefectiveBrokerIT {
 
     private static void installBroker(Path home, String version) throws IOException, InterruptedException {
         WorkerInstallation.in(home);
-        Files.delete(home.resolve("dev/local-broker"));
-        Path broker = Files.createDirectories(home.resolve("dev/local-broker/target/kafka"));
+        Files.delete(home.resolve("demo/local-broker"));
+        Path broker = Files.createDirectories(home.resolve("demo/local-broker/target/kafka"));
         Path release = Path.of(Releases.fetch("broker-" + version, "copy-dependencies", "broker.version=" + version));
         try (Stream<Path> kafka = Files.list(release);
                 Stream<Path> own = Files.list(TestHome.path().resolve(home.relativize(broker)))) {

@@ -145,7 +145,7 @@ class DeliveryGuardIT {
 
     private Path connectWithRenamedFields(Map<String, String> fieldByClass) throws IOException {
         Path jars = Files.createDirectory(folder.resolve("connect"));
-        try (Stream<Path> originals = Files.list(TestHome.path().resolve("dev/local-stack/target/runtime/connect"))) {
+        try (Stream<Path> originals = Files.list(TestHome.path().resolve("demo/local-stack/target/runtime/connect"))) {
             for (Path jar : originals.toList()) {
                 Path copy = jars.resolve(jar.getFileName());
                 if (jar.getFileName().toString().contains("connect-runtime")) {

@@ -21,7 +21,11 @@ class ErrorCodesPageTest {
 
     private static final List<String> MODULES = List.of(
             "cli",
-            "core",
+            "outbox-sql",
+            "service",
+            "pipeline",
+            "health",
+            "operations",
             "monitoring",
             "outbox-client",
             "outbox-spring-boot-starter",

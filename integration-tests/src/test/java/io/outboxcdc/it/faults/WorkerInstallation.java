@@ -14,12 +14,12 @@ import java.util.stream.Stream;
  */
 public record WorkerInstallation(Path home) {
 
-    private static final String RUNTIME = "dev/local-stack/target/runtime";
+    private static final String RUNTIME = "demo/local-stack/target/runtime";
 
     /** With the software of the project's own stack. */
     public static WorkerInstallation in(Path home) throws IOException {
         Files.createDirectories(home.resolve(RUNTIME));
-        for (String shared : List.of("connector-configs", "dev/local-broker", "sql")) {
+        for (String shared : List.of("connector-configs", "demo/local-broker", "sql")) {
             Files.createSymbolicLink(home.resolve(shared), TestHome.path().resolve(shared));
         }
         for (String cache : List.of(RUNTIME + "/class-archives", RUNTIME + "/postgres")) {
@@ -93,7 +93,7 @@ public record WorkerInstallation(Path home) {
         CONNECT(
                 "Kafka Connect",
                 "org.apache.kafka.connect.json.JsonConverter",
-                "dev/local-broker/target/kafka",
+                "demo/local-broker/target/kafka",
                 RUNTIME + "/connect");
 
         final String label;

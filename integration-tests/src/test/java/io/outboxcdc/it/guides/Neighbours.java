@@ -31,7 +31,7 @@ record Neighbours(SharedServers site) {
         String debezium = "debezium-connector-postgres";
         FileUtils.copyDirectory(
                 TestHome.path()
-                        .resolve("dev/local-stack/target/runtime/plugins/" + debezium)
+                        .resolve("demo/local-stack/target/runtime/plugins/" + debezium)
                         .toFile(),
                 Path.of(site.terminal.asTyped("/opt/kafka/plugins"), debezium).toFile(),
                 file -> !file.getName().startsWith("smt-outbox-router"));

@@ -89,7 +89,7 @@ class OlderDebeziumSwitchIT {
         Map<String, String> variables = Map.of(
                 "OUTBOX_DIR", InstalledArchive.unpack(home).home().toString(),
                 "PLUGIN_PATH",
-                        home.resolve("dev/local-stack/target/runtime/plugins").toString());
+                        home.resolve("demo/local-stack/target/runtime/plugins").toString());
         Shell.run("rm \"$PLUGIN_PATH\"/*/smt-outbox-router-*.jar", variables);
         SharedPipeline.stopIdle();
         stack = LocalStack.start(

@@ -63,7 +63,7 @@ class ReadmeIT {
         assertThat(files(pluginPath.resolve("debezium-connector-postgres")))
                 .contains("smt-outbox-router-" + TestHome.projectVersion() + ".jar")
                 .isEqualTo(files(
-                        TestHome.path().resolve("dev/local-stack/target/runtime/plugins/debezium-connector-postgres")));
+                        TestHome.path().resolve("demo/local-stack/target/runtime/plugins/debezium-connector-postgres")));
     }
 
     @Test

@@ -100,7 +100,7 @@ final class Terminal {
     LoggedProcess startWorker() throws IOException {
         LoggedProcess worker =
                 service(LoggedProcess.JAVA + " -Xmx512m -XX:TieredStopAtLevel=1 -Dlog4j2.level=INFO -cp '"
-                        + TestHome.path().resolve("dev/local-stack/target/runtime/connect")
+                        + TestHome.path().resolve("demo/local-stack/target/runtime/connect")
                         + "/*' org.apache.kafka.connect.cli.ConnectDistributed " + workerConfig);
         try {
             worker.awaitOutput("Finished starting connectors and tasks");

@@ -41,7 +41,7 @@ record StandInPods(Path folder, LocalStack stack) {
                 "-XX:TieredStopAtLevel=1",
                 "-Xmx" + spec.at("/jvmOptions/-Xmx").asText(),
                 "-cp",
-                "classes:" + TestHome.path() + "/dev/local-stack/target/runtime/connect/*",
+                "classes:" + TestHome.path() + "/demo/local-stack/target/runtime/connect/*",
                 "org.apache.kafka.connect.cli.ConnectDistributed",
                 "pod-worker.properties");
     }

@@ -40,7 +40,7 @@ class StrimziWorkerIT {
         Files.createSymbolicLink(
                 artifact.resolve(connector),
                 TestHome.path()
-                        .resolve("dev/local-stack/target/runtime/plugins")
+                        .resolve("demo/local-stack/target/runtime/plugins")
                         .resolve(connector));
         settings.put("plugin.path", plugins.toString());
 

@@ -24,7 +24,7 @@ class CheckoutLauncherIT {
             echo built >> builds
             sleep 1
             mkdir -p cli/target/lib monitoring/target
-            touch cli/target/lib/outbox-dev-cli-1.jar monitoring/target/slot-monitor.jar cli/target/built
+            touch cli/target/lib/outbox-demo-1.jar monitoring/target/slot-monitor.jar cli/target/built
             """;
 
     @TempDir

@@ -24,10 +24,10 @@ class LibraryJarsIT {
         "outbox-spring-boot-starter, outbox-spring-boot-starter",
         "outbox-spring-boot-test, outbox-spring-boot-test",
         "smt-outbox-router, smt-outbox-router",
-        "core/outbox-admin, outbox-admin",
-        "core/outbox-sql, outbox-sql",
-        "core/service, outbox-service",
-        "dev/local-stack, local-stack"
+        "pipeline, outbox-pipeline",
+        "outbox-sql, outbox-sql",
+        "service, outbox-service",
+        "demo/local-stack, local-stack"
     })
     void aLibraryHasTheLicenceAndTheModuleNameThatJavaDerivedForEarlierReleases(String module, String artifact)
             throws IOException {
@@ -43,7 +43,7 @@ class LibraryJarsIT {
 
     @Test
     void aJarWithoutAModuleNameStillLoadsAsAModule() {
-        assertThat(ModuleFinder.of(jar("core/slot-health", "outbox-slot-health"))
+        assertThat(ModuleFinder.of(jar("health", "outbox-health"))
                         .find("outbox.slot.health"))
                 .isPresent();
     }

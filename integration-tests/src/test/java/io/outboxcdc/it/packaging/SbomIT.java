@@ -66,7 +66,7 @@ class SbomIT {
         // The module of the development commands writes the bill, so it lists outboxctl.jar in place of itself.
         assertThat(listed.remove("outboxctl-" + TestHome.projectVersion() + ".jar"))
                 .isTrue();
-        listed.add("outbox-dev-cli-" + TestHome.projectVersion() + ".jar");
+        listed.add("outbox-demo-" + TestHome.projectVersion() + ".jar");
         try (Stream<Path> jars = Files.list(folder.resolve("lib"))) {
             assertThat(jars.map(jar -> jar.getFileName().toString())).containsExactlyInAnyOrderElementsOf(listed);
         }
@@ -90,7 +90,7 @@ class SbomIT {
     @ParameterizedTest
     @CsvSource({"local-broker, kafka", "local-stack, runtime/connect"})
     void theJarsOfTheLocalBrokerAndWorkerAreListed(String module, String libraries) throws IOException {
-        Path folder = TestHome.path().resolve("dev").resolve(module).resolve("target");
+        Path folder = TestHome.path().resolve("demo").resolve(module).resolve("target");
         Set<String> listed = new TreeSet<>(jars(bill(folder, module)));
         listed.add(module + "-" + TestHome.projectVersion() + ".jar");
         try (Stream<Path> jars = Files.list(folder.resolve(libraries))) {

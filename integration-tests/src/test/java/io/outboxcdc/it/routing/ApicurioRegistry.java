@@ -66,7 +66,7 @@ public final class ApicurioRegistry implements AutoCloseable {
                 "plugin.discovery",
                 "hybrid_warn",
                 "plugin.path",
-                TestHome.path().resolve("dev/local-stack/target/runtime/plugins") + "," + plugins);
+                TestHome.path().resolve("demo/local-stack/target/runtime/plugins") + "," + plugins);
         return TestHome.options().withWorkerSettings(worker);
     }
 

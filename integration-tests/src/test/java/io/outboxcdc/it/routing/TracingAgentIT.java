@@ -124,7 +124,7 @@ class TracingAgentIT extends OperatedPipeline {
                 LoggedProcess.JAVA,
                 "-Dlog4j2.level=WARN",
                 "-cp",
-                TestHome.path() + "/dev/local-stack/target/runtime/connect/*",
+                TestHome.path() + "/demo/local-stack/target/runtime/connect/*",
                 "org.apache.kafka.connect.cli.ConnectDistributed",
                 stack.workFolder() + "/connect/worker.properties");
     }

@@ -66,7 +66,7 @@ final class ReadmePipeline implements AutoCloseable {
         if (release != null) {
             Path jar = installation
                     .home()
-                    .resolve("dev/local-stack/target/runtime/plugins/debezium-connector-postgres")
+                    .resolve("demo/local-stack/target/runtime/plugins/debezium-connector-postgres")
                     .resolve("smt-outbox-router-" + TestHome.projectVersion() + ".jar");
             Files.delete(jar);
             Files.copy(ReleasedBuild.routerJar(ReleasedBuild.valueOf(release).home()), jar);
