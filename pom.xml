@@ -26,13 +26,14 @@
   </developers>
 
   <modules>
-    <!-- In the order of the code map in CONTRIBUTING.md. A module uses only those before it, and ModuleArrowsTest checks that. -->
+    <!-- In the order of the code map in CONTRIBUTING.md. A module uses only those before it, and ModuleOrderTest checks that. -->
     <module>outbox-sql</module>
     <module>service</module>
     <module>smt-outbox-router</module>
     <module>outbox-client</module>
     <module>pipeline</module>
     <module>health</module>
+    <module>delivery</module>
     <module>polling-relay</module>
     <module>outbox-spring-boot-starter</module>
     <module>outbox-spring-boot-test</module>
@@ -235,6 +236,11 @@
       <dependency>
         <groupId>io.outboxcdc</groupId>
         <artifactId>local-stack</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.outboxcdc</groupId>
+        <artifactId>outbox-delivery</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

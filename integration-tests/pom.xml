@@ -71,12 +71,6 @@
       <artifactId>local-stack</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Declared here because the monitor depends on it without Debezium, which the commands need. -->
-    <dependency>
-      <groupId>io.outboxcdc</groupId>
-      <artifactId>outbox-operations</artifactId>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>io.outboxcdc</groupId>
       <artifactId>slot-monitor</artifactId>

@@ -26,16 +26,10 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
-    <!-- For the audit, which uses the comparison of outboxctl verify. Debezium and Connect stay out. -->
+    <!-- For the audit. -->
     <dependency>
       <groupId>io.outboxcdc</groupId>
-      <artifactId>outbox-operations</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+      <artifactId>outbox-delivery</artifactId>
     </dependency>
     <!-- For retention, which the monitor shares with outboxctl maintain. -->
     <dependency>

@@ -10,12 +10,12 @@
 
   <artifactId>outbox-operations</artifactId>
   <name>Outbox CDC: operations</name>
-  <description>The procedures behind outboxctl: deploy, verify, replay, redrive and slot recovery. Not a public API.</description>
+  <description>The procedures behind outboxctl: schema, deploy, doctor, replay, redrive and slot recovery. Not a public API.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.outboxcdc</groupId>
-      <artifactId>outbox-pipeline</artifactId>
+      <artifactId>outbox-delivery</artifactId>
     </dependency>
     <dependency>
       <groupId>io.outboxcdc</groupId>

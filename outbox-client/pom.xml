@@ -34,11 +34,6 @@
     </dependency>
 
     <dependency>
-      <groupId>io.outboxcdc</groupId>
-      <artifactId>property-seed</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>com.fasterxml.jackson.datatype</groupId>
       <artifactId>jackson-datatype-jsr310</artifactId>
       <scope>test</scope>

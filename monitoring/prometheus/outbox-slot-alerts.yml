@@ -1,4 +1,4 @@
-# Generated from io.outboxcdc.health.internal.alert.AlertRule. Copy this file to change a threshold.
+# Generated from io.outboxcdc.health.alert.AlertRule. Copy this file to change a threshold.
 groups:
   - name: slot-monitor
     rules:

@@ -1,10 +1,10 @@
 package io.outboxcdc.cli;
 
-import io.outboxcdc.admin.connect.ConnectRestException;
 import io.outboxcdc.cli.console.Interruption;
 import io.outboxcdc.cli.console.TerminalText;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.pipeline.connect.ConnectRestException;
+import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.service.PostgresUrl;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;

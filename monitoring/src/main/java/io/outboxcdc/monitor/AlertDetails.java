@@ -1,19 +1,19 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.admin.connect.TaskFailure;
-import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.metric.MaintenanceCounts;
-import io.outboxcdc.health.internal.metric.Measurement;
-import io.outboxcdc.health.internal.sample.HealthSample;
-import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
-import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.state.Remedy;
-import io.outboxcdc.health.internal.state.ServerFacts;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.metric.MaintenanceCounts;
+import io.outboxcdc.health.metric.Measurement;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.sample.HealthSample.DatabaseStatus;
+import io.outboxcdc.health.sample.SlotStatus;
+import io.outboxcdc.health.state.Remedy;
+import io.outboxcdc.health.state.ServerFacts;
 import io.outboxcdc.monitor.alert.AlertEngine;
 import io.outboxcdc.monitor.alert.Diagnosis;
-import io.outboxcdc.monitor.internal.incident.Fault;
-import io.outboxcdc.monitor.internal.incident.SlotDependencies;
+import io.outboxcdc.monitor.incident.Fault;
+import io.outboxcdc.monitor.incident.SlotDependencies;
+import io.outboxcdc.pipeline.connect.TaskFailure;
+import io.outboxcdc.pipeline.model.ExpectedSlot.ConnectorRef;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.admin.model.Shard;
-import io.outboxcdc.health.internal.read.DatabaseTarget;
-import io.outboxcdc.health.internal.sample.HealthSample;
+import io.outboxcdc.health.read.DatabaseTarget;
+import io.outboxcdc.health.sample.HealthSample;
 import io.outboxcdc.monitor.config.Configuration;
+import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.service.Daemons;
 
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.admin.connect.TaskFailure;
-import io.outboxcdc.admin.internal.state.ConnectorFacts;
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.sample.HealthSample.ClusterStatus;
-import io.outboxcdc.health.internal.sample.SlotStatus;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.sample.HealthSample.ClusterStatus;
+import io.outboxcdc.health.sample.SlotStatus;
 import io.outboxcdc.monitor.alert.Causes;
 import io.outboxcdc.monitor.alert.Diagnosis;
+import io.outboxcdc.pipeline.connect.TaskFailure;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import io.outboxcdc.sql.internal.task.TaskReason;
 

@@ -1,22 +1,22 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.admin.internal.state.Reading;
-import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.metric.MaintenanceCounts;
-import io.outboxcdc.health.internal.sample.HealthSample;
-import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
-import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.state.EscalationPolicy;
-import io.outboxcdc.health.internal.state.Forecast;
-import io.outboxcdc.health.internal.state.RelayFacts;
-import io.outboxcdc.health.internal.state.ServerFacts;
-import io.outboxcdc.health.internal.state.ServerFacts.Holder;
-import io.outboxcdc.health.internal.state.WalCleanup;
-import io.outboxcdc.health.internal.state.WalHolder;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.metric.MaintenanceCounts;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.sample.HealthSample.DatabaseStatus;
+import io.outboxcdc.health.sample.SlotStatus;
+import io.outboxcdc.health.state.EscalationPolicy;
+import io.outboxcdc.health.state.Forecast;
+import io.outboxcdc.health.state.RelayFacts;
+import io.outboxcdc.health.state.ServerFacts;
+import io.outboxcdc.health.state.ServerFacts.Holder;
+import io.outboxcdc.health.state.WalCleanup;
+import io.outboxcdc.health.state.WalHolder;
 import io.outboxcdc.monitor.alert.Causes;
 import io.outboxcdc.monitor.alert.Diagnosis;
-import io.outboxcdc.monitor.internal.incident.Fault;
+import io.outboxcdc.monitor.incident.Fault;
+import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.Words;
 
 import java.time.Duration;
 import java.util.List;

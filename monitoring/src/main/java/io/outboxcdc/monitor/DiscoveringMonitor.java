@@ -1,7 +1,7 @@
 package io.outboxcdc.monitor;
 
 import io.outboxcdc.monitor.config.Configuration;
-import io.outboxcdc.monitor.internal.discovery.SlotDiscovery;
+import io.outboxcdc.monitor.discovery.SlotDiscovery;
 import io.outboxcdc.service.Daemons;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

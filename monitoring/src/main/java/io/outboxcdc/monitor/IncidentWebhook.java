@@ -3,8 +3,8 @@ package io.outboxcdc.monitor;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.monitor.alert.WebhookReceiver;
-import io.outboxcdc.monitor.internal.delivery.Destination;
-import io.outboxcdc.monitor.internal.incident.Notification;
+import io.outboxcdc.monitor.delivery.Destination;
+import io.outboxcdc.monitor.incident.Notification;
 
 import java.io.IOException;
 import java.util.List;

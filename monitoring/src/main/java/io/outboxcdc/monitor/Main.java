@@ -1,10 +1,10 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.alert.AlertRule;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.monitor.config.OptionFlags;
-import io.outboxcdc.monitor.internal.discovery.SlotDiscovery;
+import io.outboxcdc.monitor.discovery.SlotDiscovery;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.service.Endpoint;

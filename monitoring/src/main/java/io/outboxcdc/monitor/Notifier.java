@@ -1,7 +1,7 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.health.internal.metric.Measurement;
-import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.metric.Measurement;
+import io.outboxcdc.health.metric.Metric;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertDispatcher;
 import io.outboxcdc.monitor.alert.AlertmanagerReceiver;
@@ -11,10 +11,10 @@ import io.outboxcdc.monitor.alert.NotificationQueue;
 import io.outboxcdc.monitor.alert.Receiver;
 import io.outboxcdc.monitor.alert.WebhookReceiver;
 import io.outboxcdc.monitor.config.Configuration;
-import io.outboxcdc.monitor.internal.delivery.Deliverable;
-import io.outboxcdc.monitor.internal.delivery.Destination;
-import io.outboxcdc.monitor.internal.incident.Incident;
-import io.outboxcdc.monitor.internal.incident.Notification;
+import io.outboxcdc.monitor.delivery.Deliverable;
+import io.outboxcdc.monitor.delivery.Destination;
+import io.outboxcdc.monitor.incident.Incident;
+import io.outboxcdc.monitor.incident.Notification;
 
 import java.time.Clock;
 import java.util.ArrayList;

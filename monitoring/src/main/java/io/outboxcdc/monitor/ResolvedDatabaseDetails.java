@@ -1,12 +1,12 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.admin.internal.state.Reading;
-import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
-import io.outboxcdc.health.internal.state.ServerFacts;
-import io.outboxcdc.health.internal.state.ServerFacts.Wal;
-import io.outboxcdc.health.internal.state.WalHolder;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.sample.HealthSample.DatabaseStatus;
+import io.outboxcdc.health.state.ServerFacts;
+import io.outboxcdc.health.state.ServerFacts.Wal;
+import io.outboxcdc.health.state.WalHolder;
+import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.Words;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,19 +1,19 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.health.internal.metric.KafkaHistory;
-import io.outboxcdc.health.internal.metric.Measurements;
-import io.outboxcdc.health.internal.sample.HealthSample;
-import io.outboxcdc.health.internal.sample.Sampler;
-import io.outboxcdc.health.internal.sample.Sources;
-import io.outboxcdc.health.internal.state.SlotState;
-import io.outboxcdc.health.internal.verdict.AlertCondition;
-import io.outboxcdc.health.internal.verdict.Health;
-import io.outboxcdc.health.internal.verdict.HealthReport;
-import io.outboxcdc.health.internal.verdict.ServerAdvice;
-import io.outboxcdc.health.internal.verdict.Stage;
+import io.outboxcdc.health.metric.KafkaHistory;
+import io.outboxcdc.health.metric.Measurements;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.sample.Sampler;
+import io.outboxcdc.health.sample.Sources;
+import io.outboxcdc.health.state.SlotState;
+import io.outboxcdc.health.verdict.AlertCondition;
+import io.outboxcdc.health.verdict.Health;
+import io.outboxcdc.health.verdict.HealthReport;
+import io.outboxcdc.health.verdict.ServerAdvice;
+import io.outboxcdc.health.verdict.Stage;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.serve.SlotSummary;
+import io.outboxcdc.pipeline.Words;
 
 import java.io.PrintStream;
 import java.time.Clock;

@@ -1,10 +1,10 @@
 package io.outboxcdc.monitor;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.health.internal.verdict.AlertCondition;
-import io.outboxcdc.health.internal.verdict.Health;
+import io.outboxcdc.health.verdict.AlertCondition;
+import io.outboxcdc.health.verdict.Health;
 import io.outboxcdc.monitor.serve.SlotSummary;
+import io.outboxcdc.pipeline.Words;
 
 import java.util.ArrayList;
 import java.util.List;

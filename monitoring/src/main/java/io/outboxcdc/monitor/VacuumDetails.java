@@ -1,13 +1,13 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.admin.internal.harm.VacuumHorizon;
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.metric.Metric;
-import io.outboxcdc.health.internal.sample.HealthSample;
-import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
-import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.state.SlotState;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.metric.Metric;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.sample.HealthSample.DatabaseStatus;
+import io.outboxcdc.health.sample.SlotStatus;
+import io.outboxcdc.health.state.SlotState;
 import io.outboxcdc.monitor.alert.Diagnosis;
+import io.outboxcdc.pipeline.postgres.slot.VacuumHorizon;
 
 import java.util.Map;
 import java.util.Optional;

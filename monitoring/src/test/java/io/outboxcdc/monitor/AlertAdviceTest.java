@@ -1,9 +1,9 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.admin.internal.state.ServiceReport;
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.sample.HealthSample;
-import io.outboxcdc.health.internal.state.SampleBuilder;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.state.SampleBuilder;
+import io.outboxcdc.pipeline.postgres.slot.ServiceReport;
 import io.outboxcdc.sql.internal.task.TaskReason;
 import org.junit.jupiter.api.Test;
 
@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-import static io.outboxcdc.admin.internal.state.ServiceReport.Activity.WAITING;
-import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
+import static io.outboxcdc.health.state.SampleBuilder.healthy;
+import static io.outboxcdc.pipeline.postgres.slot.ServiceReport.Activity.WAITING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** An alert's whole text, as the log and the page show it, gives no step that is wrong in its situation. */

@@ -1,11 +1,11 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.metric.Measurement;
-import io.outboxcdc.health.internal.metric.Metric;
-import io.outboxcdc.health.internal.sample.HealthSample;
-import io.outboxcdc.health.internal.state.Forecast;
-import io.outboxcdc.health.internal.state.SampleBuilder;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.metric.Measurement;
+import io.outboxcdc.health.metric.Metric;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.state.Forecast;
+import io.outboxcdc.health.state.SampleBuilder;
 import io.outboxcdc.monitor.alert.AlertEngine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Set;
 
-import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
+import static io.outboxcdc.health.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** An alert's details name the component at fault, and its resolution describes the current state. */

@@ -1,24 +1,24 @@
 package io.outboxcdc.monitor;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.admin.internal.state.AuditFacts;
-import io.outboxcdc.admin.internal.state.HeldCount;
-import io.outboxcdc.admin.internal.state.Reading;
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.metric.Measurement;
-import io.outboxcdc.health.internal.sample.HealthSample;
-import io.outboxcdc.health.internal.state.Backlog;
-import io.outboxcdc.health.internal.state.SampleBuilder;
-import io.outboxcdc.health.internal.verdict.HealthReport;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.metric.Measurement;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.state.Backlog;
+import io.outboxcdc.health.state.SampleBuilder;
+import io.outboxcdc.health.verdict.HealthReport;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
 import io.outboxcdc.monitor.config.ConfigurationReader;
+import io.outboxcdc.monitor.incident.Incidents;
+import io.outboxcdc.monitor.incident.SlotDependencies;
 import io.outboxcdc.monitor.inspect.Inspection;
-import io.outboxcdc.monitor.internal.incident.Incidents;
-import io.outboxcdc.monitor.internal.incident.SlotDependencies;
 import io.outboxcdc.monitor.serve.Histories;
 import io.outboxcdc.monitor.serve.Pages;
 import io.outboxcdc.monitor.serve.View;
+import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.postgres.table.AuditFacts;
+import io.outboxcdc.pipeline.postgres.table.HeldCount;
 import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.service.Request;
 import org.junit.jupiter.api.Test;
@@ -33,8 +33,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-import static io.outboxcdc.health.internal.state.SampleBuilder.NOW;
-import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
+import static io.outboxcdc.health.state.SampleBuilder.NOW;
+import static io.outboxcdc.health.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** With a token configured, a request without it gets counts, codes and steps, but no event id. */

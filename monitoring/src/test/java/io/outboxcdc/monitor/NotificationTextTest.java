@@ -1,16 +1,16 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.metric.Measurement;
-import io.outboxcdc.health.internal.sample.HealthSample;
-import io.outboxcdc.health.internal.state.Forecast;
-import io.outboxcdc.health.internal.state.SampleBuilder;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.metric.Measurement;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.state.Forecast;
+import io.outboxcdc.health.state.SampleBuilder;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
 import io.outboxcdc.monitor.alert.Diagnosis;
-import io.outboxcdc.monitor.internal.incident.Incident;
-import io.outboxcdc.monitor.internal.incident.Incidents;
-import io.outboxcdc.monitor.internal.incident.SlotDependencies;
+import io.outboxcdc.monitor.incident.Incident;
+import io.outboxcdc.monitor.incident.Incidents;
+import io.outboxcdc.monitor.incident.SlotDependencies;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -24,8 +24,8 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 
-import static io.outboxcdc.health.internal.state.SampleBuilder.NOW;
-import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
+import static io.outboxcdc.health.state.SampleBuilder.NOW;
+import static io.outboxcdc.health.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A notification says what broke, by name; whether events are safe; the time left; and one step that fits in that time. */

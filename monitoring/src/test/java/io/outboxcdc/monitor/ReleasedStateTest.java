@@ -1,18 +1,18 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.metric.Measurement;
-import io.outboxcdc.health.internal.metric.Metric;
-import io.outboxcdc.health.internal.sample.HealthSample;
-import io.outboxcdc.health.internal.state.Forecast;
-import io.outboxcdc.health.internal.state.SampleBuilder;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.metric.Measurement;
+import io.outboxcdc.health.metric.Metric;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.state.Forecast;
+import io.outboxcdc.health.state.SampleBuilder;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.AlertEngine;
 import io.outboxcdc.monitor.alert.NotificationQueue;
-import io.outboxcdc.monitor.internal.incident.Incident;
-import io.outboxcdc.monitor.internal.incident.Incidents;
-import io.outboxcdc.monitor.internal.incident.Notification;
-import io.outboxcdc.monitor.internal.incident.SlotDependencies;
+import io.outboxcdc.monitor.incident.Incident;
+import io.outboxcdc.monitor.incident.Incidents;
+import io.outboxcdc.monitor.incident.Notification;
+import io.outboxcdc.monitor.incident.SlotDependencies;
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
+import static io.outboxcdc.health.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Each fixture was written by a monitor of that release, during a real incident that it had paged for. */

@@ -1,16 +1,16 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.metric.KafkaHistory;
-import io.outboxcdc.health.internal.sample.HealthSample;
-import io.outboxcdc.health.internal.sample.Sampler;
-import io.outboxcdc.health.internal.state.KafkaFacts;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.metric.KafkaHistory;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.sample.Sampler;
+import io.outboxcdc.health.state.KafkaFacts;
 import io.outboxcdc.monitor.act.RestartPlan;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.NotificationQueue;
-import io.outboxcdc.monitor.internal.incident.Incident;
-import io.outboxcdc.monitor.internal.incident.Incidents;
-import io.outboxcdc.monitor.internal.incident.SlotDependencies;
+import io.outboxcdc.monitor.incident.Incident;
+import io.outboxcdc.monitor.incident.Incidents;
+import io.outboxcdc.monitor.incident.SlotDependencies;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

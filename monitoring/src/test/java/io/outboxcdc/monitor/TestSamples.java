@@ -1,21 +1,21 @@
 package io.outboxcdc.monitor;
 
-import io.outboxcdc.admin.internal.state.ConnectorFacts;
-import io.outboxcdc.admin.internal.state.Reading;
-import io.outboxcdc.health.internal.metric.KafkaHistory;
-import io.outboxcdc.health.internal.metric.Measurement;
-import io.outboxcdc.health.internal.metric.Measurements;
-import io.outboxcdc.health.internal.sample.HealthSample;
-import io.outboxcdc.health.internal.sample.HealthSample.ClusterStatus;
-import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
-import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.SlotStatus.Measures;
-import io.outboxcdc.health.internal.state.Forecast;
-import io.outboxcdc.health.internal.state.Observation;
-import io.outboxcdc.health.internal.state.SampleBuilder;
-import io.outboxcdc.health.internal.state.StateDecision;
-import io.outboxcdc.health.internal.state.Thresholds;
-import io.outboxcdc.health.internal.state.TimeLag;
+import io.outboxcdc.health.metric.KafkaHistory;
+import io.outboxcdc.health.metric.Measurement;
+import io.outboxcdc.health.metric.Measurements;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.sample.HealthSample.ClusterStatus;
+import io.outboxcdc.health.sample.HealthSample.DatabaseStatus;
+import io.outboxcdc.health.sample.SlotStatus;
+import io.outboxcdc.health.sample.SlotStatus.Measures;
+import io.outboxcdc.health.state.Forecast;
+import io.outboxcdc.health.state.Observation;
+import io.outboxcdc.health.state.SampleBuilder;
+import io.outboxcdc.health.state.StateDecision;
+import io.outboxcdc.health.state.Thresholds;
+import io.outboxcdc.health.state.TimeLag;
+import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 
 import java.time.Duration;
 import java.util.List;

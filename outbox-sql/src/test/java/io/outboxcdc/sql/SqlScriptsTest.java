@@ -15,8 +15,7 @@ class SqlScriptsTest {
     @Test
     void theJarHoldsEveryScriptUnchanged() throws IOException {
         assertThat(SqlScripts.bundled().texts())
-                .containsExactlyEntriesOf(
-                        SqlScripts.inFolder(Path.of("../sql")).texts());
+                .containsExactlyEntriesOf(SqlScripts.inFolder(Path.of("../sql")).texts());
         try (Stream<Path> files = Files.list(Path.of("../sql/migrations"))) {
             assertThat(files.map(file -> "migrations/" + file.getFileName()))
                     .containsExactlyInAnyOrderElementsOf(

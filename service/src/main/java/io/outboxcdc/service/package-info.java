@@ -1,8 +1,4 @@
-/**
- * Configuration, startup and HTTP support shared by the programs.
- *
- * <p><b>Deprecated:</b> this package is for the project's own programs. Use the JDK's {@code Properties} and {@code HttpServer}.
- */
+/** Configuration, startup and HTTP support shared by the programs. */
 @NullMarked
 package io.outboxcdc.service;
 

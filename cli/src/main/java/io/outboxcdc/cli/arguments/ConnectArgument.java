@@ -1,10 +1,10 @@
 package io.outboxcdc.cli.arguments;
 
-import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.admin.internal.read.ConnectReader;
-import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.cli.arguments.ConnectionSettings.Setting;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.reader.ConnectReader;
+import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.service.Endpoint;
 import io.outboxcdc.service.HttpUrl;
 import org.jspecify.annotations.Nullable;

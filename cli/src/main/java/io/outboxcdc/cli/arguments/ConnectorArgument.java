@@ -1,15 +1,15 @@
 package io.outboxcdc.cli.arguments;
 
-import io.outboxcdc.admin.internal.read.WorkerAnswer.Demand;
 import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.health.internal.binding.Access;
-import io.outboxcdc.health.internal.binding.Certainty;
-import io.outboxcdc.health.internal.binding.Certainty.Permission;
-import io.outboxcdc.health.internal.binding.PipelineChoice;
-import io.outboxcdc.health.internal.binding.PipelineFinder;
-import io.outboxcdc.health.internal.verdict.StatusObserver;
-import io.outboxcdc.operations.slot.SlotConnector;
-import io.outboxcdc.operations.verify.AddressCheck;
+import io.outboxcdc.delivery.verify.AddressCheck;
+import io.outboxcdc.health.verdict.StatusObserver;
+import io.outboxcdc.operations.recovery.SlotConnector;
+import io.outboxcdc.pipeline.binding.Access;
+import io.outboxcdc.pipeline.binding.Certainty;
+import io.outboxcdc.pipeline.binding.Certainty.Permission;
+import io.outboxcdc.pipeline.binding.PipelineChoice;
+import io.outboxcdc.pipeline.binding.PipelineFinder;
+import io.outboxcdc.pipeline.connect.WorkerAnswer.Demand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;

@@ -1,9 +1,9 @@
 package io.outboxcdc.cli.arguments;
 
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.cli.arguments.ConnectionSettings.Setting;
 import io.outboxcdc.cli.console.Invocation;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.service.Endpoint;
 import io.outboxcdc.service.PostgresUrl;
 import org.jspecify.annotations.Nullable;

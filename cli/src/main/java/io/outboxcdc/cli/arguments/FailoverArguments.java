@@ -1,10 +1,10 @@
 package io.outboxcdc.cli.arguments;
 
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.deploy.FailoverReview;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.service.HttpUrl;
 import io.outboxcdc.service.PostgresUrl;
 import org.jspecify.annotations.Nullable;

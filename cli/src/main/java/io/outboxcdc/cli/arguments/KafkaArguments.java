@@ -1,10 +1,10 @@
 package io.outboxcdc.cli.arguments;
 
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.cli.arguments.ConnectionSettings.Setting;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.operations.table.OutboxTables;
-import io.outboxcdc.operations.verify.AddressCheck;
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.delivery.verify.AddressCheck;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.service.Endpoint;
 import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.service.TextFile;

@@ -1,9 +1,9 @@
 package io.outboxcdc.cli.arguments;
 
-import io.outboxcdc.admin.internal.state.Divergence;
-import io.outboxcdc.admin.model.Shard;
-import io.outboxcdc.health.internal.binding.Access;
-import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.pipeline.binding.Access;
+import io.outboxcdc.pipeline.connect.offset.Divergence;
+import io.outboxcdc.pipeline.model.Shard;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

@@ -1,16 +1,16 @@
 package io.outboxcdc.cli.arguments;
 
-import io.outboxcdc.admin.connect.ConnectRestException;
-import io.outboxcdc.admin.connect.ConnectorFile;
-import io.outboxcdc.admin.internal.state.ConnectorFacts;
-import io.outboxcdc.admin.internal.state.Divergence;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.health.internal.binding.Access;
-import io.outboxcdc.health.internal.binding.ConnectorSearch;
-import io.outboxcdc.operations.PostgresOnly;
+import io.outboxcdc.pipeline.binding.Access;
+import io.outboxcdc.pipeline.binding.ConnectorSearch;
+import io.outboxcdc.pipeline.connect.ConnectRestException;
+import io.outboxcdc.pipeline.connect.file.ConnectorFile;
+import io.outboxcdc.pipeline.connect.offset.Divergence;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.pipeline.operation.PostgresOnly;
 import io.outboxcdc.service.TextFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;

@@ -1,7 +1,7 @@
 package io.outboxcdc.cli.arguments;
 
-import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.pipeline.kafka.KafkaClients;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

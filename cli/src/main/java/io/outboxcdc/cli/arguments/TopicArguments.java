@@ -1,9 +1,9 @@
 package io.outboxcdc.cli.arguments;
 
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.Router;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.operations.topic.EventTopics;
+import io.outboxcdc.delivery.topic.EventTopics;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.Router;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -2,8 +2,8 @@ package io.outboxcdc.cli.audit;
 
 import io.outboxcdc.cli.console.Confirmation;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.health.internal.binding.Access;
-import io.outboxcdc.operations.audit.OpenFindings;
+import io.outboxcdc.delivery.audit.OpenFindings;
+import io.outboxcdc.pipeline.binding.Access;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

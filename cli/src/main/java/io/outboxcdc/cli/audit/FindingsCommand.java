@@ -1,14 +1,14 @@
 package io.outboxcdc.cli.audit;
 
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.arguments.DatabaseCommand;
 import io.outboxcdc.cli.arguments.PipelineArguments;
 import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.health.internal.binding.Access;
-import io.outboxcdc.operations.OperationException;
-import io.outboxcdc.operations.audit.OpenFindings;
-import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.delivery.audit.OpenFindings;
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.pipeline.Words;
+import io.outboxcdc.pipeline.binding.Access;
+import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -1,8 +1,8 @@
 package io.outboxcdc.cli.audit;
 
 import io.outboxcdc.cli.console.ListLimit;
-import io.outboxcdc.health.internal.binding.Access;
-import io.outboxcdc.operations.audit.OpenFindings;
+import io.outboxcdc.delivery.audit.OpenFindings;
+import io.outboxcdc.pipeline.binding.Access;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

@@ -1,17 +1,17 @@
 package io.outboxcdc.cli.connector;
 
-import io.outboxcdc.admin.internal.health.CommandHints;
-import io.outboxcdc.admin.internal.health.DestructiveStep;
-import io.outboxcdc.admin.internal.health.Evidence;
-import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.arguments.ConnectorArgument;
 import io.outboxcdc.cli.arguments.DatabaseCommand;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.Confirmation;
-import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.operations.deploy.ConnectorControl;
 import io.outboxcdc.operations.deploy.FormerConnectors;
+import io.outboxcdc.pipeline.Words;
+import io.outboxcdc.pipeline.binding.Access;
+import io.outboxcdc.pipeline.check.finding.CommandHints;
+import io.outboxcdc.pipeline.check.finding.DestructiveStep;
+import io.outboxcdc.pipeline.check.finding.Evidence;
+import io.outboxcdc.pipeline.model.Pipeline;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

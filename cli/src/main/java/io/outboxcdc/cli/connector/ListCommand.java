@@ -1,11 +1,11 @@
 package io.outboxcdc.cli.connector;
 
-import io.outboxcdc.admin.connect.ConnectRestException;
-import io.outboxcdc.admin.internal.read.InactiveSlots;
-import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.cli.arguments.DatabaseCommand;
 import io.outboxcdc.operations.deploy.ConnectorControl;
+import io.outboxcdc.pipeline.Words;
+import io.outboxcdc.pipeline.connect.ConnectRestException;
+import io.outboxcdc.pipeline.postgres.slot.InactiveSlots;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

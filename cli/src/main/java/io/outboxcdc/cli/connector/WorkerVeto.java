@@ -1,13 +1,13 @@
 package io.outboxcdc.cli.connector;
 
-import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.admin.internal.identity.PipelineIdentity;
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.internal.read.WorkerAnswer;
-import io.outboxcdc.admin.internal.read.WorkerAnswer.Demand;
-import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.arguments.ConnectorArgument;
 import io.outboxcdc.cli.console.CommandFailure;
+import io.outboxcdc.pipeline.binding.PipelineIdentity;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.WorkerAnswer;
+import io.outboxcdc.pipeline.connect.WorkerAnswer.Demand;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.sql.internal.task.ServerIdentity;
 
 import java.sql.Connection;

@@ -1,6 +1,6 @@
 package io.outboxcdc.cli.console;
 
-import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.pipeline.operation.OperationException;
 
 /** An expected failure of a command itself, such as a cancelled prompt or an unwritable file. */
 public final class CommandFailure extends OperationException {

@@ -2,7 +2,7 @@ package io.outboxcdc.cli.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.admin.internal.health.CommandHints;
+import io.outboxcdc.pipeline.check.finding.CommandHints;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;

@@ -1,9 +1,9 @@
 package io.outboxcdc.cli.deadletters;
 
 import io.outboxcdc.cli.console.Confirmation;
-import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.operations.redrive.LetterSource;
 import io.outboxcdc.operations.redrive.StagedLetters;
+import io.outboxcdc.pipeline.binding.Access;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -1,8 +1,8 @@
 package io.outboxcdc.cli.deadletters;
 
-import io.outboxcdc.admin.deadletter.DeadLetter;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.operations.topic.EventId;
+import io.outboxcdc.delivery.topic.EventId;
+import io.outboxcdc.pipeline.deadletter.DeadLetter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 

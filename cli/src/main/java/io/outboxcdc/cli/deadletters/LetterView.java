@@ -1,7 +1,7 @@
 package io.outboxcdc.cli.deadletters;
 
-import io.outboxcdc.admin.deadletter.DeadLetter;
-import io.outboxcdc.admin.deadletter.DeadLetterReader;
+import io.outboxcdc.pipeline.deadletter.DeadLetter;
+import io.outboxcdc.pipeline.deadletter.DeadLetterReader;
 
 import java.time.Instant;
 

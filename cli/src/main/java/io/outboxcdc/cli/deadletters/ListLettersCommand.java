@@ -1,11 +1,11 @@
 package io.outboxcdc.cli.deadletters;
 
-import io.outboxcdc.admin.deadletter.DeadLetterReader;
 import io.outboxcdc.cli.console.ListLimit;
-import io.outboxcdc.health.internal.binding.Access;
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.operations.redrive.LetterSource;
-import io.outboxcdc.operations.table.MappedTable;
-import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.pipeline.binding.Access;
+import io.outboxcdc.pipeline.deadletter.DeadLetterReader;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;

@@ -1,10 +1,8 @@
 package io.outboxcdc.cli.deadletters;
 
-import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.arguments.FullOption;
 import io.outboxcdc.cli.console.Confirmation;
 import io.outboxcdc.cli.report.DeliveryReport;
-import io.outboxcdc.health.internal.binding.Access;
 import io.outboxcdc.operations.redrive.Corrections;
 import io.outboxcdc.operations.redrive.LetterSource;
 import io.outboxcdc.operations.redrive.Redrive;
@@ -13,6 +11,8 @@ import io.outboxcdc.operations.redrive.RedriveOutcome;
 import io.outboxcdc.operations.redrive.RedrivePlan;
 import io.outboxcdc.operations.replay.Arrivals;
 import io.outboxcdc.operations.replay.OtherSlots;
+import io.outboxcdc.pipeline.binding.Access;
+import io.outboxcdc.pipeline.model.Shard;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,13 +1,13 @@
 package io.outboxcdc.cli.deadletters;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.admin.catalog.CatalogTable.Column;
-import io.outboxcdc.admin.deadletter.DeadLetterReader;
-import io.outboxcdc.admin.model.ColumnRole;
-import io.outboxcdc.health.internal.binding.Access;
+import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.operations.redrive.LetterRow;
 import io.outboxcdc.operations.redrive.LetterSource;
-import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.pipeline.binding.Access;
+import io.outboxcdc.pipeline.deadletter.DeadLetterReader;
+import io.outboxcdc.pipeline.model.ColumnRole;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogTable.Column;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

@@ -1,20 +1,20 @@
 package io.outboxcdc.cli.deploy;
 
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.connect.ConnectorFile;
-import io.outboxcdc.admin.connect.Poll;
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.cli.arguments.FailoverArguments;
 import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.health.internal.binding.ConnectorSearch;
 import io.outboxcdc.operations.deploy.AddressReview;
 import io.outboxcdc.operations.deploy.Deployment;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.deploy.Rollout;
+import io.outboxcdc.pipeline.Poll;
+import io.outboxcdc.pipeline.binding.ConnectorSearch;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.file.ConnectorFile;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.service.TextFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -1,13 +1,13 @@
 package io.outboxcdc.cli.deploy;
 
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.health.CommandHints;
-import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.cli.arguments.ConnectArgument;
 import io.outboxcdc.cli.console.CommandOutput;
 import io.outboxcdc.operations.deploy.Deployment.Plan;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.deploy.Rollout;
+import io.outboxcdc.pipeline.check.finding.CommandHints;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.Pipeline;
 
 import java.util.ArrayList;
 import java.util.List;

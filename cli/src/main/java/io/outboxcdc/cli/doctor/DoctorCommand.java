@@ -1,7 +1,5 @@
 package io.outboxcdc.cli.doctor;
 
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.kafka.KafkaClients;
 import io.outboxcdc.cli.arguments.ConnectorArgument;
 import io.outboxcdc.cli.arguments.FailoverArguments;
 import io.outboxcdc.cli.arguments.PipelineArguments;
@@ -9,13 +7,15 @@ import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.arguments.TimeoutArgument;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.health.internal.binding.Access;
-import io.outboxcdc.health.internal.binding.ConnectorSearch;
-import io.outboxcdc.health.internal.verdict.StatusObserver;
+import io.outboxcdc.health.verdict.StatusObserver;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.deploy.Probe;
 import io.outboxcdc.operations.doctor.DoctorReport;
-import io.outboxcdc.operations.internal.brokers.TransactionSupport;
+import io.outboxcdc.operations.doctor.TransactionSupport;
+import io.outboxcdc.pipeline.binding.Access;
+import io.outboxcdc.pipeline.binding.ConnectorSearch;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.kafka.KafkaClients;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

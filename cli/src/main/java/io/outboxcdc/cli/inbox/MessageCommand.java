@@ -1,13 +1,13 @@
 package io.outboxcdc.cli.inbox;
 
-import io.outboxcdc.admin.inbox.ParkedMessages;
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.arguments.DatabaseCommand;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.inbox.FailedMessages;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.table.ParkedMessages;
 import io.outboxcdc.sql.TableName;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

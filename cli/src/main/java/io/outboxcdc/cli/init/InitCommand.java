@@ -1,9 +1,9 @@
 package io.outboxcdc.cli.init;
 
-import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.Invocation;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.TableName;
 import org.jspecify.annotations.Nullable;

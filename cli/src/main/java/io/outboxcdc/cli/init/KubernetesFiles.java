@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import io.outboxcdc.admin.connect.ConnectorFile;
+import io.outboxcdc.pipeline.connect.file.ConnectorFile;
 import io.outboxcdc.sql.PipelineNames;
 
 import java.io.IOException;

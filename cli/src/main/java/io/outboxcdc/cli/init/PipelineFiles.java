@@ -2,11 +2,11 @@ package io.outboxcdc.cli.init;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.operations.schema.Logins;
 import io.outboxcdc.operations.schema.SchemaFile;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 

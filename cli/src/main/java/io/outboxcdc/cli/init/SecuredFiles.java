@@ -2,8 +2,8 @@ package io.outboxcdc.cli.init;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.admin.internal.kafka.KafkaAcls;
-import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.pipeline.kafka.KafkaAcls;
+import io.outboxcdc.pipeline.model.Pipeline;
 
 import java.io.IOException;
 import java.util.ArrayList;

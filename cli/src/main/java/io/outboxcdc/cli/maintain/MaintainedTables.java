@@ -1,13 +1,13 @@
 package io.outboxcdc.cli.maintain;
 
-import io.outboxcdc.admin.catalog.CatalogReader;
-import io.outboxcdc.admin.catalog.ShardReader;
-import io.outboxcdc.admin.internal.read.SlotNames;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.cli.arguments.PipelineArguments;
 import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.SlotNames;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.pipeline.postgres.catalog.ShardReader;
 
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,7 +1,7 @@
 package io.outboxcdc.cli.report;
 
 import io.outboxcdc.cli.console.TerminalText;
-import io.outboxcdc.operations.topic.ArrivedEvent;
+import io.outboxcdc.delivery.topic.ArrivedEvent;
 
 import java.io.PrintWriter;
 import java.time.LocalDate;

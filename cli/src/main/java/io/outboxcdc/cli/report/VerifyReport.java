@@ -1,11 +1,11 @@
 package io.outboxcdc.cli.report;
 
 import io.outboxcdc.cli.console.TerminalText;
-import io.outboxcdc.client.ledger.Finding;
-import io.outboxcdc.client.ledger.Finding.Kind;
-import io.outboxcdc.operations.verify.FindingSink;
-import io.outboxcdc.operations.verify.OrderSource;
-import io.outboxcdc.operations.verify.VerifyResult;
+import io.outboxcdc.delivery.ledger.Finding;
+import io.outboxcdc.delivery.ledger.Finding.Kind;
+import io.outboxcdc.delivery.verify.FindingSink;
+import io.outboxcdc.delivery.verify.OrderSource;
+import io.outboxcdc.delivery.verify.VerifyResult;
 
 import java.io.PrintWriter;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 package io.outboxcdc.cli.schema;
 
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.cli.arguments.DatabaseCommand;
 import io.outboxcdc.cli.console.Invocation;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.schema.Logins;
 import io.outboxcdc.operations.schema.SchemaPlan;
 import io.outboxcdc.operations.schema.SchemaUpgrade;
 import io.outboxcdc.operations.schema.SchemaVersion;
+import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

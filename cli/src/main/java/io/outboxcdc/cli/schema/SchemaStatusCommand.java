@@ -1,11 +1,11 @@
 package io.outboxcdc.cli.schema;
 
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.cli.arguments.DatabaseCommand;
-import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.schema.Installation;
 import io.outboxcdc.operations.schema.SchemaPlan;
 import io.outboxcdc.operations.schema.SchemaVersion;
+import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

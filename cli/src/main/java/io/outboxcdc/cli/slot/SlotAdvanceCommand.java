@@ -1,10 +1,10 @@
 package io.outboxcdc.cli.slot;
 
-import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotOperation;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

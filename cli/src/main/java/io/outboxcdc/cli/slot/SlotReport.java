@@ -1,20 +1,20 @@
 package io.outboxcdc.cli.slot;
 
-import io.outboxcdc.admin.catalog.ReplicationSlot;
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.admin.internal.state.StoredOffset;
-import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.console.TerminalText;
-import io.outboxcdc.health.internal.state.DebeziumServerAdvice;
-import io.outboxcdc.operations.delivery.ReusedIds;
+import io.outboxcdc.delivery.rule.ReusedIds;
+import io.outboxcdc.health.state.DebeziumServerAdvice;
+import io.outboxcdc.operations.recovery.Rehearsal;
 import io.outboxcdc.operations.replay.InsertOrder;
 import io.outboxcdc.operations.replay.OtherSlots;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.slot.Loss;
-import io.outboxcdc.operations.slot.Rehearsal;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotOperation;
+import io.outboxcdc.pipeline.Words;
+import io.outboxcdc.pipeline.connect.offset.StoredOffset;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
 
 import java.io.PrintWriter;
 import java.time.Duration;

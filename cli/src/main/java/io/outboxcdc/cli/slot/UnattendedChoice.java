@@ -2,15 +2,15 @@ package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.cli.arguments.ConnectorArgument;
 import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.health.internal.binding.Access;
-import io.outboxcdc.health.internal.binding.Certainty;
-import io.outboxcdc.health.internal.binding.Certainty.Permission;
-import io.outboxcdc.health.internal.binding.ConnectorSearch;
-import io.outboxcdc.health.internal.binding.PipelineChoice;
-import io.outboxcdc.operations.slot.RecoveryService;
-import io.outboxcdc.operations.slot.SlotConnector;
-import io.outboxcdc.operations.slot.SlotWatcher.State;
-import io.outboxcdc.operations.slot.SlotWatcher.Update;
+import io.outboxcdc.operations.recovery.RecoveryService;
+import io.outboxcdc.operations.recovery.SlotConnector;
+import io.outboxcdc.operations.recovery.SlotWatcher.State;
+import io.outboxcdc.operations.recovery.SlotWatcher.Update;
+import io.outboxcdc.pipeline.binding.Access;
+import io.outboxcdc.pipeline.binding.Certainty;
+import io.outboxcdc.pipeline.binding.Certainty.Permission;
+import io.outboxcdc.pipeline.binding.ConnectorSearch;
+import io.outboxcdc.pipeline.binding.PipelineChoice;
 
 import java.util.Optional;
 import java.util.function.BiConsumer;

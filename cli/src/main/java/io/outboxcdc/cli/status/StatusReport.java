@@ -1,18 +1,18 @@
 package io.outboxcdc.cli.status;
 
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.state.Reading;
-import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.cli.console.CommandOutput;
-import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.state.Observation;
-import io.outboxcdc.health.internal.state.SlotState;
-import io.outboxcdc.health.internal.state.TimeLag;
-import io.outboxcdc.health.internal.verdict.Health;
-import io.outboxcdc.health.internal.verdict.HealthReport;
-import io.outboxcdc.health.internal.verdict.Stage;
-import io.outboxcdc.health.internal.verdict.StatusObserver;
-import io.outboxcdc.health.internal.verdict.UnidentifiedPipeline;
+import io.outboxcdc.health.sample.SlotStatus;
+import io.outboxcdc.health.state.Observation;
+import io.outboxcdc.health.state.SlotState;
+import io.outboxcdc.health.state.TimeLag;
+import io.outboxcdc.health.verdict.Health;
+import io.outboxcdc.health.verdict.HealthReport;
+import io.outboxcdc.health.verdict.Stage;
+import io.outboxcdc.health.verdict.StatusObserver;
+import io.outboxcdc.health.verdict.UnidentifiedPipeline;
+import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.Words;
+import io.outboxcdc.pipeline.check.finding.Finding;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.cli.console.TerminalText;
 import io.outboxcdc.cli.report.LiveTable;
-import io.outboxcdc.operations.topic.ArrivedEvent;
-import io.outboxcdc.operations.topic.RecordView;
+import io.outboxcdc.delivery.topic.ArrivedEvent;
+import io.outboxcdc.delivery.topic.RecordView;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.outboxcdc.cli.tail;
 
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.Router;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.operations.topic.ArrivedEvent;
-import io.outboxcdc.operations.topic.EventId;
-import io.outboxcdc.operations.topic.EventTopics;
+import io.outboxcdc.delivery.topic.ArrivedEvent;
+import io.outboxcdc.delivery.topic.EventId;
+import io.outboxcdc.delivery.topic.EventTopics;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.Router;
 import picocli.CommandLine.Option;
 
 import java.util.ArrayList;

@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.client.ledger.Finding;
-import io.outboxcdc.client.ledger.Finding.Kind;
-import io.outboxcdc.operations.verify.FindingSink;
-import io.outboxcdc.operations.verify.VerifyOptions;
-import io.outboxcdc.operations.verify.VerifyResult;
+import io.outboxcdc.delivery.ledger.Finding;
+import io.outboxcdc.delivery.ledger.Finding.Kind;
+import io.outboxcdc.delivery.verify.FindingSink;
+import io.outboxcdc.delivery.verify.VerifyOptions;
+import io.outboxcdc.delivery.verify.VerifyResult;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,15 +1,15 @@
 package io.outboxcdc.cli.verify;
 
-import io.outboxcdc.admin.internal.state.Divergence;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.arguments.OutboxArguments;
 import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.UsageError;
-import io.outboxcdc.health.internal.binding.Access;
-import io.outboxcdc.operations.table.OutboxTables;
-import io.outboxcdc.operations.topic.EventTopics;
-import io.outboxcdc.operations.verify.OrderSource;
-import io.outboxcdc.operations.verify.VerifyOptions;
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.delivery.topic.EventTopics;
+import io.outboxcdc.delivery.verify.OrderSource;
+import io.outboxcdc.delivery.verify.VerifyOptions;
+import io.outboxcdc.pipeline.binding.Access;
+import io.outboxcdc.pipeline.connect.offset.Divergence;
 import io.outboxcdc.service.Values;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;

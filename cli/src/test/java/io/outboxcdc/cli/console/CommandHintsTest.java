@@ -1,7 +1,7 @@
 package io.outboxcdc.cli.console;
 
-import io.outboxcdc.admin.internal.health.CommandHints;
 import io.outboxcdc.cli.Outboxctl;
+import io.outboxcdc.pipeline.check.finding.CommandHints;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 

@@ -1,6 +1,6 @@
 package io.outboxcdc.cli.report;
 
-import io.outboxcdc.operations.topic.ArrivedEvent;
+import io.outboxcdc.delivery.topic.ArrivedEvent;
 import org.junit.jupiter.api.Test;
 
 import java.io.PrintWriter;

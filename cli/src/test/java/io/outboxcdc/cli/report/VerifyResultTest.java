@@ -1,11 +1,11 @@
 package io.outboxcdc.cli.report;
 
-import io.outboxcdc.client.ledger.Finding.Kind;
-import io.outboxcdc.client.ledger.Tally;
-import io.outboxcdc.operations.verify.DeliveryState;
-import io.outboxcdc.operations.verify.OrderSource;
-import io.outboxcdc.operations.verify.VerifyResult;
-import io.outboxcdc.operations.verify.VerifyResult.Verdict;
+import io.outboxcdc.delivery.ledger.Finding.Kind;
+import io.outboxcdc.delivery.ledger.Tally;
+import io.outboxcdc.delivery.verify.DeliveryState;
+import io.outboxcdc.delivery.verify.OrderSource;
+import io.outboxcdc.delivery.verify.VerifyResult;
+import io.outboxcdc.delivery.verify.VerifyResult.Verdict;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

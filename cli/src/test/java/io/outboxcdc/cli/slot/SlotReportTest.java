@@ -1,17 +1,17 @@
 package io.outboxcdc.cli.slot;
 
-import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.operations.internal.selection.Account;
-import io.outboxcdc.operations.internal.selection.RemovedCounts;
+import io.outboxcdc.operations.recovery.Rehearsal;
+import io.outboxcdc.operations.recovery.selection.Account;
+import io.outboxcdc.operations.recovery.selection.RemovedCounts;
 import io.outboxcdc.operations.replay.InsertOrder;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.SideEffects;
 import io.outboxcdc.operations.replay.Skipped;
 import io.outboxcdc.operations.replay.WalEstimate;
 import io.outboxcdc.operations.slot.Loss;
-import io.outboxcdc.operations.slot.Rehearsal;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotOperation;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,8 +1,8 @@
 package io.outboxcdc.cli.tail;
 
 import io.outboxcdc.cli.console.Interruption;
-import io.outboxcdc.operations.topic.ArrivedEvent;
-import io.outboxcdc.operations.topic.EventTopics;
+import io.outboxcdc.delivery.topic.ArrivedEvent;
+import io.outboxcdc.delivery.topic.EventTopics;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,6 +1,5 @@
 package io.outboxcdc.stack;
 
-import io.outboxcdc.stack.internal.LogLinks;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;

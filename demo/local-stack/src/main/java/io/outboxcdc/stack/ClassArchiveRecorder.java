@@ -1,6 +1,6 @@
 package io.outboxcdc.stack;
 
-import io.outboxcdc.admin.connect.Poll;
+import io.outboxcdc.pipeline.Poll;
 
 import java.io.IOException;
 import java.nio.file.Path;

@@ -7,9 +7,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.failsafe.Failsafe;
 import dev.failsafe.RetryPolicy;
-import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.admin.connect.ConnectRestException;
-import io.outboxcdc.admin.connect.Poll;
+import io.outboxcdc.pipeline.Poll;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.ConnectRestException;
 
 import java.net.URI;
 import java.time.Duration;

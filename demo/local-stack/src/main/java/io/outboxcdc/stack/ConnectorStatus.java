@@ -1,8 +1,8 @@
 package io.outboxcdc.stack;
 
-import io.outboxcdc.admin.connect.TaskFailure;
-import io.outboxcdc.admin.internal.connect.ReportedState;
-import io.outboxcdc.admin.internal.connect.RunState;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.RunState;
+import io.outboxcdc.pipeline.connect.TaskFailure;
 
 import java.util.List;
 import java.util.stream.Collectors;

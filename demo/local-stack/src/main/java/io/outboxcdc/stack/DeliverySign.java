@@ -1,6 +1,6 @@
 package io.outboxcdc.stack;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.sql.Connection;
 import java.sql.SQLException;

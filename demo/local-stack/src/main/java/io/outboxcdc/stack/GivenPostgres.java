@@ -1,8 +1,8 @@
 package io.outboxcdc.stack;
 
-import io.outboxcdc.admin.catalog.CatalogReader;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 
 import java.net.UnknownHostException;
 import java.sql.Connection;

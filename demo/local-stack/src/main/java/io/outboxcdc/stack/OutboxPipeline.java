@@ -1,6 +1,6 @@
 package io.outboxcdc.stack;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.SqlScriptException;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.sql.Finding;

@@ -1,6 +1,6 @@
 package io.outboxcdc.stack;
 
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.service.PostgresUrl;
 
 import java.net.URLEncoder;

@@ -3,78 +3,37 @@ package io.outboxcdc.it.architecture;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
-import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.internal.task.Jdbc;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.junit.jupiter.api.Test;
 
-import java.nio.file.Path;
+import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;
-import java.util.List;
-import java.util.stream.Stream;
 
 import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static org.assertj.core.api.Assertions.assertThat;
 
-/** Enforces which modules and libraries each module may depend on. */
+/** The rules for packages and libraries that go beyond the {@linkplain ModuleOrderTest order of the modules}. */
 class ModuleArrowsTest {
 
-    private static final Path HOME = Path.of("..");
     private static final JavaClasses OURS = new ClassFileImporter()
-            .importPaths(Stream.of(
-                            "smt-outbox-router",
-                            "outbox-sql",
-                            "outbox-client",
-                            "service",
-                            "pipeline",
-                            "health",
-                            "demo/local-stack",
-                            "monitoring",
-                            "polling-relay",
-                            "operations",
-                            "outbox-spring-boot-starter",
-                            "outbox-spring-boot-test",
-                            "demo/local-broker",
-                            "demo",
-                            "cli")
-                    .map(module -> HOME.resolve(module).resolve("target/classes"))
+            .importPaths(MavenModule.all().stream()
+                    .filter(module -> !module.topFolder().equals("integration-tests"))
+                    .map(MavenModule::classes)
+                    .filter(Files::isDirectory)
                     .toList());
-
-    @Test
-    void everyModuleIsChecked() {
-        for (String module : List.of(
-                "router",
-                "client",
-                "service",
-                "stack",
-                "monitor",
-                "relay",
-                "bench",
-                "cli",
-                "admin",
-                "health",
-                "sql",
-                "operations",
-                "devcli")) {
-            assertThat(OURS.stream().filter(type -> type.getPackageName().startsWith("io.outboxcdc." + module)))
-                    .as(module)
-                    .isNotEmpty();
-        }
-    }
 
     @Test
     void theRouterNeedsOnlyDebeziumConnectAndWhatTheWorkerBrings() {
@@ -113,10 +72,10 @@ class ModuleArrowsTest {
     void theLedgerNeedsOnlyTheJdk() {
         ArchRule rule = classes()
                 .that()
-                .resideInAPackage("io.outboxcdc.client.ledger..")
+                .resideInAPackage("io.outboxcdc.delivery.ledger..")
                 .should()
                 .onlyDependOnClassesThat(
-                        resideInAnyPackage("io.outboxcdc.client.ledger..", "java..", "org.jspecify.annotations.."))
+                        resideInAnyPackage("io.outboxcdc.delivery.ledger..", "java..", "org.jspecify.annotations.."))
                 .because("it evaluates any pipeline, regardless of its database and broker clients");
 
         rule.check(OURS);
@@ -209,61 +168,34 @@ class ModuleArrowsTest {
     }
 
     @Test
-    void nothingBelowKnowsTheCommandLine() {
-        ArchRule rule = noClasses()
-                .that()
-                .resideOutsideOfPackages("io.outboxcdc.cli..", "io.outboxcdc.devcli..")
-                .should()
-                .dependOnClassesThat(resideInAnyPackage("io.outboxcdc.cli..", "picocli.."));
-
-        rule.check(OURS);
-    }
-
-    @Test
-    void onlyTheDevelopmentCommandsKnowTheBenchmarks() {
-        ArchRule rule = noClasses()
-                .that()
-                .resideOutsideOfPackages("io.outboxcdc.devcli..", "io.outboxcdc.bench..")
-                .should()
-                .dependOnClassesThat(resideInAnyPackage("io.outboxcdc.bench..", "org.openjdk.jmh.."));
-
-        rule.check(OURS);
-    }
-
-    @Test
-    void theMonitorRunsByItself() {
-        ArchRule rule = noClasses()
-                .that()
-                .resideInAPackage("io.outboxcdc.monitor..")
-                .should()
-                .dependOnClassesThat(
-                        resideInAnyPackage("io.outboxcdc.router..", "io.outboxcdc.stack..", "io.debezium.."))
-                .because("it also monitors pipelines that do not use this plugin");
-
-        rule.check(OURS);
-    }
-
-    @Test
-    void theAuditLoadsNeitherDebeziumNorConnect() {
-        String[] comparison = {
-            "io.outboxcdc.operations",
-            "..operations.audit",
-            "..operations.checkpoint",
-            "..operations.delivery",
-            "..operations.verify",
-            "..operations.table",
-            "..operations.topic"
-        };
+    void theMonitorLoadsNeitherThePluginNorDebeziumNorConnect() {
         noClasses()
                 .that()
-                .resideInAnyPackage(comparison)
-                .or()
-                .resideInAPackage("io.outboxcdc.monitor..")
+                .resideInAnyPackage(
+                        "io.outboxcdc.monitor..",
+                        "io.outboxcdc.health..",
+                        "io.outboxcdc.delivery..",
+                        "io.outboxcdc.pipeline..")
                 .should()
-                .dependOnClassesThat(resideInAPackage("io.outboxcdc.operations..")
-                        .and(not(resideInAnyPackage(comparison)))
-                        .or(resideInAnyPackage("io.outboxcdc.router..", "io.debezium..", "org.apache.kafka.connect..")))
-                .because("the monitor ships outbox-operations without its dependencies")
+                .dependOnClassesThat(
+                        resideInAnyPackage("io.outboxcdc.router..", "io.debezium..", "org.apache.kafka.connect.."))
+                .because("it also monitors pipelines that do not use this plugin")
+                .check(OURS);
+    }
+
+    @Test
+    void onlyTheLibrariesAndThePluginHaveInternalPackages() {
+        classes()
+                .that()
+                .resideInAPackage("..internal..")
+                .should()
+                .resideInAnyPackage(
+                        "io.outboxcdc.sql..",
+                        "io.outboxcdc.client..",
+                        "io.outboxcdc.spring..",
+                        "io.outboxcdc.router..",
+                        "io.outboxcdc.service..")
+                .because("no other module has an API")
                 .check(OURS);
     }
 
@@ -285,28 +217,15 @@ class ModuleArrowsTest {
     void theMonitorsJudgementNeedsOnlyTheJdk() {
         ArchRule rule = classes()
                 .that()
-                .resideInAnyPackage("io.outboxcdc.admin.internal.state..", "io.outboxcdc.health.internal.state..")
+                .resideInAnyPackage("io.outboxcdc.pipeline.connect.offset..", "io.outboxcdc.health.state..")
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
-                        "io.outboxcdc.health.internal.state..",
-                        "io.outboxcdc.admin..",
+                        "io.outboxcdc.health.state..",
+                        "io.outboxcdc.pipeline..",
                         "io.outboxcdc.sql.internal.task..",
                         "org.postgresql.replication",
                         "java..",
                         "org.jspecify.annotations.."));
-
-        rule.check(OURS);
-    }
-
-    @Test
-    void theServiceKnowsNoOtherModule() {
-        ArchRule rule = noClasses()
-                .that()
-                .resideInAPackage("io.outboxcdc.service..")
-                .should()
-                .dependOnClassesThat(
-                        resideInAPackage("io.outboxcdc..").and(resideOutsideOfPackage("io.outboxcdc.service..")))
-                .because("both the monitor and the relay depend on it");
 
         rule.check(OURS);
     }
@@ -317,12 +236,7 @@ class ModuleArrowsTest {
                 .that()
                 .resideInAPackage("io.outboxcdc.relay..")
                 .should()
-                .dependOnClassesThat(resideInAnyPackage(
-                        "io.outboxcdc.client..",
-                        "io.outboxcdc.stack..",
-                        "io.outboxcdc.monitor..",
-                        "io.outboxcdc.bench..",
-                        "io.outboxcdc.cli.."))
+                .dependOnClassesThat(resideInAnyPackage("io.outboxcdc.client..", "io.outboxcdc.pipeline.."))
                 .because("it is a standalone program that publishes the router's records");
 
         rule.check(OURS);
@@ -371,23 +285,12 @@ class ModuleArrowsTest {
     }
 
     @Test
-    void productionCommandsNeedNeitherTheLocalStackNorTheMonitor() {
-        noClasses()
-                .that()
-                .resideInAnyPackage("io.outboxcdc.cli..", "io.outboxcdc.operations..")
-                .should()
-                .dependOnClassesThat(
-                        resideInAnyPackage("io.outboxcdc.stack..", "io.outboxcdc.monitor..", "io.outboxcdc.devcli.."))
-                .check(OURS);
-    }
-
-    @Test
     void commandPackagesDoNotImportEachOther() {
         slices().matching("io.outboxcdc.cli.(*)..")
                 .should()
                 .notDependOnEachOther()
                 .ignoreDependency(alwaysTrue(), resideInAnyPackage("..cli.arguments", "..cli.console", "..cli.report"))
-                .because("shared logic belongs in outbox-operations")
+                .because("shared logic belongs in the module operations")
                 .check(OURS);
     }
 
@@ -403,15 +306,6 @@ class ModuleArrowsTest {
                 .orShould()
                 .callMethodWhere(target(owner(assignableTo(Connection.class))).and(not(target(name("close")))))
                 .because("commands only parse, prompt and print")
-                .check(OURS);
-    }
-
-    @Test
-    void theEngineAndTheOperationsDoNotUseEachOther() {
-        slices().matching("io.outboxcdc.(health|operations)..")
-                .should()
-                .notDependOnEachOther()
-                .because("one evaluates a pipeline, and the other changes it")
                 .check(OURS);
     }
 }

@@ -1,6 +1,6 @@
 package io.outboxcdc.it.architecture;
 
-import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.alert.AlertRule;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.Test;
@@ -38,10 +38,10 @@ class RemedyCatalogTest {
     void everyFindingHasARow() throws IOException {
         List<String> findings = new ArrayList<>();
         List<String> settings = new ArrayList<>();
-        for (String module : List.of("pipeline", "health", "operations", "monitoring", "cli")) {
+        for (String module : List.of("pipeline", "health", "delivery", "operations", "monitoring", "cli")) {
             for (File file : javaFiles(new File("..", module))) {
                 String source = file.getPath().contains("/src/main/") ? Files.readString(file.toPath()) : "";
-                if (source.contains("io.outboxcdc.admin.check")) {
+                if (source.contains("io.outboxcdc.pipeline.check")) {
                     findings.addAll(matches(FINDING, source));
                     settings.addAll(matches(SETTING, source));
                 }

@@ -24,7 +24,8 @@ class TestTiersTest {
     @Test
     void everyTestIsInTheTierThatItsNearestTagNames() throws IOException {
         List<String> ambiguous = new ArrayList<>();
-        for (String folder : List.of("src/test", "../integration-tests/spring-boot-tests/src/test", "../demo/local-stack/src/test")) {
+        for (String folder : List.of(
+                "src/test", "../integration-tests/spring-boot-tests/src/test", "../demo/local-stack/src/test")) {
             for (File file : FileUtils.listFiles(new File(folder), new String[] {"java"}, true)) {
                 if (isAmbiguous(Files.readString(file.toPath()))) {
                     ambiguous.add(file.getName());

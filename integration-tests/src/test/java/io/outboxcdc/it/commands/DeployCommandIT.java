@@ -2,13 +2,13 @@ package io.outboxcdc.it.commands;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OnSharedPipeline;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.stack.PostgresAddress;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

@@ -1,11 +1,11 @@
 package io.outboxcdc.it.commands;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.delivery.topic.HeaderText;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.Topics;
-import io.outboxcdc.operations.topic.HeaderText;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

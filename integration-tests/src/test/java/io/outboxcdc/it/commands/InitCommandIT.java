@@ -1,8 +1,8 @@
 package io.outboxcdc.it.commands;
 
-import io.outboxcdc.admin.connect.ConnectorFile;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestHome;
+import io.outboxcdc.pipeline.connect.file.ConnectorFile;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

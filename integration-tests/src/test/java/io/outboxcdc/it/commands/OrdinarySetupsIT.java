@@ -1,7 +1,6 @@
 package io.outboxcdc.it.commands;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.MonitorProcess;
 import io.outboxcdc.it.fixture.OperatedPipeline;
@@ -9,6 +8,7 @@ import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.StackReset;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestMonitors;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.DelayingProxy;
 import org.junit.jupiter.api.AfterEach;

@@ -1,9 +1,9 @@
 package io.outboxcdc.it.commands;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.TestHome;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;

@@ -6,7 +6,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.outboxcdc.cli.Outboxctl;
 import io.outboxcdc.cli.console.Interruption;
-import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.metric.Metric;
 import io.outboxcdc.relay.config.RelayOption;
 import io.outboxcdc.relay.serve.RelayMetric;
 import io.outboxcdc.router.OutboxRouter;

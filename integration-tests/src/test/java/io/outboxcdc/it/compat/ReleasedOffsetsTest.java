@@ -2,7 +2,7 @@ package io.outboxcdc.it.compat;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.admin.internal.read.ConnectorOffsets;
+import io.outboxcdc.pipeline.connect.reader.ConnectorOffsets;
 import io.outboxcdc.router.internal.connector.acks.AcksLabel;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
 import io.outboxcdc.sql.internal.task.AcksEntry;

@@ -3,8 +3,8 @@ package io.outboxcdc.it.containers;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.Images;
 import io.outboxcdc.it.fixture.Shell;
+import io.outboxcdc.stack.LogLinks;
 import io.outboxcdc.stack.PostgresAddress;
-import io.outboxcdc.stack.internal.LogLinks;
 import org.awaitility.core.ThrowingRunnable;
 
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.outboxcdc.it.delivery;
 
-import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.it.delivery.WrongFile.Mistake;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
@@ -8,6 +7,7 @@ import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.StackReset;
+import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.stack.ConnectorStatus;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

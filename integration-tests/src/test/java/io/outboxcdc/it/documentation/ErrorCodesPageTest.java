@@ -25,6 +25,7 @@ class ErrorCodesPageTest {
             "service",
             "pipeline",
             "health",
+            "delivery",
             "operations",
             "monitoring",
             "outbox-client",
@@ -53,9 +54,9 @@ class ErrorCodesPageTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "io.outboxcdc.health.internal.state.SlotState",
-                "io.outboxcdc.operations.internal.selection.SkipReason",
-                "io.outboxcdc.operations.slot.SlotWatcher$State",
+                "io.outboxcdc.health.state.SlotState",
+                "io.outboxcdc.operations.recovery.selection.SkipReason",
+                "io.outboxcdc.operations.recovery.SlotWatcher$State",
                 "io.outboxcdc.router.internal.smt.model.DeadLetterReason",
                 "io.outboxcdc.sql.internal.task.Safeguard"
             })
@@ -67,7 +68,7 @@ class ErrorCodesPageTest {
 
     private static List<String> codesIn(String source) {
         Stream<Pattern> patterns =
-                source.contains("io.outboxcdc.admin.check") ? Stream.of(FINDING, MESSAGE) : Stream.of(MESSAGE);
+                source.contains("io.outboxcdc.pipeline.check") ? Stream.of(FINDING, MESSAGE) : Stream.of(MESSAGE);
         return patterns.flatMap(pattern -> pattern.matcher(source).results())
                 .map(found -> found.group(1))
                 .toList();

@@ -1,11 +1,11 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.monitor.SlotMonitor;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.stack.LocalStack;
 
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.outboxcdc.it.faults;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.health.internal.state.Remedy;
+import io.outboxcdc.health.state.Remedy;
 import io.outboxcdc.it.fixture.ServerDoctor;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.TestServer;

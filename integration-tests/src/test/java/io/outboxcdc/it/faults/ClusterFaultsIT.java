@@ -1,6 +1,6 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.client.ledger.Aggregate;
+import io.outboxcdc.delivery.ledger.Aggregate;
 import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.stack.ConnectorStatus;

@@ -1,6 +1,6 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.devcli.demo.EventReader;
+import io.outboxcdc.demo.run.EventReader;
 import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.sql.fixture.BaseBackup;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;

@@ -1,7 +1,7 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.fixture.Shell;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.stack.PostgresAddress;
 
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.health.internal.read.PostgresReader;
-import io.outboxcdc.health.internal.state.Failover;
-import io.outboxcdc.health.internal.state.ServerFacts;
+import io.outboxcdc.health.read.PostgresReader;
+import io.outboxcdc.health.state.Failover;
+import io.outboxcdc.health.state.ServerFacts;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.ReservedPorts;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestMonitors;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.PostgresAddress;
 import org.junit.jupiter.api.Tag;

@@ -2,12 +2,12 @@ package io.outboxcdc.it.faults;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.client.ledger.Ledger;
-import io.outboxcdc.devcli.demo.EventReader;
+import io.outboxcdc.delivery.ledger.Ledger;
+import io.outboxcdc.demo.run.EventReader;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.monitor.SlotMonitor;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.OutboxPipeline;
 

@@ -1,15 +1,15 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.admin.internal.read.ConnectReader;
-import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.admin.internal.state.StoredOffset;
-import io.outboxcdc.client.ledger.Aggregate;
+import io.outboxcdc.delivery.ledger.Aggregate;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.fixture.SqlDatabase;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.VerifyRun;
+import io.outboxcdc.pipeline.connect.offset.StoredOffset;
+import io.outboxcdc.pipeline.connect.reader.ConnectReader;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.stack.GivenDatabaseConsent;
 import io.outboxcdc.stack.JvmProfile;

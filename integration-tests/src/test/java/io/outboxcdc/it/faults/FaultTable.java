@@ -1,6 +1,6 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.client.ledger.Verdict;
+import io.outboxcdc.delivery.ledger.Verdict;
 import io.outboxcdc.it.fixture.TestHome;
 
 import java.io.IOException;

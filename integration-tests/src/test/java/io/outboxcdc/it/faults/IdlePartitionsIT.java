@@ -1,11 +1,11 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
+import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.apache.kafka.clients.admin.NewTopic;

@@ -1,8 +1,8 @@
 package io.outboxcdc.it.faults;
 
 import dev.failsafe.RateLimiter;
-import io.outboxcdc.client.ledger.Aggregate;
-import io.outboxcdc.client.ledger.Ledger;
+import io.outboxcdc.delivery.ledger.Aggregate;
+import io.outboxcdc.delivery.ledger.Ledger;
 import io.outboxcdc.stack.PostgresAddress;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.client.ledger.Verdict;
+import io.outboxcdc.delivery.ledger.Verdict;
 import io.outboxcdc.it.fixture.VerifyRun;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.it.sql.fixture.PublicationGuard;

@@ -1,12 +1,12 @@
 package io.outboxcdc.it.faults;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.client.ledger.Aggregate;
+import io.outboxcdc.delivery.ledger.Aggregate;
 import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.monitor.SlotMonitor;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.internal.task.StalledReader;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.Tag;

@@ -1,6 +1,6 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.client.ledger.Aggregate;
+import io.outboxcdc.delivery.ledger.Aggregate;
 import io.outboxcdc.it.fixture.OutboxTable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;

@@ -1,14 +1,14 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.admin.connect.ConnectRestException;
-import io.outboxcdc.admin.internal.read.ConnectReader;
-import io.outboxcdc.client.ledger.Aggregate;
-import io.outboxcdc.client.ledger.Ledger;
-import io.outboxcdc.client.ledger.Verdict;
-import io.outboxcdc.devcli.demo.EventReader;
+import io.outboxcdc.delivery.ledger.Aggregate;
+import io.outboxcdc.delivery.ledger.Ledger;
+import io.outboxcdc.delivery.ledger.Verdict;
+import io.outboxcdc.delivery.topic.ArrivedEvent;
+import io.outboxcdc.demo.run.EventReader;
 import io.outboxcdc.it.fixture.TestHome;
-import io.outboxcdc.operations.topic.ArrivedEvent;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.ConnectRestException;
+import io.outboxcdc.pipeline.connect.reader.ConnectReader;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;

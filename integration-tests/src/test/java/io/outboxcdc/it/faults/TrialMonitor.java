@@ -1,10 +1,10 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.admin.internal.read.ConnectReader;
-import io.outboxcdc.admin.internal.read.ConnectTarget;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.monitor.SlotMonitor;
+import io.outboxcdc.pipeline.connect.reader.ConnectReader;
+import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;
 

@@ -1,9 +1,9 @@
 package io.outboxcdc.it.faults;
 
-import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestServer;
+import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.PostgresAddress;

@@ -1,6 +1,5 @@
 package io.outboxcdc.it.guides;
 
-import io.outboxcdc.admin.connect.TaskFailure;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
@@ -10,6 +9,7 @@ import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
+import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.stack.ConnectorPlugin;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;

@@ -1,7 +1,5 @@
 package io.outboxcdc.it.guides;
 
-import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.fixture.InstalledArchive;
 import io.outboxcdc.it.fixture.LoggedProcess;
 import io.outboxcdc.it.fixture.OutboxTable;
@@ -12,6 +10,8 @@ import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.it.sql.fixture.EmbeddedServer;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.PostgresAddress;
 import io.outboxcdc.stack.StackSize;

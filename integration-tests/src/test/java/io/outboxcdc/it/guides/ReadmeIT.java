@@ -62,8 +62,8 @@ class ReadmeIT {
 
         assertThat(files(pluginPath.resolve("debezium-connector-postgres")))
                 .contains("smt-outbox-router-" + TestHome.projectVersion() + ".jar")
-                .isEqualTo(files(
-                        TestHome.path().resolve("demo/local-stack/target/runtime/plugins/debezium-connector-postgres")));
+                .isEqualTo(files(TestHome.path()
+                        .resolve("demo/local-stack/target/runtime/plugins/debezium-connector-postgres")));
     }
 
     @Test

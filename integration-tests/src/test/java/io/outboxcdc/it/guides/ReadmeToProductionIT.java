@@ -1,6 +1,5 @@
 package io.outboxcdc.it.guides;
 
-import io.outboxcdc.admin.connect.ConnectClient;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.LoggedProcess;
@@ -8,6 +7,7 @@ import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.WalLimit;
+import io.outboxcdc.pipeline.connect.ConnectClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -1,8 +1,8 @@
 package io.outboxcdc.it.inbox;
 
-import io.outboxcdc.client.ledger.Verdict;
 import io.outboxcdc.client.outbox.Outbox;
 import io.outboxcdc.client.outbox.OutboxEvent;
+import io.outboxcdc.delivery.ledger.Verdict;
 import io.outboxcdc.it.faults.FaultTable;
 
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.outboxcdc.it.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.admin.connect.ConnectorFile;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestHome;
+import io.outboxcdc.pipeline.connect.file.ConnectorFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -12,7 +12,7 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
-import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.alert.AlertRule;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.config.ConfigurationReader;
 import org.junit.jupiter.api.Test;

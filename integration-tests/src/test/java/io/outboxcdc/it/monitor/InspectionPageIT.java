@@ -6,7 +6,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
-import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.alert.AlertRule;
 import io.outboxcdc.it.fixture.BillingPipeline;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.SecuredPipeline;

@@ -43,8 +43,7 @@ class LibraryJarsIT {
 
     @Test
     void aJarWithoutAModuleNameStillLoadsAsAModule() {
-        assertThat(ModuleFinder.of(jar("health", "outbox-health"))
-                        .find("outbox.slot.health"))
+        assertThat(ModuleFinder.of(jar("health", "outbox-health")).find("outbox.slot.health"))
                 .isPresent();
     }
 

@@ -1,12 +1,12 @@
 package io.outboxcdc.it.recovery;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.fixture.BatchJobs;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
 import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.pipeline.postgres.Sql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

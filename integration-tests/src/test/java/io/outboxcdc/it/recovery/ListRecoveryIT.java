@@ -1,7 +1,6 @@
 package io.outboxcdc.it.recovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OperatedPipeline;
@@ -9,6 +8,7 @@ import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
 import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.stack.PostgresAddress;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

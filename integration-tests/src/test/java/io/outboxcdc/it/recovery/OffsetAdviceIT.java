@@ -2,7 +2,6 @@ package io.outboxcdc.it.recovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OperatedPipeline;
@@ -10,6 +9,7 @@ import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.monitor.SlotMonitor;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

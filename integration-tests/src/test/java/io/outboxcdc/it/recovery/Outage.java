@@ -1,10 +1,10 @@
 package io.outboxcdc.it.recovery;
 
-import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
 import io.outboxcdc.it.fixture.SequencedEvents;
+import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.stack.ConnectRest;
 import io.outboxcdc.stack.LocalStack;
 

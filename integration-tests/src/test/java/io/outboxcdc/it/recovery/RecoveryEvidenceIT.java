@@ -1,6 +1,5 @@
 package io.outboxcdc.it.recovery;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ExpiredRecords;
 import io.outboxcdc.it.fixture.OutboxTable;
@@ -15,6 +14,7 @@ import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.it.sql.fixture.BaseBackup;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestServer;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.PostgresAddress;
 import org.junit.jupiter.api.AfterAll;

@@ -1,6 +1,5 @@
 package io.outboxcdc.it.recovery;
 
-import io.outboxcdc.admin.internal.connect.ReportedState;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RepairPipeline;
@@ -9,6 +8,7 @@ import io.outboxcdc.it.fixture.SequencedEvents;
 import io.outboxcdc.it.fixture.StackWithoutCommitTimes;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.stack.LocalStack;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -1,6 +1,5 @@
 package io.outboxcdc.it.recovery;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.ReleasedBuild;
@@ -8,6 +7,7 @@ import io.outboxcdc.it.fixture.RepairPipeline.Layout;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
 package io.outboxcdc.it.relay;
 
-import io.outboxcdc.client.ledger.Ledger;
-import io.outboxcdc.client.ledger.Verdict;
-import io.outboxcdc.devcli.demo.EventReader;
+import io.outboxcdc.delivery.ledger.Ledger;
+import io.outboxcdc.delivery.ledger.Verdict;
+import io.outboxcdc.demo.run.EventReader;
 import io.outboxcdc.it.faults.FaultTable;
 import io.outboxcdc.it.faults.FlowWatch;
 import io.outboxcdc.it.faults.Load;

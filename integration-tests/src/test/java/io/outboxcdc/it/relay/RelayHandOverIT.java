@@ -1,12 +1,12 @@
 package io.outboxcdc.it.relay;
 
-import io.outboxcdc.client.ledger.Ledger;
-import io.outboxcdc.client.ledger.Verdict;
-import io.outboxcdc.devcli.demo.CommitClock;
-import io.outboxcdc.devcli.demo.DemoSchema;
-import io.outboxcdc.devcli.demo.EventReader;
-import io.outboxcdc.devcli.demo.OrderWriters;
-import io.outboxcdc.devcli.demo.OutagePolicy;
+import io.outboxcdc.delivery.ledger.Ledger;
+import io.outboxcdc.delivery.ledger.Verdict;
+import io.outboxcdc.demo.run.CommitClock;
+import io.outboxcdc.demo.run.DemoSchema;
+import io.outboxcdc.demo.run.EventReader;
+import io.outboxcdc.demo.run.OrderWriters;
+import io.outboxcdc.demo.run.OutagePolicy;
 import io.outboxcdc.it.fixture.DocumentedSql;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;

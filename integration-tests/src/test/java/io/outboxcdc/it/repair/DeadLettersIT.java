@@ -1,8 +1,5 @@
 package io.outboxcdc.it.repair;
 
-import io.outboxcdc.admin.deadletter.DeadLetterReader;
-import io.outboxcdc.admin.kafka.TopicScanner;
-import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.it.commands.OwnTableCommandsIT;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.OperatedPipeline;
@@ -13,6 +10,9 @@ import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.it.fixture.VerifyRun;
 import io.outboxcdc.it.fixture.WatchedPipeline;
 import io.outboxcdc.monitor.SlotMonitor;
+import io.outboxcdc.pipeline.deadletter.DeadLetterReader;
+import io.outboxcdc.pipeline.kafka.TopicScanner;
+import io.outboxcdc.pipeline.model.TableId;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

@@ -1,11 +1,11 @@
 package io.outboxcdc.it.repair;
 
-import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.RepairModel;
 import io.outboxcdc.it.fixture.RepairModel.Event;
 import io.outboxcdc.it.fixture.RepairModel.SlotState;
 import io.outboxcdc.it.fixture.RepairPipeline;
+import io.outboxcdc.pipeline.model.Shard;
 
 import java.time.Duration;
 import java.util.List;

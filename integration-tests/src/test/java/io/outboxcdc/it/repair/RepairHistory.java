@@ -1,11 +1,11 @@
 package io.outboxcdc.it.repair;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ExpiredRecords;
 import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
+import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.pipeline.postgres.Sql;
 import org.awaitility.Awaitility;
 
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.outboxcdc.it.repair;
 
-import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.it.fixture.RepairModel;
 import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
 import io.outboxcdc.it.fixture.SharedPipeline;
 import io.outboxcdc.it.fixture.StackWithoutCommitTimes;
 import io.outboxcdc.it.fixture.TestHome;
+import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.stack.LocalStack;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;

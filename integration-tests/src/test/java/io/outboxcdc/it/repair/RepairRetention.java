@@ -1,12 +1,12 @@
 package io.outboxcdc.it.repair;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.it.fixture.RepairModel;
 import io.outboxcdc.it.fixture.RepairModel.Event;
 import io.outboxcdc.it.fixture.RepairModel.SlotState;
 import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
+import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.util.List;
 

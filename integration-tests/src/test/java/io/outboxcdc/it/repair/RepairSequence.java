@@ -1,6 +1,5 @@
 package io.outboxcdc.it.repair;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.RepairModel;
 import io.outboxcdc.it.fixture.RepairModel.Defect;
@@ -8,6 +7,7 @@ import io.outboxcdc.it.fixture.RepairModel.Event;
 import io.outboxcdc.it.fixture.RepairModel.SlotState;
 import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
+import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.io.IOException;
 import java.sql.SQLException;

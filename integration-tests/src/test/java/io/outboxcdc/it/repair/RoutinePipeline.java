@@ -1,13 +1,13 @@
 package io.outboxcdc.it.repair;
 
-import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.delivery.audit.Audit;
+import io.outboxcdc.delivery.verify.KafkaTopicLog;
 import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
-import io.outboxcdc.operations.audit.Audit;
-import io.outboxcdc.operations.verify.KafkaTopicLog;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.stack.LocalStack;
 

@@ -1,7 +1,7 @@
 package io.outboxcdc.it.repair;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
+import io.outboxcdc.pipeline.postgres.Sql;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.function.Executable;
 

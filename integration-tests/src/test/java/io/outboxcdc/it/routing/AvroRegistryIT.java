@@ -1,6 +1,5 @@
 package io.outboxcdc.it.routing;
 
-import io.outboxcdc.admin.kafka.RecordText;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.ConvertedOutbox;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
@@ -8,6 +7,7 @@ import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.StackReset;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
+import io.outboxcdc.pipeline.kafka.RecordText;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;

@@ -1,8 +1,8 @@
 package io.outboxcdc.it.security;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.delivery.audit.Audit;
+import io.outboxcdc.delivery.verify.KafkaTopicLog;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.MonitorProcess;
 import io.outboxcdc.it.fixture.OutboxRow;
@@ -14,8 +14,8 @@ import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.SecuredPipeline;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.fixture.Topics;
-import io.outboxcdc.operations.audit.Audit;
-import io.outboxcdc.operations.verify.KafkaTopicLog;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.OutboxPipeline;

@@ -2,7 +2,6 @@ package io.outboxcdc.it.security;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.it.fixture.InstalledArchive;
 import io.outboxcdc.it.fixture.LoggedProcess;
 import io.outboxcdc.it.fixture.OutboxRow;
@@ -14,6 +13,7 @@ import io.outboxcdc.it.fixture.ShardedStack;
 import io.outboxcdc.it.fixture.StackReset;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.Topics;
+import io.outboxcdc.pipeline.model.Shard;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;

@@ -1,12 +1,12 @@
 package io.outboxcdc.it.shards;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.ShardedStack;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.monitor.SlotMonitor;
+import io.outboxcdc.pipeline.model.Shard;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

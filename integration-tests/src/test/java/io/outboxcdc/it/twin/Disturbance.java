@@ -1,10 +1,10 @@
 package io.outboxcdc.it.twin;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.FailedTask;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.TestKafka;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.stack.StackProcess;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.jspecify.annotations.Nullable;

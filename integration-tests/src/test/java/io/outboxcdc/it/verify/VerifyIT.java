@@ -2,11 +2,11 @@ package io.outboxcdc.it.verify;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.client.ledger.Ledger;
-import io.outboxcdc.devcli.demo.CommitClock;
-import io.outboxcdc.devcli.demo.DemoSchema;
-import io.outboxcdc.devcli.demo.OrderWriters;
-import io.outboxcdc.devcli.demo.OutagePolicy;
+import io.outboxcdc.delivery.ledger.Ledger;
+import io.outboxcdc.demo.run.CommitClock;
+import io.outboxcdc.demo.run.DemoSchema;
+import io.outboxcdc.demo.run.OrderWriters;
+import io.outboxcdc.demo.run.OutagePolicy;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Outboxctl;

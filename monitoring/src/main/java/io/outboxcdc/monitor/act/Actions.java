@@ -1,21 +1,21 @@
 package io.outboxcdc.monitor.act;
 
-import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.admin.connect.ConnectRestException;
-import io.outboxcdc.admin.internal.connect.RunState;
-import io.outboxcdc.admin.internal.state.ConnectorFacts;
-import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
-import io.outboxcdc.health.internal.metric.ActionCounts;
-import io.outboxcdc.health.internal.metric.ActionCounts.Outcome;
-import io.outboxcdc.health.internal.sample.HealthSample;
-import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.Sources;
-import io.outboxcdc.health.internal.state.EscalationPolicy;
-import io.outboxcdc.health.internal.state.PendingReplay;
-import io.outboxcdc.health.internal.state.SlotState;
+import io.outboxcdc.health.metric.ActionCounts;
+import io.outboxcdc.health.metric.ActionCounts.Outcome;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.sample.SlotStatus;
+import io.outboxcdc.health.sample.Sources;
+import io.outboxcdc.health.state.EscalationPolicy;
+import io.outboxcdc.health.state.PendingReplay;
+import io.outboxcdc.health.state.SlotState;
 import io.outboxcdc.monitor.act.LoginProbe.Login;
 import io.outboxcdc.monitor.config.Configuration;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.ConnectRestException;
+import io.outboxcdc.pipeline.connect.RunState;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.model.ExpectedSlot.ConnectorRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,8 +1,8 @@
 package io.outboxcdc.monitor.act;
 
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.state.Observation;
-import io.outboxcdc.health.internal.state.SlotFacts;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.state.Observation;
+import io.outboxcdc.health.state.SlotFacts;
 
 import java.time.Duration;
 import java.time.Instant;

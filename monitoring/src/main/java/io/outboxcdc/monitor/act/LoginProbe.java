@@ -1,10 +1,10 @@
 package io.outboxcdc.monitor.act;
 
-import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.admin.internal.read.WorkerAnswer;
-import io.outboxcdc.admin.internal.state.ConnectorFacts;
-import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
-import io.outboxcdc.health.internal.state.ServerFacts;
+import io.outboxcdc.health.state.ServerFacts;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.WorkerAnswer;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
+import io.outboxcdc.pipeline.model.ExpectedSlot.ConnectorRef;
 import io.outboxcdc.sql.internal.task.ServerIdentity;
 
 import java.time.Duration;

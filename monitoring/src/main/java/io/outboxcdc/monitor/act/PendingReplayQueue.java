@@ -1,7 +1,7 @@
 package io.outboxcdc.monitor.act;
 
-import io.outboxcdc.health.internal.state.Observation;
-import io.outboxcdc.health.internal.state.PendingReplay;
+import io.outboxcdc.health.state.Observation;
+import io.outboxcdc.health.state.PendingReplay;
 
 import java.time.Duration;
 import java.time.Instant;

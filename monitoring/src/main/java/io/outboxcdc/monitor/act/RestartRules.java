@@ -1,10 +1,10 @@
 package io.outboxcdc.monitor.act;
 
-import io.outboxcdc.admin.connect.TaskFailure;
-import io.outboxcdc.admin.internal.state.ConnectorFacts;
-import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.state.SlotState;
+import io.outboxcdc.health.sample.SlotStatus;
+import io.outboxcdc.health.state.SlotState;
+import io.outboxcdc.pipeline.connect.TaskFailure;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
 
 import java.util.EnumSet;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.outboxcdc.monitor.act;
 
-import io.outboxcdc.admin.internal.state.ConnectorFacts;
-import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.state.Observation;
-import io.outboxcdc.health.internal.state.SlotState;
+import io.outboxcdc.health.sample.SlotStatus;
+import io.outboxcdc.health.state.Observation;
+import io.outboxcdc.health.state.SlotState;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 
 import java.time.Duration;
 import java.time.Instant;

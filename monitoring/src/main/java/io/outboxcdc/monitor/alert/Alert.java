@@ -1,8 +1,8 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.state.Remedy;
-import io.outboxcdc.monitor.internal.delivery.Deliverable;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.state.Remedy;
+import io.outboxcdc.monitor.delivery.Deliverable;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

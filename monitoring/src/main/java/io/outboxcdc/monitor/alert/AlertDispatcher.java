@@ -1,6 +1,6 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.monitor.internal.delivery.Deliverable;
+import io.outboxcdc.monitor.delivery.Deliverable;
 import io.outboxcdc.service.Daemons;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,12 +1,12 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.alert.Condition;
-import io.outboxcdc.health.internal.alert.Headroom;
-import io.outboxcdc.health.internal.alert.MeasurementIndex;
-import io.outboxcdc.health.internal.alert.Subject;
-import io.outboxcdc.health.internal.metric.Measurement;
-import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.alert.Condition;
+import io.outboxcdc.health.alert.Headroom;
+import io.outboxcdc.health.alert.MeasurementIndex;
+import io.outboxcdc.health.alert.Subject;
+import io.outboxcdc.health.metric.Measurement;
+import io.outboxcdc.health.metric.Metric;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -3,7 +3,7 @@ package io.outboxcdc.monitor.alert;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.health.internal.alert.Severity;
+import io.outboxcdc.health.alert.Severity;
 
 import java.io.IOException;
 import java.net.URI;

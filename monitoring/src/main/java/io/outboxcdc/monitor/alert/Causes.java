@@ -1,9 +1,9 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.admin.connect.TaskFailure;
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.state.Observation;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.sample.SlotStatus;
+import io.outboxcdc.health.state.Observation;
+import io.outboxcdc.pipeline.connect.TaskFailure;
 
 import java.util.Optional;
 

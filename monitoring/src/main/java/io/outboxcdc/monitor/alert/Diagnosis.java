@@ -2,9 +2,9 @@ package io.outboxcdc.monitor.alert;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.state.Remedy;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.state.Remedy;
+import io.outboxcdc.pipeline.Words;
 
 import java.util.Comparator;
 import java.util.HashSet;

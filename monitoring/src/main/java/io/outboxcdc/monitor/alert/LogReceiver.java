@@ -1,6 +1,6 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.health.internal.alert.Severity;
+import io.outboxcdc.health.alert.Severity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

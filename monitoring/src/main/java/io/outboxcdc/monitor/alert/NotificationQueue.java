@@ -1,7 +1,7 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.monitor.internal.delivery.Deliverable;
-import io.outboxcdc.monitor.internal.delivery.Destination;
+import io.outboxcdc.monitor.delivery.Deliverable;
+import io.outboxcdc.monitor.delivery.Destination;
 import io.outboxcdc.sql.internal.Backoff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,6 +1,6 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.monitor.internal.delivery.Destination;
+import io.outboxcdc.monitor.delivery.Destination;
 
 /** A destination for alerts. */
 public interface Receiver extends Destination<Alert> {}

@@ -1,6 +1,6 @@
 package io.outboxcdc.monitor.config;
 
-import io.outboxcdc.admin.internal.read.ConnectTarget;
+import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.service.Values;
 
 import java.net.URI;

@@ -1,9 +1,9 @@
 package io.outboxcdc.monitor.config;
 
-import io.outboxcdc.admin.internal.read.ConnectTarget;
-import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.health.internal.read.DatabaseTarget;
-import io.outboxcdc.health.internal.state.Thresholds;
+import io.outboxcdc.health.read.DatabaseTarget;
+import io.outboxcdc.health.state.Thresholds;
+import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.sql.TableName;
 
 import java.net.URI;

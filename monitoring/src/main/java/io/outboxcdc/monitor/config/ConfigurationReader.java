@@ -1,11 +1,11 @@
 package io.outboxcdc.monitor.config;
 
-import io.outboxcdc.admin.check.SecretRules;
-import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.health.internal.read.DatabaseTarget;
-import io.outboxcdc.health.internal.state.Thresholds;
+import io.outboxcdc.health.read.DatabaseTarget;
+import io.outboxcdc.health.state.Thresholds;
 import io.outboxcdc.monitor.config.Configuration.Actions;
 import io.outboxcdc.monitor.config.Configuration.Alerts;
+import io.outboxcdc.pipeline.check.SecretRules;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.service.Values;

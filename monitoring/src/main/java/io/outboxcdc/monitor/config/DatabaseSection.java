@@ -1,10 +1,10 @@
 package io.outboxcdc.monitor.config;
 
-import io.outboxcdc.admin.connect.ConnectorFile;
-import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.admin.internal.state.ExpectedSlot.ConnectorRef;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.health.internal.read.DatabaseTarget;
+import io.outboxcdc.health.read.DatabaseTarget;
+import io.outboxcdc.pipeline.connect.file.ConnectorFile;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.model.ExpectedSlot.ConnectorRef;
+import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.service.TextFile;
 import io.outboxcdc.service.Values;

@@ -1,6 +1,6 @@
 package io.outboxcdc.monitor.config;
 
-import io.outboxcdc.health.internal.read.DatabaseTarget;
+import io.outboxcdc.health.read.DatabaseTarget;
 import io.outboxcdc.service.Values;
 
 import java.time.Duration;

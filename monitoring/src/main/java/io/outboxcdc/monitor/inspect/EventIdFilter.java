@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.outboxcdc.admin.connect.TaskFailure;
-import io.outboxcdc.health.internal.sample.HealthSample;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.service.Answer;
 
 import java.io.IOException;

@@ -2,12 +2,12 @@ package io.outboxcdc.monitor.inspect;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.failsafe.RateLimiter;
-import io.outboxcdc.admin.internal.jdbc.SqlErrors;
-import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.monitor.alert.Diagnosis;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.serve.Pages;
 import io.outboxcdc.monitor.serve.View;
+import io.outboxcdc.pipeline.Words;
+import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.service.Answer;
 import io.outboxcdc.service.Daemons;
 import io.outboxcdc.service.ReadOnlyServer;

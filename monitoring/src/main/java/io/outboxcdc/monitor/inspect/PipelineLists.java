@@ -1,14 +1,14 @@
 package io.outboxcdc.monitor.inspect;
 
-import io.outboxcdc.admin.deadletter.DeadLetter;
-import io.outboxcdc.admin.deadletter.DeadLetterReader;
-import io.outboxcdc.admin.internal.health.CommandHints;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.read.AuditFindingsTable;
-import io.outboxcdc.admin.internal.read.AuditReading;
-import io.outboxcdc.admin.internal.read.HoldTables;
-import io.outboxcdc.admin.kafka.TopicScanner;
-import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.pipeline.check.finding.CommandHints;
+import io.outboxcdc.pipeline.deadletter.DeadLetter;
+import io.outboxcdc.pipeline.deadletter.DeadLetterReader;
+import io.outboxcdc.pipeline.kafka.TopicScanner;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.table.AuditFindingsTable;
+import io.outboxcdc.pipeline.postgres.table.AuditReading;
+import io.outboxcdc.pipeline.postgres.table.HoldTables;
 
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,7 +1,7 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.health.internal.metric.Measurement;
-import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.metric.Measurement;
+import io.outboxcdc.health.metric.Metric;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;

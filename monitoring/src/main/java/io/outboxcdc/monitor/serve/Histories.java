@@ -1,6 +1,6 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.health.internal.state.TimeSeries.Point;
+import io.outboxcdc.health.state.TimeSeries.Point;
 
 import java.util.ArrayList;
 import java.util.List;

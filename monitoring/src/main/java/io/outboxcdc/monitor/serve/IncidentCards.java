@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.monitor.alert.Alert;
 import io.outboxcdc.monitor.alert.Diagnosis;
-import io.outboxcdc.monitor.internal.incident.Incident;
-import io.outboxcdc.monitor.internal.incident.IncidentText;
-import io.outboxcdc.monitor.internal.incident.Scope;
-import io.outboxcdc.monitor.internal.incident.SlotDependencies;
+import io.outboxcdc.monitor.incident.Incident;
+import io.outboxcdc.monitor.incident.IncidentText;
+import io.outboxcdc.monitor.incident.Scope;
+import io.outboxcdc.monitor.incident.SlotDependencies;
 
 import java.util.List;
 import java.util.Set;

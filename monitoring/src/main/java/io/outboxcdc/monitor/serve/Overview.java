@@ -1,19 +1,19 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.admin.internal.health.CommandHints;
-import io.outboxcdc.admin.internal.state.ConnectorFacts;
-import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.metric.Measurement;
-import io.outboxcdc.health.internal.metric.Metric;
-import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.state.EscalationPolicy;
-import io.outboxcdc.health.internal.state.SlotState;
-import io.outboxcdc.health.internal.verdict.Health;
-import io.outboxcdc.health.internal.verdict.Stage;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.metric.Measurement;
+import io.outboxcdc.health.metric.Metric;
+import io.outboxcdc.health.sample.SlotStatus;
+import io.outboxcdc.health.state.EscalationPolicy;
+import io.outboxcdc.health.state.SlotState;
+import io.outboxcdc.health.verdict.Health;
+import io.outboxcdc.health.verdict.Stage;
 import io.outboxcdc.monitor.alert.Alert;
-import io.outboxcdc.monitor.internal.incident.SlotDependencies;
+import io.outboxcdc.monitor.incident.SlotDependencies;
+import io.outboxcdc.pipeline.check.finding.CommandHints;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.model.TableId;
 
 import java.util.EnumSet;
 import java.util.List;

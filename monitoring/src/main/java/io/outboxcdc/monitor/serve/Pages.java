@@ -1,7 +1,7 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.monitor.alert.Diagnosis;
+import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.service.Answer;
 import io.outboxcdc.service.ReadOnlyServer;
 import io.outboxcdc.service.Request;

@@ -2,16 +2,16 @@ package io.outboxcdc.monitor.serve;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.admin.internal.state.AuditFacts;
-import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.health.internal.metric.Metric;
-import io.outboxcdc.health.internal.sample.HealthSample;
-import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.state.TimeLag;
-import io.outboxcdc.health.internal.state.TimeSeries.Point;
-import io.outboxcdc.health.internal.verdict.AlertCondition;
-import io.outboxcdc.health.internal.verdict.Health;
-import io.outboxcdc.health.internal.verdict.Stage;
+import io.outboxcdc.health.metric.Metric;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.sample.SlotStatus;
+import io.outboxcdc.health.state.TimeLag;
+import io.outboxcdc.health.state.TimeSeries.Point;
+import io.outboxcdc.health.verdict.AlertCondition;
+import io.outboxcdc.health.verdict.Health;
+import io.outboxcdc.health.verdict.Stage;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.postgres.table.AuditFacts;
 
 import java.util.LinkedHashMap;
 import java.util.List;

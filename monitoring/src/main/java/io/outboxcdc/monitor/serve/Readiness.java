@@ -1,6 +1,6 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.health.internal.sample.HealthSample;
+import io.outboxcdc.health.sample.HealthSample;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -2,15 +2,15 @@ package io.outboxcdc.monitor.serve;
 
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
-import io.outboxcdc.admin.internal.health.CommandHints;
-import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.health.internal.sample.HealthSample;
-import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.state.Forecast;
-import io.outboxcdc.health.internal.state.ServerFacts;
-import io.outboxcdc.health.internal.state.SlotFacts;
-import io.outboxcdc.health.internal.verdict.Health;
-import io.outboxcdc.health.internal.verdict.HealthReport;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.sample.SlotStatus;
+import io.outboxcdc.health.state.Forecast;
+import io.outboxcdc.health.state.ServerFacts;
+import io.outboxcdc.health.state.SlotFacts;
+import io.outboxcdc.health.verdict.Health;
+import io.outboxcdc.health.verdict.HealthReport;
+import io.outboxcdc.pipeline.check.finding.CommandHints;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.health.internal.sample.HealthSample;
-import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.state.InsertCount;
-import io.outboxcdc.health.internal.state.OutboxFacts;
-import io.outboxcdc.health.internal.state.TimeSeries;
-import io.outboxcdc.health.internal.state.TimeSeries.Point;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.sample.SlotStatus;
+import io.outboxcdc.health.state.InsertCount;
+import io.outboxcdc.health.state.OutboxFacts;
+import io.outboxcdc.health.state.TimeSeries;
+import io.outboxcdc.health.state.TimeSeries.Point;
 
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.health.internal.metric.Measurement;
-import io.outboxcdc.health.internal.sample.HealthSample;
-import io.outboxcdc.health.internal.verdict.HealthReport;
+import io.outboxcdc.health.metric.Measurement;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.verdict.HealthReport;
 import io.outboxcdc.monitor.alert.Alert;
-import io.outboxcdc.monitor.internal.incident.Incident;
+import io.outboxcdc.monitor.incident.Incident;
+import io.outboxcdc.pipeline.model.TableId;
 
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.outboxcdc.monitor.upkeep;
 
-import io.outboxcdc.admin.connect.ConnectRestException;
-import io.outboxcdc.admin.deadletter.KeptRows;
-import io.outboxcdc.admin.internal.read.ConnectTarget;
-import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.monitor.config.Configuration;
+import io.outboxcdc.pipeline.connect.ConnectRestException;
+import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
+import io.outboxcdc.pipeline.deadletter.KeptRows;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.TableId;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

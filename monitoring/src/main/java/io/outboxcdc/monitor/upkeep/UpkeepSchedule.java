@@ -1,12 +1,12 @@
 package io.outboxcdc.monitor.upkeep;
 
-import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.client.inbox.InboxRetention;
 import io.outboxcdc.client.upkeep.OutboxUpkeep;
 import io.outboxcdc.client.upkeep.UpkeepStep;
-import io.outboxcdc.health.internal.metric.MaintenanceCounts;
+import io.outboxcdc.health.metric.MaintenanceCounts;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.config.Configuration.UpkeepTarget;
+import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.service.Daemons;
 import io.outboxcdc.sql.TableName;
 import org.postgresql.ds.PGSimpleDataSource;

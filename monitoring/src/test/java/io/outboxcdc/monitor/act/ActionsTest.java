@@ -1,18 +1,18 @@
 package io.outboxcdc.monitor.act;
 
 import com.sun.net.httpserver.HttpServer;
-import io.outboxcdc.admin.internal.read.ConnectTarget;
-import io.outboxcdc.health.internal.sample.HealthSample;
-import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.SlotStatus.Measures;
-import io.outboxcdc.health.internal.sample.Sources;
-import io.outboxcdc.health.internal.state.Forecast;
-import io.outboxcdc.health.internal.state.Observation;
-import io.outboxcdc.health.internal.state.SampleBuilder;
-import io.outboxcdc.health.internal.state.SlotState;
-import io.outboxcdc.health.internal.state.StateFinding;
-import io.outboxcdc.health.internal.state.TimeLag;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.sample.SlotStatus;
+import io.outboxcdc.health.sample.SlotStatus.Measures;
+import io.outboxcdc.health.sample.Sources;
+import io.outboxcdc.health.state.Forecast;
+import io.outboxcdc.health.state.Observation;
+import io.outboxcdc.health.state.SampleBuilder;
+import io.outboxcdc.health.state.SlotState;
+import io.outboxcdc.health.state.StateFinding;
+import io.outboxcdc.health.state.TimeLag;
 import io.outboxcdc.monitor.config.Configuration;
+import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,8 +34,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import static io.outboxcdc.health.internal.state.SampleBuilder.NOW;
-import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
+import static io.outboxcdc.health.state.SampleBuilder.NOW;
+import static io.outboxcdc.health.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**

@@ -1,14 +1,14 @@
 package io.outboxcdc.monitor.act;
 
-import io.outboxcdc.health.internal.state.Observation;
+import io.outboxcdc.health.state.Observation;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-import static io.outboxcdc.health.internal.state.SampleBuilder.NOW;
-import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
+import static io.outboxcdc.health.state.SampleBuilder.NOW;
+import static io.outboxcdc.health.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class BlockedSendersTest {

@@ -1,11 +1,11 @@
 package io.outboxcdc.monitor.act;
 
-import io.outboxcdc.health.internal.state.Observation;
+import io.outboxcdc.health.state.Observation;
 import org.junit.jupiter.api.Test;
 
 import java.time.Instant;
 
-import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
+import static io.outboxcdc.health.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Retries recording a pending replay, so that a failed write does not lose track of a gap. */

@@ -1,6 +1,6 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.alert.AlertRule;
 import org.junit.jupiter.api.Test;
 
 import java.time.Clock;

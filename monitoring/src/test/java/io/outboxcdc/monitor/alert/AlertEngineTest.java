@@ -1,9 +1,9 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.metric.Measurement;
-import io.outboxcdc.health.internal.metric.Metric;
-import io.outboxcdc.health.internal.state.SlotState;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.metric.Measurement;
+import io.outboxcdc.health.metric.Metric;
+import io.outboxcdc.health.state.SlotState;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.alert.Severity;
-import io.outboxcdc.monitor.internal.incident.Fault;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.alert.Severity;
+import io.outboxcdc.monitor.incident.Fault;
 
 import java.util.LinkedHashMap;
 import java.util.List;

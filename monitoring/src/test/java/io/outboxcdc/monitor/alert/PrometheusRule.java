@@ -1,6 +1,6 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.health.internal.alert.Severity;
+import io.outboxcdc.health.alert.Severity;
 
 import java.time.Duration;
 import java.util.List;

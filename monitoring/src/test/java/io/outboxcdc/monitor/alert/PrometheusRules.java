@@ -1,10 +1,10 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.alert.Condition;
-import io.outboxcdc.health.internal.alert.Headroom;
-import io.outboxcdc.health.internal.alert.Severity;
-import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.alert.Condition;
+import io.outboxcdc.health.alert.Headroom;
+import io.outboxcdc.health.alert.Severity;
+import io.outboxcdc.health.metric.Metric;
 
 import java.time.Duration;
 import java.util.ArrayList;

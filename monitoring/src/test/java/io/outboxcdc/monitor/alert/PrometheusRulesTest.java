@@ -1,7 +1,7 @@
 package io.outboxcdc.monitor.alert;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.metric.Metric;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,11 +1,11 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.health.internal.alert.Condition;
-import io.outboxcdc.health.internal.alert.Condition.All;
-import io.outboxcdc.health.internal.alert.Condition.Any;
-import io.outboxcdc.health.internal.alert.Condition.Compare;
-import io.outboxcdc.health.internal.alert.Condition.InState;
-import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.alert.Condition;
+import io.outboxcdc.health.alert.Condition.All;
+import io.outboxcdc.health.alert.Condition.Any;
+import io.outboxcdc.health.alert.Condition.Compare;
+import io.outboxcdc.health.alert.Condition.InState;
+import io.outboxcdc.health.metric.Metric;
 
 import java.math.BigDecimal;
 import java.util.stream.Collectors;

@@ -1,7 +1,7 @@
 package io.outboxcdc.monitor.alert;
 
 import com.sun.net.httpserver.HttpServer;
-import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.alert.AlertRule;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

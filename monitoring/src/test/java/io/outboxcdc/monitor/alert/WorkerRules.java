@@ -1,12 +1,12 @@
 package io.outboxcdc.monitor.alert;
 
-import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.alert.AlertRule;
 
 import java.time.Duration;
 import java.util.List;
 
-import static io.outboxcdc.health.internal.alert.Severity.PAGE;
-import static io.outboxcdc.health.internal.alert.Severity.WARNING;
+import static io.outboxcdc.health.alert.Severity.PAGE;
+import static io.outboxcdc.health.alert.Severity.WARNING;
 
 /**
  * Rules on the metrics that a Connect worker serves itself ({@code monitoring/jmx-exporter/connect-worker.yml}). Only what

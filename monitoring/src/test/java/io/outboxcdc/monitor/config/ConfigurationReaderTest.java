@@ -1,6 +1,6 @@
 package io.outboxcdc.monitor.config;
 
-import io.outboxcdc.health.internal.state.Thresholds;
+import io.outboxcdc.health.state.Thresholds;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
 package io.outboxcdc.monitor.config;
 
-import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.metric.Metric;
+import io.outboxcdc.pipeline.Words;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;

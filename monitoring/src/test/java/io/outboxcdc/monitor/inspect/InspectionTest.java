@@ -1,6 +1,6 @@
 package io.outboxcdc.monitor.inspect;
 
-import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.alert.AlertRule;
 import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.monitor.serve.Pages;
 import io.outboxcdc.monitor.serve.View;

@@ -1,7 +1,7 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.health.internal.state.TimeSeries;
-import io.outboxcdc.health.internal.state.TimeSeries.Point;
+import io.outboxcdc.health.state.TimeSeries;
+import io.outboxcdc.health.state.TimeSeries.Point;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

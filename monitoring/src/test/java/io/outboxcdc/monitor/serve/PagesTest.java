@@ -1,16 +1,16 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.sample.HealthSample;
-import io.outboxcdc.health.internal.sample.HealthSample.DatabaseStatus;
-import io.outboxcdc.health.internal.sample.SlotStatus;
-import io.outboxcdc.health.internal.sample.SlotStatus.Measures;
-import io.outboxcdc.health.internal.state.Observation;
-import io.outboxcdc.health.internal.state.OutboxFacts.Partition;
-import io.outboxcdc.health.internal.state.SampleBuilder;
-import io.outboxcdc.health.internal.state.SlotState;
-import io.outboxcdc.health.internal.state.StateFinding;
-import io.outboxcdc.health.internal.verdict.HealthReport;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.sample.HealthSample.DatabaseStatus;
+import io.outboxcdc.health.sample.SlotStatus;
+import io.outboxcdc.health.sample.SlotStatus.Measures;
+import io.outboxcdc.health.state.Observation;
+import io.outboxcdc.health.state.OutboxFacts.Partition;
+import io.outboxcdc.health.state.SampleBuilder;
+import io.outboxcdc.health.state.SlotState;
+import io.outboxcdc.health.state.StateFinding;
+import io.outboxcdc.health.verdict.HealthReport;
 import io.outboxcdc.service.Answer;
 import org.junit.jupiter.api.Test;
 
@@ -28,8 +28,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 
-import static io.outboxcdc.health.internal.state.SampleBuilder.NOW;
-import static io.outboxcdc.health.internal.state.SampleBuilder.healthy;
+import static io.outboxcdc.health.state.SampleBuilder.NOW;
+import static io.outboxcdc.health.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class PagesTest {

@@ -1,8 +1,8 @@
 package io.outboxcdc.monitor.serve;
 
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.sample.HealthSample;
-import io.outboxcdc.health.internal.verdict.HealthReport;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.verdict.HealthReport;
 import io.outboxcdc.monitor.alert.Alert;
 import org.junit.jupiter.api.Test;
 

@@ -1,14 +1,14 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.check.Checks;
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.admin.internal.connect.ReportedState;
-import io.outboxcdc.admin.internal.identity.Misdirection;
-import io.outboxcdc.admin.internal.read.ConnectTarget;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.operations.table.OutboxTables;
-import io.outboxcdc.operations.verify.AddressCheck;
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.delivery.verify.AddressCheck;
+import io.outboxcdc.pipeline.binding.Misdirection;
+import io.outboxcdc.pipeline.check.Checks;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
+import io.outboxcdc.pipeline.model.Pipeline;
 
 import java.util.List;
 import java.util.Optional;

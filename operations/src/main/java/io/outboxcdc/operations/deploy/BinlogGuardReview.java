@@ -1,8 +1,8 @@
 package io.outboxcdc.operations.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.model.ConnectorSettings;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.ConnectorSettings;
 
 import java.util.ArrayList;
 import java.util.List;

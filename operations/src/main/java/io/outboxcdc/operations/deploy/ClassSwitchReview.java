@@ -1,9 +1,9 @@
 package io.outboxcdc.operations.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.read.ConnectorOffsets;
-import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.reader.ConnectorOffsets;
+import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 
 import java.util.List;

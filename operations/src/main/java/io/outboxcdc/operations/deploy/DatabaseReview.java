@@ -1,23 +1,23 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.catalog.Catalog;
-import io.outboxcdc.admin.catalog.CatalogReader;
-import io.outboxcdc.admin.catalog.CatalogTable;
-import io.outboxcdc.admin.catalog.ReplicationSlot;
-import io.outboxcdc.admin.check.Facts;
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.harm.SlotHarms;
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.read.TableFindings;
-import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.admin.internal.state.StoredOffset;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.slot.LossEstimator;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotContext.Connector;
 import io.outboxcdc.operations.slot.SlotDatabase;
+import io.outboxcdc.pipeline.check.Facts;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.offset.StoredOffset;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.Catalog;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.pipeline.postgres.slot.SlotHarms;
+import io.outboxcdc.pipeline.postgres.table.TableFindings;
 
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,15 +1,15 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.catalog.ReplicationSlot;
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.internal.state.Cadence;
-import io.outboxcdc.admin.internal.state.ConnectorFacts;
-import io.outboxcdc.admin.internal.state.StoredOffset;
-import io.outboxcdc.admin.internal.state.WorkerSettings;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.operations.SynchronizedStandbys;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.offset.Cadence;
+import io.outboxcdc.pipeline.connect.offset.StoredOffset;
+import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
+import io.outboxcdc.pipeline.postgres.slot.SynchronizedStandbys;
 
 import java.time.Duration;
 import java.util.List;

@@ -1,22 +1,22 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.catalog.Catalog;
-import io.outboxcdc.admin.catalog.ReplicationSlot;
-import io.outboxcdc.admin.check.Checks;
-import io.outboxcdc.admin.check.Facts;
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.admin.connect.ConnectRestException;
-import io.outboxcdc.admin.connect.TaskFailure;
-import io.outboxcdc.admin.internal.connect.ReportedState;
-import io.outboxcdc.admin.internal.read.ConnectReader;
-import io.outboxcdc.admin.internal.state.ConnectorFacts;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.operations.OperationException;
-import io.outboxcdc.operations.audit.RoutingChange;
+import io.outboxcdc.delivery.audit.RoutingChange;
+import io.outboxcdc.operations.recovery.SlotConnector;
 import io.outboxcdc.operations.schema.SchemaCheck;
-import io.outboxcdc.operations.slot.SlotConnector;
 import io.outboxcdc.operations.slot.SlotContext.Connector;
+import io.outboxcdc.pipeline.check.Checks;
+import io.outboxcdc.pipeline.check.Facts;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.ConnectRestException;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.TaskFailure;
+import io.outboxcdc.pipeline.connect.reader.ConnectReader;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.pipeline.postgres.catalog.Catalog;
+import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 
 import java.sql.SQLException;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.catalog.ClusterNode;
-import io.outboxcdc.admin.catalog.Patroni;
-import io.outboxcdc.admin.check.FailoverChecks;
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.pipeline.check.FailoverChecks;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.catalog.ClusterNode;
+import io.outboxcdc.pipeline.postgres.catalog.Patroni;
 import io.outboxcdc.service.ConnectionFailure;
 
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.catalog.ShardPublication;
-import io.outboxcdc.admin.catalog.ShardReader;
-import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.Shard;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.ShardPublication;
+import io.outboxcdc.pipeline.postgres.catalog.ShardReader;
 
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,10 +1,10 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.kafka.KafkaClients;
-import io.outboxcdc.admin.kafka.KafkaCluster;
-import io.outboxcdc.admin.kafka.KafkaClusterReader;
-import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.kafka.KafkaClients;
+import io.outboxcdc.pipeline.kafka.KafkaCluster;
+import io.outboxcdc.pipeline.kafka.KafkaClusterReader;
+import io.outboxcdc.pipeline.model.Pipeline;
 import org.apache.kafka.common.KafkaException;
 
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.catalog.CatalogTable;
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.model.ColumnRole;
-import io.outboxcdc.admin.model.ConnectorSettings;
-import io.outboxcdc.admin.model.ConverterKind;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.Router;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.ColumnRole;
+import io.outboxcdc.pipeline.model.ConnectorSettings;
+import io.outboxcdc.pipeline.model.ConverterKind;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.Router;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 
 import java.util.ArrayList;
 import java.util.Collections;

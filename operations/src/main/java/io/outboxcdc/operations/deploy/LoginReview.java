@@ -1,11 +1,11 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.kafka.KafkaAcls;
-import io.outboxcdc.admin.internal.kafka.KafkaClients;
-import io.outboxcdc.admin.kafka.KafkaCluster;
-import io.outboxcdc.admin.model.ConnectorSettings;
-import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.kafka.KafkaAcls;
+import io.outboxcdc.pipeline.kafka.KafkaClients;
+import io.outboxcdc.pipeline.kafka.KafkaCluster;
+import io.outboxcdc.pipeline.model.ConnectorSettings;
+import io.outboxcdc.pipeline.model.Pipeline;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AclOperation;
 

@@ -1,9 +1,9 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.check.Facts;
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.pipeline.check.Facts;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,16 +1,16 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.catalog.ReplicationSlot;
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.health.CommandHints;
-import io.outboxcdc.admin.internal.jdbc.SqlErrors;
-import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.admin.internal.state.OffsetCheck;
-import io.outboxcdc.admin.internal.state.StoredOffset;
-import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotContext.Connector;
+import io.outboxcdc.pipeline.Words;
+import io.outboxcdc.pipeline.check.finding.CommandHints;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.offset.OffsetCheck;
+import io.outboxcdc.pipeline.connect.offset.StoredOffset;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.SqlErrors;
+import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
 
 import java.sql.SQLException;
 import java.time.Instant;

@@ -1,9 +1,9 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.admin.connect.ConnectRestException;
-import io.outboxcdc.admin.internal.health.CommandHints;
-import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.pipeline.check.finding.CommandHints;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.ConnectRestException;
+import io.outboxcdc.pipeline.operation.OperationException;
 
 /** Resumes a connector that was stopped for a change, even if the change fails or the process is terminated. */
 final class ResumeGuard implements AutoCloseable {

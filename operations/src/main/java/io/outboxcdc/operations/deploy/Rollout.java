@@ -1,10 +1,10 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.check.Checks;
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.health.ExclusionSteps;
-import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.deploy.Deployment.Plan;
+import io.outboxcdc.pipeline.check.Checks;
+import io.outboxcdc.pipeline.check.finding.ExclusionSteps;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.operation.OperationException;
 
 import java.util.ArrayList;
 import java.util.Comparator;

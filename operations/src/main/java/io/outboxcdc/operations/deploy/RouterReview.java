@@ -1,8 +1,8 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.model.ConnectorSettings;
-import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.ConnectorSettings;
+import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.router.OutboxRouter;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.source.SourceRecord;

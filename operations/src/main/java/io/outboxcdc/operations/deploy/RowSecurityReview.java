@@ -1,10 +1,10 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.catalog.Catalog;
-import io.outboxcdc.admin.catalog.CatalogTable;
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.Catalog;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.sql.internal.task.RowSecurity;
 
 import java.sql.Connection;

@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.model.ConnectorSettings;
+import io.outboxcdc.pipeline.model.ConnectorSettings;
 import io.outboxcdc.service.NearestName;
 import org.apache.commons.text.similarity.LevenshteinDistance;
 import org.apache.kafka.clients.producer.ProducerConfig;

@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.check.SecretRules;
+import io.outboxcdc.pipeline.check.SecretRules;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.outboxcdc.operations.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.read.ConnectorOffsets;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.Router;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.reader.ConnectorOffsets;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.Router;
 import io.outboxcdc.sql.internal.task.OffsetFacts;
 
 import java.util.ArrayList;

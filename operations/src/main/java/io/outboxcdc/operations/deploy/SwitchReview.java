@@ -1,13 +1,13 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.catalog.CatalogTable;
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.ColumnRole;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.Router;
-import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.ColumnRole;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.Router;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;

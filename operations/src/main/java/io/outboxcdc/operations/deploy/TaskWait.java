@@ -1,15 +1,15 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.catalog.CatalogReader;
-import io.outboxcdc.admin.catalog.ReplicationSlot;
-import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.admin.connect.ConnectRestException;
-import io.outboxcdc.admin.connect.Poll;
-import io.outboxcdc.admin.connect.TaskFailure;
-import io.outboxcdc.admin.internal.connect.ReportedState;
-import io.outboxcdc.admin.internal.health.CommandHints;
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.pipeline.Poll;
+import io.outboxcdc.pipeline.check.finding.CommandHints;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.ConnectRestException;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.TaskFailure;
+import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 
 import java.sql.Connection;
 import java.sql.SQLException;

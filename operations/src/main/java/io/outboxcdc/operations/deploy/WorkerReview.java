@@ -1,8 +1,8 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,25 +1,25 @@
 package io.outboxcdc.operations.doctor;
 
-import io.outboxcdc.admin.catalog.CatalogReader;
-import io.outboxcdc.admin.catalog.CatalogTable;
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.health.AuditAdvice;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.jdbc.SqlErrors;
-import io.outboxcdc.admin.internal.read.AuditReading;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.Shard;
-import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
-import io.outboxcdc.operations.slot.RecoveryReadiness;
+import io.outboxcdc.operations.recovery.RecoveryReadiness;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.SqlErrors;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+import io.outboxcdc.pipeline.postgres.table.AuditAdvice;
+import io.outboxcdc.pipeline.postgres.table.AuditReading;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.Stream;
 
-import static io.outboxcdc.admin.check.Finding.Level.INFO;
+import static io.outboxcdc.pipeline.check.finding.Finding.Level.INFO;
 
 /** The two checks of the database that {@code doctor} runs and {@code deploy} does not. Stateless; it blocks the calling thread. */
 final class AuditAndRecoveryCheck {

@@ -1,13 +1,13 @@
 package io.outboxcdc.operations.doctor;
 
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.identity.Misdirection;
-import io.outboxcdc.admin.internal.read.ConnectTarget;
-import io.outboxcdc.admin.internal.state.ConnectorFacts;
-import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.delivery.verify.AddressCheck;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
-import io.outboxcdc.operations.table.OutboxTables;
-import io.outboxcdc.operations.verify.AddressCheck;
+import io.outboxcdc.pipeline.binding.Misdirection;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
+import io.outboxcdc.pipeline.model.Pipeline;
 
 import java.util.Optional;
 

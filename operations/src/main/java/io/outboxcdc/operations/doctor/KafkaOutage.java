@@ -1,10 +1,10 @@
 package io.outboxcdc.operations.doctor;
 
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.kafka.FirstContact;
-import io.outboxcdc.admin.internal.kafka.KafkaClients;
-import io.outboxcdc.admin.internal.state.Words;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
+import io.outboxcdc.pipeline.Words;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.kafka.FirstContact;
+import io.outboxcdc.pipeline.kafka.KafkaClients;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.utils.Utils;

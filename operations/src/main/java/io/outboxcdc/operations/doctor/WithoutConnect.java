@@ -1,15 +1,15 @@
 package io.outboxcdc.operations.doctor;
 
-import io.outboxcdc.admin.catalog.Catalog;
-import io.outboxcdc.admin.catalog.CatalogReader;
-import io.outboxcdc.admin.catalog.ShardReader;
-import io.outboxcdc.admin.check.Checks;
-import io.outboxcdc.admin.check.Facts;
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.read.SlotNames;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
+import io.outboxcdc.pipeline.check.Checks;
+import io.outboxcdc.pipeline.check.Facts;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.SlotNames;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.catalog.Catalog;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.pipeline.postgres.catalog.ShardReader;
 
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.inbox;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 import java.sql.Connection;

@@ -1,11 +1,11 @@
 package io.outboxcdc.operations.redrive;
 
-import io.outboxcdc.admin.catalog.CatalogTable.Column;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.ColumnRole;
-import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.operations.replay.EventTable;
-import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.pipeline.model.ColumnRole;
+import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogTable.Column;
 
 import java.sql.SQLException;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.outboxcdc.operations.redrive;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.read.HoldTables;
-import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.table.HoldTables;
 
 import java.sql.SQLException;
 import java.util.Set;

@@ -1,10 +1,10 @@
 package io.outboxcdc.operations.redrive;
 
-import io.outboxcdc.admin.deadletter.DeadLetterJournal;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.operations.OperationException;
 import io.outboxcdc.operations.replay.SideTable;
+import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.sql.SQLException;
 

@@ -5,12 +5,12 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.admin.catalog.CatalogTable.Column;
-import io.outboxcdc.admin.deadletter.DeadLetter;
-import io.outboxcdc.admin.kafka.RecordText;
-import io.outboxcdc.admin.model.ColumnRole;
-import io.outboxcdc.admin.model.ConnectorSettings;
-import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.pipeline.deadletter.DeadLetter;
+import io.outboxcdc.pipeline.kafka.RecordText;
+import io.outboxcdc.pipeline.model.ColumnRole;
+import io.outboxcdc.pipeline.model.ConnectorSettings;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogTable.Column;
 
 import java.time.Instant;
 import java.time.LocalDate;

@@ -1,16 +1,16 @@
 package io.outboxcdc.operations.redrive;
 
-import io.outboxcdc.admin.deadletter.DeadLetterReader;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.admin.kafka.TopicScanner;
-import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.operations.ProgressLog;
-import io.outboxcdc.operations.table.MappedTable;
-import io.outboxcdc.operations.table.OutboxTables;
-import io.outboxcdc.operations.topic.EventTopics;
-import io.outboxcdc.operations.topic.TopicLog;
-import io.outboxcdc.operations.verify.KafkaTopicLog;
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.delivery.topic.EventTopics;
+import io.outboxcdc.delivery.topic.TopicLog;
+import io.outboxcdc.delivery.verify.KafkaTopicLog;
+import io.outboxcdc.pipeline.Words;
+import io.outboxcdc.pipeline.deadletter.DeadLetterReader;
+import io.outboxcdc.pipeline.kafka.TopicScanner;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.operation.ProgressLog;
+import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;

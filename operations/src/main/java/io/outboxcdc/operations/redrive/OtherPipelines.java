@@ -1,9 +1,9 @@
 package io.outboxcdc.operations.redrive;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.Shard;
-import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.sql.SQLException;
 import java.util.List;

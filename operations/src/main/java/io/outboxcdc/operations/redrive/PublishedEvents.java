@@ -1,10 +1,10 @@
 package io.outboxcdc.operations.redrive;
 
-import io.outboxcdc.operations.checkpoint.Checkpoints;
-import io.outboxcdc.operations.delivery.Route;
-import io.outboxcdc.operations.delivery.Routes;
+import io.outboxcdc.delivery.checkpoint.Checkpoints;
+import io.outboxcdc.delivery.rule.Route;
+import io.outboxcdc.delivery.rule.Routes;
+import io.outboxcdc.delivery.topic.EventTopics;
 import io.outboxcdc.operations.redrive.RedrivePlan.Fact;
-import io.outboxcdc.operations.topic.EventTopics;
 
 import java.sql.SQLException;
 import java.util.HashSet;

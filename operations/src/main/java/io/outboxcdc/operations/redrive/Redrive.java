@@ -1,16 +1,16 @@
 package io.outboxcdc.operations.redrive;
 
-import io.outboxcdc.admin.catalog.ShardReader;
-import io.outboxcdc.admin.deadletter.DeadLetter;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.operations.OperationException;
-import io.outboxcdc.operations.checkpoint.Checkpoints;
+import io.outboxcdc.delivery.checkpoint.Checkpoints;
+import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.operations.replay.EventTable;
 import io.outboxcdc.operations.replay.ReplayPlan;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrigins;
 import io.outboxcdc.operations.replay.WalEstimate;
-import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.pipeline.deadletter.DeadLetter;
+import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.ShardReader;
 
 import java.sql.SQLException;
 import java.util.List;

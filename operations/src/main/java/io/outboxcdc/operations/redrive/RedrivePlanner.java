@@ -1,14 +1,14 @@
 package io.outboxcdc.operations.redrive;
 
-import io.outboxcdc.admin.deadletter.DeadLetter;
-import io.outboxcdc.admin.deadletter.DeadLetterJournal;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.ColumnRole;
-import io.outboxcdc.operations.checkpoint.Checkpoints;
+import io.outboxcdc.delivery.checkpoint.Checkpoints;
+import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.operations.redrive.RedrivePlan.Fact;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrder;
-import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.pipeline.deadletter.DeadLetter;
+import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
+import io.outboxcdc.pipeline.model.ColumnRole;
+import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.sql.SQLException;
 import java.util.HashSet;

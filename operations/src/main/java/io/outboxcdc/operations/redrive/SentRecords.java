@@ -1,16 +1,16 @@
 package io.outboxcdc.operations.redrive;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.admin.kafka.RecordText;
-import io.outboxcdc.admin.kafka.TopicScanner.Range;
-import io.outboxcdc.admin.model.ColumnRole;
-import io.outboxcdc.operations.checkpoint.Checkpoints;
-import io.outboxcdc.operations.topic.EventId;
-import io.outboxcdc.operations.topic.HeaderText;
-import io.outboxcdc.operations.topic.IdFilter;
-import io.outboxcdc.operations.topic.RecordTable;
-import io.outboxcdc.operations.topic.RecordTable.Field;
+import io.outboxcdc.delivery.checkpoint.Checkpoints;
+import io.outboxcdc.delivery.topic.EventId;
+import io.outboxcdc.delivery.topic.HeaderText;
+import io.outboxcdc.delivery.topic.IdFilter;
+import io.outboxcdc.delivery.topic.RecordTable;
+import io.outboxcdc.delivery.topic.RecordTable.Field;
+import io.outboxcdc.pipeline.Words;
+import io.outboxcdc.pipeline.kafka.RecordText;
+import io.outboxcdc.pipeline.kafka.TopicScanner.Range;
+import io.outboxcdc.pipeline.model.ColumnRole;
+import io.outboxcdc.pipeline.postgres.Sql;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 

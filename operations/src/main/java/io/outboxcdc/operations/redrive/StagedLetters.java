@@ -1,14 +1,14 @@
 package io.outboxcdc.operations.redrive;
 
-import io.outboxcdc.admin.deadletter.DeadLetter;
-import io.outboxcdc.admin.deadletter.DeadLetterReader;
-import io.outboxcdc.admin.deadletter.KeptRows;
-import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.kafka.RecordText;
-import io.outboxcdc.admin.model.ColumnRole;
-import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.pipeline.deadletter.DeadLetter;
+import io.outboxcdc.pipeline.deadletter.DeadLetterReader;
+import io.outboxcdc.pipeline.deadletter.KeptRows;
+import io.outboxcdc.pipeline.kafka.RecordText;
+import io.outboxcdc.pipeline.model.ColumnRole;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.pipeline.postgres.AdvisoryLock;
+import io.outboxcdc.pipeline.postgres.Sql;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 import java.sql.SQLException;

@@ -1,9 +1,9 @@
 package io.outboxcdc.operations.replay;
 
-import io.outboxcdc.admin.catalog.CatalogTable;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.ColumnRole;
-import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.pipeline.model.ColumnRole;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 
 import java.sql.Connection;
 import java.sql.SQLException;

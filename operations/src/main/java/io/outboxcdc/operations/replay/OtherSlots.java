@@ -1,8 +1,8 @@
 package io.outboxcdc.operations.replay;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.Shard;
-import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.sql.Connection;
 import java.sql.SQLException;

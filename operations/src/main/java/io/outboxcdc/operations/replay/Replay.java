@@ -1,16 +1,16 @@
 package io.outboxcdc.operations.replay;
 
-import io.outboxcdc.admin.catalog.ShardReader;
-import io.outboxcdc.admin.deadletter.DeadLetterReader;
-import io.outboxcdc.admin.deadletter.KeptRows;
-import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.read.HoldTables;
-import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.operations.OperationException;
-import io.outboxcdc.operations.table.MappedTable;
-import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.pipeline.Words;
+import io.outboxcdc.pipeline.deadletter.DeadLetterReader;
+import io.outboxcdc.pipeline.deadletter.KeptRows;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.pipeline.postgres.AdvisoryLock;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.ShardReader;
+import io.outboxcdc.pipeline.postgres.table.HoldTables;
 
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,10 +1,10 @@
 package io.outboxcdc.operations.replay;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.ColumnRole;
-import io.outboxcdc.operations.table.MappedTable;
-import io.outboxcdc.operations.table.ReplayCount;
-import io.outboxcdc.operations.topic.HeaderText;
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.delivery.table.ReplayCount;
+import io.outboxcdc.delivery.topic.HeaderText;
+import io.outboxcdc.pipeline.model.ColumnRole;
+import io.outboxcdc.pipeline.postgres.Sql;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.outboxcdc.operations.replay;
 
-import io.outboxcdc.admin.model.ColumnRole;
-import io.outboxcdc.operations.table.MappedTable;
-import io.outboxcdc.operations.table.ReplayCount;
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.delivery.table.ReplayCount;
+import io.outboxcdc.pipeline.model.ColumnRole;
 
 import java.time.Duration;
 import java.util.ArrayList;

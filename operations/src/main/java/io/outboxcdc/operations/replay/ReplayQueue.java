@@ -1,10 +1,10 @@
 package io.outboxcdc.operations.replay;
 
-import io.outboxcdc.admin.deadletter.DeadLetterJournal;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.ColumnRole;
-import io.outboxcdc.operations.table.MappedTable;
-import io.outboxcdc.operations.table.ReplayCount;
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.delivery.table.ReplayCount;
+import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
+import io.outboxcdc.pipeline.model.ColumnRole;
+import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.sql.Connection;
 import java.sql.SQLException;

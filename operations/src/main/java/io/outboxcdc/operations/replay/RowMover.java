@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.replay;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,11 +1,11 @@
 package io.outboxcdc.operations.replay;
 
-import io.outboxcdc.admin.deadletter.DeadLetterJournal;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.jdbc.SqlErrors;
-import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.operations.table.MappedTable;
-import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.SqlErrors;
 
 import java.sql.Connection;
 import java.sql.SQLException;

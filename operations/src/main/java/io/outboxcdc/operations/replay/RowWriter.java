@@ -1,9 +1,9 @@
 package io.outboxcdc.operations.replay;
 
-import io.outboxcdc.admin.catalog.CatalogTable.Column;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.operations.table.MappedTable;
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogTable.Column;
 
 import java.sql.Connection;
 import java.sql.SQLException;

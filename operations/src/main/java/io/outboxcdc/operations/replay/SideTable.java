@@ -1,8 +1,8 @@
 package io.outboxcdc.operations.replay;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,11 +1,11 @@
 package io.outboxcdc.operations.replay;
 
-import io.outboxcdc.admin.catalog.CatalogReader;
-import io.outboxcdc.admin.catalog.ReplicationSlot;
-import io.outboxcdc.admin.catalog.ShardReader;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.pipeline.Words;
+import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
+import io.outboxcdc.pipeline.postgres.catalog.ShardReader;
 
 import java.sql.Connection;
 import java.sql.SQLException;

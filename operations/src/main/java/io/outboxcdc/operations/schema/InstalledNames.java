@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.schema;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.TableName;
 

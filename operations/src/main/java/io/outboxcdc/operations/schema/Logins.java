@@ -1,9 +1,9 @@
 package io.outboxcdc.operations.schema;
 
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.jdbc.SqlErrors;
-import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.TableName;
 import org.postgresql.PGConnection;

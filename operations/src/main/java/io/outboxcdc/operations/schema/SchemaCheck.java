@@ -1,14 +1,14 @@
 package io.outboxcdc.operations.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.admin.catalog.CatalogReader;
-import io.outboxcdc.admin.catalog.CatalogTable;
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.admin.connect.ConnectRestException;
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.ConnectRestException;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.sql.TableName;
 
 import java.sql.Connection;

@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.schema;
 
-import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.sql.PipelineNames;

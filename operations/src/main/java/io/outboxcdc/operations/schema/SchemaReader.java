@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.schema;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;

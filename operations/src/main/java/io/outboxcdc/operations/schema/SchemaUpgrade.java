@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.schema;
 
-import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
-import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.pipeline.postgres.AdvisoryLock;
 import io.outboxcdc.sql.SqlScriptException;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.internal.Backoff;

@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.schema;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.util.Optional;
 import java.util.regex.Matcher;

@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.admin.internal.state.Words;
+import io.outboxcdc.pipeline.Words;
 
 import java.time.Instant;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.admin.catalog.ReplicationSlot;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.jdbc.SqlErrors;
-import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.admin.internal.state.StoredOffset;
+import io.outboxcdc.pipeline.connect.offset.StoredOffset;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.SqlErrors;
+import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 
 import java.sql.Connection;
@@ -95,7 +95,7 @@ public record LossEstimator(Connection connection, String name) {
     }
 
     /** Whether decoding the first changes of an idle slot fails in a way that no retry can fix. */
-    boolean isUndecodable(SlotContext context) throws SQLException {
+    public boolean isUndecodable(SlotContext context) throws SQLException {
         try {
             Sql.execute(
                     connection,

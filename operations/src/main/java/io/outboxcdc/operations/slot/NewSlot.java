@@ -1,8 +1,8 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.sql.internal.task.ListPosition;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 
@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** A slot that a recovery has just created, with what an offset says about its server. */
-record NewSlot(Lsn start, String systemId, long timeline, long createdMicros) {
+public record NewSlot(Lsn start, String systemId, long timeline, long createdMicros) {
 
     static NewSlot create(Connection replication, String name, boolean failover) throws SQLException {
         long micros = Sql.number(replication, "SELECT (extract(epoch FROM now()) * 1000000)::bigint");
@@ -34,7 +34,7 @@ record NewSlot(Lsn start, String systemId, long timeline, long createdMicros) {
     }
 
     /** The connector offset from which a task publishes the list, and then streams this slot. */
-    Map<String, Object> offsetAt(ListPosition list) {
+    public Map<String, Object> offsetAt(ListPosition list) {
         Map<String, Object> offset = new HashMap<>();
         OffsetKey.LSN.put(offset, start.position());
         OffsetKey.COMMIT.put(offset, start.position());

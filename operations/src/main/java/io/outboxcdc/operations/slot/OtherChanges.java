@@ -1,9 +1,9 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.state.Words;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.pipeline.Words;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** What a connector captures besides outbox rows. Only the WAL has these changes, so no replay restores them. */
-record OtherChanges(Pipeline pipeline) {
+public record OtherChanges(Pipeline pipeline) {
     private static final int MAX_NAMES = 20;
 
     /** Lists the other published tables. Without {@code publish_via_partition_root}, the view lists an outbox's partitions. */
@@ -24,7 +24,7 @@ record OtherChanges(Pipeline pipeline) {
             ORDER BY 1, 2""";
 
     /** Names the other captured tables, if there are any. A signal is a command to the connector, and not data. */
-    Optional<String> loss(Connection connection, List<TableId> outboxes) throws SQLException {
+    public Optional<String> loss(Connection connection, List<TableId> outboxes) throws SQLException {
         List<String> tables = Sql.list(
                         connection,
                         PUBLISHED,
@@ -51,7 +51,7 @@ record OtherChanges(Pipeline pipeline) {
      * Whether the connector captures the table. The heartbeat's table does not count, since the next heartbeat replaces a skipped
      * one.
      */
-    boolean captures(TableId table) {
+    public boolean captures(TableId table) {
         String writes = "(?is).*\\b(insert\\s+into|update)\\s+(%s\\.)?%s[\\s(].*"
                 .formatted(Pattern.quote(table.schema()), Pattern.quote(table.name()));
         return pipeline.excludedBy(table).isEmpty()
@@ -62,11 +62,11 @@ record OtherChanges(Pipeline pipeline) {
                         .matches(writes);
     }
 
-    boolean capturesMessages() {
+    public boolean capturesMessages() {
         return pipeline.routesMessages() || decodesMessages();
     }
 
-    boolean capturesMessage(String prefix) {
+    public boolean capturesMessage(String prefix) {
         return pipeline.routers().stream()
                         .anyMatch(router -> router.messagePrefix().equals(Optional.of(prefix)))
                 || (decodesMessages()

@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -34,17 +34,17 @@ public final class RecoverySession {
         return configureOrClose(address.connectWithOwnSession(), timeout);
     }
 
-    static Connection openReplication(DatabaseAddress address, Duration timeout) throws SQLException {
+    public static Connection openReplication(DatabaseAddress address, Duration timeout) throws SQLException {
         String url = address.jdbcUrl() + "&replication=database&preferQueryMode=simple&assumeMinServerVersion=14";
         return configureOrClose(DatabaseAddress.open(url, Map.of()), timeout);
     }
 
-    static void configure(Connection connection) throws SQLException {
+    public static void configure(Connection connection) throws SQLException {
         Sql.execute(connection, SETTINGS);
     }
 
     /** Zero disables the timeout. */
-    static void setTimeout(Connection connection, Duration timeout) throws SQLException {
+    public static void setTimeout(Connection connection, Duration timeout) throws SQLException {
         connection.setNetworkTimeout(Runnable::run, Math.toIntExact(timeout.toMillis()));
     }
 

@@ -1,14 +1,14 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.admin.catalog.ReplicationSlot;
-import io.outboxcdc.admin.internal.state.ConnectorFacts;
-import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.admin.internal.state.OffsetCheck;
-import io.outboxcdc.admin.internal.state.Reading;
-import io.outboxcdc.admin.internal.state.SlotRegistration;
-import io.outboxcdc.admin.internal.state.StoredOffset;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.connect.offset.OffsetCheck;
+import io.outboxcdc.pipeline.connect.offset.StoredOffset;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 
 import java.util.List;
 import java.util.Map;
@@ -41,7 +41,7 @@ public record SlotContext(Server server, Optional<ReplicationSlot> slot, Optiona
             return registration.map(SlotRegistration::position);
         }
 
-        boolean replayPending() {
+        public boolean replayPending() {
             return registration.filter(SlotRegistration::replayPending).isPresent();
         }
     }
@@ -99,7 +99,7 @@ public record SlotContext(Server server, Optional<ReplicationSlot> slot, Optiona
             return config.getOrDefault("publication.name", DEFAULT_PUBLICATION).trim();
         }
 
-        boolean isStopped() {
+        public boolean isStopped() {
             return state.equals("STOPPED") && tasks == 0;
         }
 

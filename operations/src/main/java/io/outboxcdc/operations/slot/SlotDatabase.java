@@ -1,16 +1,16 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.admin.catalog.CatalogReader;
-import io.outboxcdc.admin.catalog.ReplicationSlot;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.jdbc.SqlErrors;
-import io.outboxcdc.admin.internal.read.ComparisonMark;
-import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.admin.internal.state.SlotRegistration;
-import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.delivery.table.UnfinishedList;
 import io.outboxcdc.operations.slot.SlotContext.Server;
-import io.outboxcdc.operations.table.OutboxTables;
-import io.outboxcdc.operations.table.UnfinishedList;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.SqlErrors;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
+import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 import io.outboxcdc.sql.internal.task.StalledReader;
 
 import java.sql.Connection;
@@ -87,7 +87,7 @@ public final class SlotDatabase {
                 loss);
     }
 
-    void log(String action, SlotContext context, Optional<Lsn> target, Loss loss) throws SQLException {
+    public void log(String action, SlotContext context, Optional<Lsn> target, Loss loss) throws SQLException {
         String from = context.slot().flatMap(Lsn::confirmed).map(Lsn::toString).orElse(null);
         String to = target.map(Lsn::toString).orElse(null);
         Sql.execute(
@@ -120,7 +120,7 @@ public final class SlotDatabase {
     }
 
     /** Whether an unattended recovery has stopped the connector and not resumed it. */
-    boolean hasUnattendedStop() throws SQLException {
+    public boolean hasUnattendedStop() throws SQLException {
         for (TableId outbox : outboxes) {
             TableId log = Sql.related(outbox, "slot_log");
             // An operator who has advanced or dropped the slot since then has taken over.
@@ -159,18 +159,18 @@ public final class SlotDatabase {
     }
 
     /** The role that this login lacks for {@link #recordUnattendedStop} on the user's own table. */
-    Optional<String> missingOwnerRole() throws SQLException {
+    public Optional<String> missingOwnerRole() throws SQLException {
         return registry.outboxes().isEmpty() ? stopMarker().missingRole() : Optional.empty();
     }
 
-    void recordUnattendedStop(OutboxTables captured) throws SQLException {
+    public void recordUnattendedStop(OutboxTables captured) throws SQLException {
         if (registry.outboxes().isEmpty()) {
             stopMarker().install(captured);
         }
         recordStop(true);
     }
 
-    void clearUnattendedStop() throws SQLException {
+    public void clearUnattendedStop() throws SQLException {
         recordStop(false);
     }
 
@@ -192,7 +192,7 @@ public final class SlotDatabase {
     }
 
     /** Ends the pending replay that a monitor may remember. A failure must not interrupt the recovery. */
-    void markCompared(Consumer<String> progress) {
+    public void markCompared(Consumer<String> progress) {
         for (TableId outbox : outboxes) {
             try {
                 new ComparisonMark(connection, name).write(outbox);
@@ -204,7 +204,7 @@ public final class SlotDatabase {
     }
 
     /** Like {@link #register}, but retention waits until the task has published the slot's list. */
-    void registerAfterList(String publication) throws SQLException {
+    public void registerAfterList(String publication) throws SQLException {
         connection.setAutoCommit(false);
         try {
             registry.register(publication);
@@ -216,16 +216,16 @@ public final class SlotDatabase {
     }
 
     /** Whether a task reads the slot, or has let go of it until it can take more, as during a long recovery list. */
-    boolean hasReader() throws SQLException {
+    public boolean hasReader() throws SQLException {
         return Sql.isTrue(connection, HAS_READER, StalledReader.PREFIX, name);
     }
 
-    Optional<UnfinishedList> unfinishedList() throws SQLException {
+    public Optional<UnfinishedList> unfinishedList() throws SQLException {
         return UnfinishedList.find(connection, outboxes, name);
     }
 
     /** Recreates the slot over a replication connection, which alone reports the current timeline. */
-    NewSlot recreate(Connection replication, SlotContext context, Loss loss) throws SQLException {
+    public NewSlot recreate(Connection replication, SlotContext context, Loss loss) throws SQLException {
         perform(new SlotOperation.Drop(), context, loss);
         return NewSlot.create(replication, name, needsFailover(context));
     }
@@ -273,7 +273,7 @@ public final class SlotDatabase {
         }
     }
 
-    SlotRegistry registry() {
+    public SlotRegistry registry() {
         return registry;
     }
 

@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.admin.internal.state.Lsn;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
 
 import java.time.Instant;
 import java.util.Optional;

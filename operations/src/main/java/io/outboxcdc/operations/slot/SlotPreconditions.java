@@ -1,9 +1,9 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.admin.catalog.ReplicationSlot;
-import io.outboxcdc.admin.internal.health.CommandHints;
-import io.outboxcdc.admin.internal.state.Lsn;
 import io.outboxcdc.operations.slot.SlotContext.Connector;
+import io.outboxcdc.pipeline.check.finding.CommandHints;
+import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ public final class SlotPreconditions {
                     + " Use outboxctl slot recover instead, which sets snapshot.mode=no_data.";
 
     /** The advice for when something else has undone a stop or a resume. */
-    static final String RECONCILIATION =
+    public static final String RECONCILIATION =
             "The Strimzi operator restores spec.state: running or spec.state: stopped at every reconciliation."
                     + " If it manages the connector, annotate the KafkaConnector with strimzi.io/pause-reconciliation=true for the duration of a recovery.";
 
@@ -46,12 +46,12 @@ public final class SlotPreconditions {
     }
 
     /** The problems that {@code slot recover} does not solve by stopping the connector and deleting its offsets. */
-    static List<String> beforeRecovery(String name, SlotContext context) {
+    public static List<String> beforeRecovery(String name, SlotContext context) {
         return ofTarget(name, context, new SlotOperation.Recreate(Optional.empty()), Loss.NONE);
     }
 
     /** Empty if the connector is stopped and no client holds the slot. */
-    static List<String> unlessIdle(String name, SlotContext context) {
+    public static List<String> unlessIdle(String name, SlotContext context) {
         List<String> problems = new ArrayList<>();
         context.connector()
                 .filter(reader -> !reader.isStopped())
@@ -87,7 +87,7 @@ public final class SlotPreconditions {
         return List.copyOf(guards.problems);
     }
 
-    static String howToStop(Connector reader) {
+    public static String howToStop(Connector reader) {
         return "Stop it with outboxctl stop" + CommandHints.option("--connector", reader.name()) + ". "
                 + RECONCILIATION;
     }

@@ -1,9 +1,9 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.internal.read.SlotRegistrations;
-import io.outboxcdc.admin.internal.state.SlotRegistration;
-import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.pipeline.postgres.slot.SlotRegistrations;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -28,7 +28,7 @@ public record SlotRegistry(Connection connection, String slot, List<TableId> out
     private static final String MAY_NOTE_ADVANCE =
             "SELECT has_column_privilege(attrelid, attnum, 'UPDATE') FROM pg_attribute WHERE attrelid = ?::regclass AND attname = 'unread_lsn'";
 
-    static SlotRegistry of(Connection connection, String slot, List<TableId> outboxes) throws SQLException {
+    public static SlotRegistry of(Connection connection, String slot, List<TableId> outboxes) throws SQLException {
         List<TableId> tables = new ArrayList<>();
         for (TableId outbox : outboxes) {
             TableId table = Sql.related(outbox, "slot");
@@ -39,7 +39,7 @@ public record SlotRegistry(Connection connection, String slot, List<TableId> out
         return new SlotRegistry(connection, slot, tables);
     }
 
-    List<SlotRegistration> read() throws SQLException {
+    public List<SlotRegistration> read() throws SQLException {
         List<SlotRegistration> all = new ArrayList<>();
         for (TableId outbox : outboxes) {
             // An unreadable registry must fail, because it may record a pending replay.
@@ -50,7 +50,7 @@ public record SlotRegistry(Connection connection, String slot, List<TableId> out
         return all;
     }
 
-    boolean lostByKafka() throws SQLException {
+    public boolean lostByKafka() throws SQLException {
         return read().stream().anyMatch(SlotRegistration::lostByKafka);
     }
 
@@ -64,7 +64,7 @@ public record SlotRegistry(Connection connection, String slot, List<TableId> out
     }
 
     /** Stops retention until the slot is registered again. */
-    void markReplayPending() throws SQLException {
+    public void markReplayPending() throws SQLException {
         for (String table : tables()) {
             Sql.execute(connection, "UPDATE " + table + " SET owes_events = true WHERE slot_name = ?", slot);
         }

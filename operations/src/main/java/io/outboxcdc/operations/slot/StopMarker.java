@@ -1,10 +1,10 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.delivery.table.ListTables;
+import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.operations.replay.SideTable;
-import io.outboxcdc.operations.table.ListTables;
-import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.sql.Connection;
 import java.sql.SQLException;

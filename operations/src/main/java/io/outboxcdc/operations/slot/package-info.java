@@ -1,4 +1,4 @@
-/** Advances, drops, recreates and recovers replication slots. */
+/** Reads and changes a replication slot, and estimates what a change would skip. */
 @NullMarked
 package io.outboxcdc.operations.slot;
 

@@ -1,8 +1,8 @@
 package io.outboxcdc.operations.deploy;
 
 import com.sun.net.httpserver.HttpServer;
-import io.outboxcdc.admin.connect.ConnectClient;
-import io.outboxcdc.operations.OperationException;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.operation.OperationException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

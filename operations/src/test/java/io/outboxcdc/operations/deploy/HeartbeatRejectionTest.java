@@ -1,9 +1,9 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.check.Checks;
-import io.outboxcdc.admin.check.Facts;
-import io.outboxcdc.admin.model.ConnectorSettings;
-import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.pipeline.check.Checks;
+import io.outboxcdc.pipeline.check.Facts;
+import io.outboxcdc.pipeline.model.ConnectorSettings;
+import io.outboxcdc.pipeline.model.Pipeline;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;

@@ -1,7 +1,7 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.operations.topic.EventTopics;
+import io.outboxcdc.delivery.topic.EventTopics;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.api.Test;
 
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.outboxcdc.operations.deploy;
 
-import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.pipeline.check.finding.Finding;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,8 +1,8 @@
 package io.outboxcdc.operations.replay;
 
-import io.outboxcdc.admin.catalog.CatalogTable.Column;
-import io.outboxcdc.operations.table.MappedTable;
-import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogTable.Column;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -2,7 +2,7 @@ package io.outboxcdc.operations.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.admin.check.Finding;
+import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.sql.TableName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,12 +1,12 @@
 package io.outboxcdc.operations.slot;
 
-import io.outboxcdc.admin.catalog.ReplicationSlot;
-import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.admin.internal.state.SlotRegistration;
-import io.outboxcdc.admin.internal.state.StoredOffset;
-import io.outboxcdc.admin.internal.state.WorkerSettings;
 import io.outboxcdc.operations.slot.SlotContext.Connector;
 import io.outboxcdc.operations.slot.SlotContext.Server;
+import io.outboxcdc.pipeline.connect.offset.StoredOffset;
+import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
+import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import org.junit.jupiter.api.Test;
 import org.postgresql.replication.LogSequenceNumber;

@@ -1,10 +1,10 @@
 package io.outboxcdc.stack.sql;
 
-import io.outboxcdc.admin.catalog.Catalog;
-import io.outboxcdc.admin.catalog.CatalogReader;
-import io.outboxcdc.admin.check.Checks;
-import io.outboxcdc.admin.check.Facts;
-import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.pipeline.check.Checks;
+import io.outboxcdc.pipeline.check.Facts;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.catalog.Catalog;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 
 import java.sql.Connection;
 import java.sql.SQLException;

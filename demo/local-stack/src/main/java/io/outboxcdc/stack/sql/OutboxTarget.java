@@ -1,8 +1,8 @@
 package io.outboxcdc.stack.sql;
 
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.Router;
-import io.outboxcdc.admin.model.TableId;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.Router;
+import io.outboxcdc.pipeline.model.TableId;
 
 import java.util.HashMap;
 import java.util.Map;

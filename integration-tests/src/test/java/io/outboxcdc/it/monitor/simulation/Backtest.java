@@ -1,10 +1,10 @@
 package io.outboxcdc.it.monitor.simulation;
 
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.alert.Severity;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.alert.Severity;
 import io.outboxcdc.it.monitor.simulation.Engine.Outcome;
 import io.outboxcdc.monitor.alert.Alert;
-import io.outboxcdc.monitor.internal.incident.Notification;
+import io.outboxcdc.monitor.incident.Notification;
 
 import java.util.ArrayList;
 import java.util.List;

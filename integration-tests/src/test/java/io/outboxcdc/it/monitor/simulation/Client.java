@@ -1,7 +1,7 @@
 package io.outboxcdc.it.monitor.simulation;
 
-import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.model.Pipeline;
 
 import java.util.Map;
 import java.util.Optional;

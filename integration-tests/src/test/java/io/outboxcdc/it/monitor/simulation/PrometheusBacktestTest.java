@@ -1,7 +1,7 @@
 package io.outboxcdc.it.monitor.simulation;
 
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.metric.Metric;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.metric.Metric;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.monitor.simulation.Backtest.Space;
 import io.outboxcdc.it.monitor.simulation.Engine.Outcome;

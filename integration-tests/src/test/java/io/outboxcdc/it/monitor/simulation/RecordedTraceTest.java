@@ -1,7 +1,7 @@
 package io.outboxcdc.it.monitor.simulation;
 
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.state.SlotState;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.state.SlotState;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

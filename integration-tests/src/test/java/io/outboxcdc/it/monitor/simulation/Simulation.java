@@ -1,6 +1,6 @@
 package io.outboxcdc.it.monitor.simulation;
 
-import io.outboxcdc.health.internal.state.Retention;
+import io.outboxcdc.health.state.Retention;
 
 import java.util.ArrayList;
 import java.util.BitSet;

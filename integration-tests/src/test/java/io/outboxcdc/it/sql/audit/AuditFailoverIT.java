@@ -1,14 +1,14 @@
 package io.outboxcdc.it.sql.audit;
 
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.delivery.audit.Audit;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
 import io.outboxcdc.it.sql.fixture.BaseBackup;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.MemoryTopics;
 import io.outboxcdc.it.sql.fixture.TestServer;
-import io.outboxcdc.operations.audit.Audit;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;

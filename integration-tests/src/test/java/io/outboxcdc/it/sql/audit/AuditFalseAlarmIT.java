@@ -1,10 +1,10 @@
 package io.outboxcdc.it.sql.audit;
 
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.health.internal.verdict.Health;
+import io.outboxcdc.delivery.audit.Audit;
+import io.outboxcdc.delivery.audit.RoutingChange;
+import io.outboxcdc.health.verdict.Health;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
-import io.outboxcdc.operations.audit.Audit;
-import io.outboxcdc.operations.audit.RoutingChange;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.service.PostgresUrl;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

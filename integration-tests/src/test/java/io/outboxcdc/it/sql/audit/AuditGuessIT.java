@@ -1,17 +1,17 @@
 package io.outboxcdc.it.sql.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.health.internal.verdict.Health;
+import io.outboxcdc.delivery.audit.Audit;
+import io.outboxcdc.delivery.rule.DeliveryRule;
+import io.outboxcdc.delivery.rule.Fact;
+import io.outboxcdc.health.verdict.Health;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
 import io.outboxcdc.it.sql.fixture.AuditedRecovery;
 import io.outboxcdc.it.sql.fixture.Recovery;
 import io.outboxcdc.it.sql.fixture.Upkeep;
 import io.outboxcdc.it.sql.schema.SchemaUpgradeIT;
-import io.outboxcdc.operations.audit.Audit;
-import io.outboxcdc.operations.delivery.DeliveryRule;
-import io.outboxcdc.operations.delivery.Fact;
-import io.outboxcdc.operations.internal.selection.RemovedCounts;
+import io.outboxcdc.operations.recovery.selection.RemovedCounts;
 import io.outboxcdc.sql.SqlScripts;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;

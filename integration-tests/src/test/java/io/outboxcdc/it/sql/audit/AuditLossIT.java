@@ -1,14 +1,14 @@
 package io.outboxcdc.it.sql.audit;
 
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.deadletter.DeadLetter;
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.health.internal.verdict.Health;
+import io.outboxcdc.health.verdict.Health;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.operations.doctor.DoctorReport;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.deadletter.DeadLetter;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;

@@ -1,9 +1,9 @@
 package io.outboxcdc.it.sql.audit;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.delivery.audit.Audit;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
 import io.outboxcdc.it.sql.fixture.Upkeep;
-import io.outboxcdc.operations.audit.Audit;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;

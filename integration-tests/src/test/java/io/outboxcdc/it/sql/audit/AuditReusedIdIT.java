@@ -1,10 +1,10 @@
 package io.outboxcdc.it.sql.audit;
 
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
 import io.outboxcdc.it.sql.fixture.AuditedRecovery;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;

@@ -1,10 +1,10 @@
 package io.outboxcdc.it.sql.checks;
 
-import io.outboxcdc.admin.catalog.Catalog;
-import io.outboxcdc.admin.catalog.CatalogReader;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.catalog.Catalog;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -1,6 +1,6 @@
 package io.outboxcdc.it.sql.checks;
 
-import io.outboxcdc.health.internal.read.PostgresReader;
+import io.outboxcdc.health.read.PostgresReader;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.PgBouncer;

@@ -1,14 +1,14 @@
 package io.outboxcdc.it.sql.checks;
 
-import io.outboxcdc.admin.catalog.CatalogReader;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.health.internal.read.DatabaseTarget;
-import io.outboxcdc.health.internal.read.PostgresReader;
-import io.outboxcdc.health.internal.read.UnresolvedCounts;
+import io.outboxcdc.health.read.DatabaseTarget;
+import io.outboxcdc.health.read.PostgresReader;
+import io.outboxcdc.health.read.UnresolvedCounts;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
 import io.outboxcdc.it.sql.fixture.EmbeddedServer;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.outboxcdc.monitor.config.ConfigurationReader;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.sql.PipelineNames;

@@ -1,10 +1,10 @@
 package io.outboxcdc.it.sql.checks;
 
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
-import io.outboxcdc.operations.SynchronizedStandbys;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.slot.SynchronizedStandbys;
 import io.outboxcdc.service.PostgresUrl;
 import org.junit.jupiter.api.Test;
 

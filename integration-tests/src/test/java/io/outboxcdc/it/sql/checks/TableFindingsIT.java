@@ -1,9 +1,9 @@
 package io.outboxcdc.it.sql.checks;
 
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.read.TableFindings;
-import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.table.TableFindings;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Test;
 

@@ -1,11 +1,11 @@
 package io.outboxcdc.it.sql.monitor;
 
-import io.outboxcdc.admin.catalog.ClusterNode;
-import io.outboxcdc.health.internal.read.PostgresReader;
+import io.outboxcdc.health.read.PostgresReader;
 import io.outboxcdc.it.fixture.ServerDoctor;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.it.sql.monitor.WalIncident.Client;
+import io.outboxcdc.pipeline.postgres.catalog.ClusterNode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

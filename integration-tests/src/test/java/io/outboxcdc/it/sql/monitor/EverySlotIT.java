@@ -1,10 +1,10 @@
 package io.outboxcdc.it.sql.monitor;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.outboxcdc.health.internal.read.DatabaseTarget;
-import io.outboxcdc.health.internal.sample.Sampler;
-import io.outboxcdc.health.internal.sample.Sources;
-import io.outboxcdc.health.internal.state.Thresholds;
+import io.outboxcdc.health.read.DatabaseTarget;
+import io.outboxcdc.health.sample.Sampler;
+import io.outboxcdc.health.sample.Sources;
+import io.outboxcdc.health.state.Thresholds;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;

@@ -1,11 +1,9 @@
 package io.outboxcdc.it.sql.monitor;
 
-import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.health.internal.read.DatabaseTarget;
-import io.outboxcdc.health.internal.read.PostgresReader;
-import io.outboxcdc.health.internal.state.Failover;
-import io.outboxcdc.health.internal.state.ServerFacts;
+import io.outboxcdc.health.read.DatabaseTarget;
+import io.outboxcdc.health.read.PostgresReader;
+import io.outboxcdc.health.state.Failover;
+import io.outboxcdc.health.state.ServerFacts;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.BaseBackup;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
@@ -16,6 +14,8 @@ import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.operations.slot.SlotOperation;
 import io.outboxcdc.operations.slot.SlotPreconditions;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,11 +1,11 @@
 package io.outboxcdc.it.sql.monitor;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.admin.internal.jdbc.DatabaseAddress;
-import io.outboxcdc.admin.internal.read.InactiveSlots;
 import io.outboxcdc.it.fixture.ServerDoctor;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.slot.InactiveSlots;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,12 +1,12 @@
 package io.outboxcdc.it.sql.monitor;
 
-import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.admin.internal.state.SlotRegistration;
-import io.outboxcdc.health.internal.read.PostgresReader;
-import io.outboxcdc.health.internal.state.PendingReplay;
+import io.outboxcdc.health.read.PostgresReader;
+import io.outboxcdc.health.state.PendingReplay;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;

@@ -1,12 +1,12 @@
 package io.outboxcdc.it.sql.monitor;
 
-import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.TableId;
-import io.outboxcdc.health.internal.read.PostgresReader;
-import io.outboxcdc.health.internal.state.PublicationFacts;
+import io.outboxcdc.health.read.PostgresReader;
+import io.outboxcdc.health.state.PublicationFacts;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

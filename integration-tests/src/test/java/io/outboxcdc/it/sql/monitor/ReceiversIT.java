@@ -1,7 +1,7 @@
 package io.outboxcdc.it.sql.monitor;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.health.internal.alert.AlertRule;
+import io.outboxcdc.health.alert.AlertRule;
 import io.outboxcdc.it.fixture.LoggedProcess;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.ShippedAlertmanager;

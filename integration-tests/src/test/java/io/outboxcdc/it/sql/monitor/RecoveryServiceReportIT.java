@@ -1,12 +1,12 @@
 package io.outboxcdc.it.sql.monitor;
 
-import io.outboxcdc.admin.internal.jdbc.AdvisoryLock;
-import io.outboxcdc.admin.internal.state.ServiceReport;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.DiscoveredPipelines;
 import io.outboxcdc.it.fixture.MockConnect;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.pipeline.postgres.AdvisoryLock;
+import io.outboxcdc.pipeline.postgres.slot.ServiceReport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,9 +17,9 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
 
-import static io.outboxcdc.admin.internal.state.ServiceReport.Activity.RECOVERING;
-import static io.outboxcdc.admin.internal.state.ServiceReport.Activity.WAITING;
 import static io.outboxcdc.it.fixture.DiscoveredPipelines.eventually;
+import static io.outboxcdc.pipeline.postgres.slot.ServiceReport.Activity.RECOVERING;
+import static io.outboxcdc.pipeline.postgres.slot.ServiceReport.Activity.WAITING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The monitor learns from PostgreSQL alone what the recovery service is doing. */

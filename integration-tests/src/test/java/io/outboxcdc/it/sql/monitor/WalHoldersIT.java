@@ -1,17 +1,17 @@
 package io.outboxcdc.it.sql.monitor;
 
-import io.outboxcdc.admin.internal.state.ExpectedSlot;
-import io.outboxcdc.health.internal.read.DatabaseTarget;
-import io.outboxcdc.health.internal.read.PostgresReader;
-import io.outboxcdc.health.internal.sample.HealthSample;
-import io.outboxcdc.health.internal.sample.Sampler;
-import io.outboxcdc.health.internal.sample.Sources;
-import io.outboxcdc.health.internal.state.ServerFacts.Holder;
-import io.outboxcdc.health.internal.state.Thresholds;
+import io.outboxcdc.health.read.DatabaseTarget;
+import io.outboxcdc.health.read.PostgresReader;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.sample.Sampler;
+import io.outboxcdc.health.sample.Sources;
+import io.outboxcdc.health.state.ServerFacts.Holder;
+import io.outboxcdc.health.state.Thresholds;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.Databases;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 

@@ -1,8 +1,8 @@
 package io.outboxcdc.it.sql.monitor;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.health.internal.alert.AlertRule;
-import io.outboxcdc.health.internal.state.Remedy;
+import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.health.state.Remedy;
 import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.BaseBackup;

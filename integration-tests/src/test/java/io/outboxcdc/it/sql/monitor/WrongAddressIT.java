@@ -1,9 +1,5 @@
 package io.outboxcdc.it.sql.monitor;
 
-import io.outboxcdc.admin.internal.identity.Misdirection;
-import io.outboxcdc.admin.internal.identity.PipelineIdentity;
-import io.outboxcdc.admin.internal.identity.RecordedCluster;
-import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.DiscoveredPipelines;
 import io.outboxcdc.it.fixture.MockConnect;
@@ -13,6 +9,10 @@ import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
+import io.outboxcdc.pipeline.binding.Misdirection;
+import io.outboxcdc.pipeline.binding.PipelineIdentity;
+import io.outboxcdc.pipeline.binding.RecordedCluster;
+import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.internal.task.ServerIdentity;
 import org.junit.jupiter.api.AutoClose;

@@ -1,10 +1,10 @@
 package io.outboxcdc.it.sql.recovery;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.fixture.TableReads;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
 import io.outboxcdc.it.sql.fixture.AuditedRecovery;
 import io.outboxcdc.it.sql.fixture.Recovery;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.SqlScripts;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;

@@ -1,8 +1,8 @@
 package io.outboxcdc.it.sql.recovery;
 
-import io.outboxcdc.admin.internal.read.ComparisonMark;
-import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

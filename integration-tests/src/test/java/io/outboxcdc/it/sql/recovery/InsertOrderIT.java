@@ -1,12 +1,12 @@
 package io.outboxcdc.it.sql.recovery;
 
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.it.fixture.PrintedAdvice;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Recovery;
 import io.outboxcdc.operations.replay.InsertOrder;
-import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.postgres.Sql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,14 +1,14 @@
 package io.outboxcdc.it.sql.recovery;
 
-import io.outboxcdc.admin.internal.state.Lsn;
-import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
-import io.outboxcdc.operations.ProgressLog;
-import io.outboxcdc.operations.listing.ListSupport;
-import io.outboxcdc.operations.listing.ListWriter;
+import io.outboxcdc.operations.recovery.listing.ListSupport;
+import io.outboxcdc.operations.recovery.listing.ListWriter;
 import io.outboxcdc.operations.replay.ReplayQueue;
-import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.operation.ProgressLog;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.internal.task.ListPosition;
 import org.junit.jupiter.api.Tag;

@@ -1,16 +1,16 @@
 package io.outboxcdc.it.sql.recovery;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.MemoryTopics;
 import io.outboxcdc.it.sql.fixture.Recovery;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
-import io.outboxcdc.operations.internal.selection.AbsencePolicy;
-import io.outboxcdc.operations.internal.selection.OlderRows;
-import io.outboxcdc.operations.slot.Rehearsal;
+import io.outboxcdc.operations.recovery.Rehearsal;
+import io.outboxcdc.operations.recovery.selection.AbsencePolicy;
+import io.outboxcdc.operations.recovery.selection.OlderRows;
 import io.outboxcdc.operations.slot.SlotDatabase;
+import io.outboxcdc.pipeline.postgres.Sql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,12 +1,12 @@
 package io.outboxcdc.it.sql.recovery;
 
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.internal.jdbc.Sql;
-import io.outboxcdc.admin.model.Pipeline;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
-import io.outboxcdc.operations.slot.RecoveryReadiness;
+import io.outboxcdc.operations.recovery.RecoveryReadiness;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

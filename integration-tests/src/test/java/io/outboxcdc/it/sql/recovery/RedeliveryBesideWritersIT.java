@@ -1,14 +1,14 @@
 package io.outboxcdc.it.sql.recovery;
 
-import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.it.sql.fixture.ConstantWriters;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.it.sql.fixture.Recovery;
 import io.outboxcdc.it.sql.fixture.Upkeep;
-import io.outboxcdc.operations.internal.selection.SelectionScope;
-import io.outboxcdc.operations.slot.SlotReplay;
-import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.operations.recovery.SlotReplay;
+import io.outboxcdc.operations.recovery.selection.SelectionScope;
+import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,14 +1,14 @@
 package io.outboxcdc.it.sql.recovery;
 
-import io.outboxcdc.admin.model.Pipeline;
+import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Recovery;
+import io.outboxcdc.operations.recovery.SlotReplay;
 import io.outboxcdc.operations.slot.Loss;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.operations.slot.SlotOperation;
-import io.outboxcdc.operations.slot.SlotReplay;
-import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.pipeline.model.Pipeline;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

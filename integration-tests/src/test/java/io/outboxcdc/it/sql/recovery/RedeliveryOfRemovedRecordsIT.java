@@ -1,14 +1,14 @@
 package io.outboxcdc.it.sql.recovery;
 
+import io.outboxcdc.delivery.rule.TopicCleanup.Compaction;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.MemoryTopics;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
-import io.outboxcdc.operations.delivery.TopicCleanup.Compaction;
-import io.outboxcdc.operations.internal.selection.AbsencePolicy;
-import io.outboxcdc.operations.internal.selection.RemovedCounts;
-import io.outboxcdc.operations.slot.Rehearsal;
+import io.outboxcdc.operations.recovery.Rehearsal;
+import io.outboxcdc.operations.recovery.selection.AbsencePolicy;
+import io.outboxcdc.operations.recovery.selection.RemovedCounts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

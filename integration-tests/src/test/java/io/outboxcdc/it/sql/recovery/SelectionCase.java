@@ -1,8 +1,8 @@
 package io.outboxcdc.it.sql.recovery;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
-import io.outboxcdc.operations.internal.selection.PassedEvidence;
+import io.outboxcdc.operations.recovery.selection.PassedEvidence;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.internal.task.PassedTransactions;
 import io.outboxcdc.sql.internal.task.PassedTransactions.Bound;
 

@@ -1,14 +1,14 @@
 package io.outboxcdc.it.sql.recovery;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.sql.fixture.Recovery;
-import io.outboxcdc.operations.internal.selection.AbsencePolicy;
-import io.outboxcdc.operations.internal.selection.MissingEvents;
-import io.outboxcdc.operations.internal.selection.PriorEvidence;
-import io.outboxcdc.operations.internal.selection.Selected;
-import io.outboxcdc.operations.internal.selection.SkipReason;
+import io.outboxcdc.operations.recovery.selection.AbsencePolicy;
+import io.outboxcdc.operations.recovery.selection.MissingEvents;
+import io.outboxcdc.operations.recovery.selection.PriorEvidence;
+import io.outboxcdc.operations.recovery.selection.Selected;
+import io.outboxcdc.operations.recovery.selection.SkipReason;
 import io.outboxcdc.operations.replay.RowOrder;
 import io.outboxcdc.operations.slot.RecoverySession;
+import io.outboxcdc.pipeline.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

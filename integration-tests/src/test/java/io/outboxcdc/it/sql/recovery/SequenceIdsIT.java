@@ -1,15 +1,15 @@
 package io.outboxcdc.it.sql.recovery;
 
+import io.outboxcdc.delivery.rule.Rewind;
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.delivery.table.UnfinishedList;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
-import io.outboxcdc.operations.ProgressLog;
-import io.outboxcdc.operations.delivery.Rewind;
-import io.outboxcdc.operations.internal.selection.AbsencePolicy;
-import io.outboxcdc.operations.internal.selection.MissingEvents;
-import io.outboxcdc.operations.internal.selection.PriorEvidence;
-import io.outboxcdc.operations.internal.selection.Selected;
-import io.outboxcdc.operations.listing.ListWriter;
-import io.outboxcdc.operations.table.OutboxTables;
-import io.outboxcdc.operations.table.UnfinishedList;
+import io.outboxcdc.operations.recovery.listing.ListWriter;
+import io.outboxcdc.operations.recovery.selection.AbsencePolicy;
+import io.outboxcdc.operations.recovery.selection.MissingEvents;
+import io.outboxcdc.operations.recovery.selection.PriorEvidence;
+import io.outboxcdc.operations.recovery.selection.Selected;
+import io.outboxcdc.pipeline.operation.ProgressLog;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

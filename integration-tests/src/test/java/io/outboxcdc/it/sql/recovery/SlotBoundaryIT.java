@@ -1,12 +1,12 @@
 package io.outboxcdc.it.sql.recovery;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.operations.recovery.SlotBoundary;
 import io.outboxcdc.operations.replay.ReplayQueue;
-import io.outboxcdc.operations.slot.SlotBoundary;
-import io.outboxcdc.operations.table.MappedTable;
-import io.outboxcdc.operations.table.OutboxTables;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

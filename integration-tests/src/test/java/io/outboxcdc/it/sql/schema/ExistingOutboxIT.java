@@ -1,13 +1,13 @@
 package io.outboxcdc.it.sql.schema;
 
-import io.outboxcdc.admin.catalog.CatalogReader;
-import io.outboxcdc.admin.check.Checks;
-import io.outboxcdc.admin.check.Facts;
-import io.outboxcdc.admin.check.Finding;
-import io.outboxcdc.admin.model.ColumnRole;
-import io.outboxcdc.admin.model.Pipeline;
-import io.outboxcdc.admin.model.TableId;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.pipeline.check.Checks;
+import io.outboxcdc.pipeline.check.Facts;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.ColumnRole;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

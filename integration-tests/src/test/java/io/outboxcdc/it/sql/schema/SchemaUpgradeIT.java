@@ -1,10 +1,10 @@
 package io.outboxcdc.it.sql.schema;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.sql.fixture.ConstantWriters;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;

@@ -1,11 +1,11 @@
 package io.outboxcdc.it.sql.schema;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.fixture.DocumentedSql;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Events;
 import io.outboxcdc.it.sql.fixture.ScriptFolder;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.SqlScripts.Applied;
 import org.awaitility.Awaitility;

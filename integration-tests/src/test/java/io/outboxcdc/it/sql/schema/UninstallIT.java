@@ -1,9 +1,9 @@
 package io.outboxcdc.it.sql.schema;
 
-import io.outboxcdc.admin.internal.jdbc.Sql;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Events;
 import io.outboxcdc.it.sql.fixture.ScriptFolder;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScriptException;
 import io.outboxcdc.sql.SqlScripts;

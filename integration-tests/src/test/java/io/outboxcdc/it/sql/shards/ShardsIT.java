@@ -1,9 +1,9 @@
 package io.outboxcdc.it.sql.shards;
 
-import io.outboxcdc.admin.model.Shard;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.ShardedDatabase;
 import io.outboxcdc.it.sql.fixture.Upkeep;
+import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -1,0 +1,128 @@
+package io.outboxcdc.delivery.audit;
+
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.pipeline.postgres.table.AuditFacts;
+import io.outboxcdc.pipeline.postgres.table.AuditReading;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** A connector's tables, and whether they can be audited. */
+record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
+
+    private static final String BYTES = """
+            SELECT coalesce(sum(pg_relation_size(relid)), pg_relation_size(?::regclass)) FROM pg_partition_tree(?::regclass)""";
+
+    private static final String MISSING_GRANT = """
+            SELECT format('GRANT %s TO %s', audit.relowner::regrole, upkeep.relowner::regrole) FROM pg_class audit, pg_class upkeep
+            WHERE audit.oid = ?::regclass AND upkeep.oid = to_regclass(?) AND NOT pg_has_role(upkeep.relowner, audit.relowner, 'USAGE')""";
+
+    static AuditScope read(Connection connection, Pipeline pipeline, Predicate<String> acceptsFilter)
+            throws SQLException {
+        if (pipeline.routers().isEmpty()) {
+            throw new OperationException("the connector has no outbox router");
+        }
+        List<MappedTable> tables = OutboxTables.of(Optional.of(pipeline)).selectedIfAny(connection);
+        if (tables.isEmpty()) {
+            throw new OperationException(AuditFacts.TABLE_FREE);
+        }
+        return new AuditScope(
+                pipeline,
+                tables.stream()
+                        .map(table -> table.withRowFilter(
+                                table.rowFilter().filter(filter -> acceptsFilter.test(filter.text()))))
+                        .toList());
+    }
+
+    List<TableId> ids() {
+        return MappedTable.ids(tables);
+    }
+
+    /** The outbox beside which the audit is stored. */
+    TableId home(Connection connection, String slot) throws SQLException {
+        TableId home = AuditReading.home(connection, ids(), slot)
+                .orElseThrow(() -> new OperationException(AuditReading.NOT_INSTALLED));
+        for (String suffix : List.of("audit_state", "audit_mark", "audit_event")) {
+            TableId table = Sql.related(home, suffix);
+            if (pipeline.excludedBy(table).isEmpty()
+                    && Sql.isTrue(
+                            connection,
+                            "EXISTS (SELECT FROM pg_publication_tables WHERE schemaname = ? AND tablename = ? AND pubname = coalesce(?, pubname))",
+                            table.schema(),
+                            table.name(),
+                            pipeline.publication().orElse(null))) {
+                throw new OperationException("the connector would capture " + table + "; set its table.include.list");
+            }
+        }
+        return home;
+    }
+
+    void requireAuditable(Connection connection) throws SQLException {
+        if (MappedTable.idsMayClash(tables)) {
+            throw new OperationException("several outbox tables can have the same event id");
+        }
+        for (String key : pipeline.settings().raw().keySet()) {
+            if (key.matches("transforms\\.[^.]+\\.route\\..*")
+                    && pipeline.settings().isReference(key)) {
+                throw new OperationException("a config provider supplies " + key);
+            }
+        }
+        for (MappedTable table : tables) {
+            if (new CatalogReader(connection).isOfRelay(table.id())) {
+                throw new OperationException(AuditFacts.RELAYED);
+            }
+            Optional<String> hidden = AuditReading.hiddenRows(connection, table.id(), "|" + AuditReading.TABLES);
+            if (hidden.isPresent()) {
+                throw new OperationException(hidden.get());
+            }
+        }
+    }
+
+    /** Why the retention of an outbox does not wait for the audit. */
+    Optional<String> retentionProblem(AuditStore store) throws SQLException {
+        for (TableId outbox : ids()) {
+            List<String> fix = Sql.texts(
+                    store.connection(),
+                    MISSING_GRANT,
+                    store.table("state"),
+                    Sql.related(outbox, "upkeep").sql());
+            if (!fix.isEmpty()) {
+                return Optional.of("the retention of " + outbox + " cannot read the audit's tables; run " + fix.get(0));
+            }
+        }
+        return Optional.empty();
+    }
+
+    long bytes(Connection connection) throws SQLException {
+        long bytes = 0;
+        for (TableId table : ids()) {
+            bytes += Sql.number(connection, BYTES, table.sql(), table.sql());
+        }
+        return bytes;
+    }
+
+    /** Whether the database sets the rows' creation times, at least by default. */
+    boolean hasServerTimes() {
+        return tables.stream()
+                .allMatch(table -> table.timeColumn()
+                        .filter(time -> MappedTable.hasTimeZone(time) && time.hasDefault())
+                        .isPresent());
+    }
+
+    /**
+     * Whether duplicates are faults. That needs exactly-once delivery and UUIDs, because another pipeline that writes the same
+     * topic may reuse other ids.
+     */
+    boolean forbidsDuplicates() {
+        return pipeline.requiresExactlyOnce() && tables.stream().allMatch(MappedTable::hasUuids);
+    }
+}

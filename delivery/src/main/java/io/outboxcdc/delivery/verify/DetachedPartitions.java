@@ -1,0 +1,104 @@
+package io.outboxcdc.delivery.verify;
+
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Partitions that maintenance detached before their events were delivered. Queries of the outbox do not return their rows. */
+final class DetachedPartitions {
+
+    /** Whether the list of partitions can be read. An unpartitioned outbox has none, whatever the role's privileges. */
+    private enum Listing {
+        READABLE,
+        FORBIDDEN,
+        NONE
+    }
+
+    private static final String LISTING = """
+            SELECT CASE WHEN has_table_privilege(partitions, 'SELECT')
+                    AND has_table_privilege(slots, 'SELECT') THEN 'READABLE'
+                WHEN relkind = 'p' AND partitions IS NOT NULL THEN 'FORBIDDEN' ELSE 'NONE' END
+            FROM pg_class, to_regclass(?) AS partitions, to_regclass(?) AS slots WHERE oid = to_regclass(?)""";
+
+    /**
+     * Selects the detached partitions that wait for a slot. Rows leave the outbox when detaching begins, before {@code sealed_at}
+     * is set. Only the first reason to keep a partition is recorded, so slots are checked too.
+     */
+    private static final String WAITING = """
+            SELECT partition_name FROM %s
+            CROSS JOIN LATERAL to_regclass(format('%%I.%%I', %s, partition_name)) AS relation
+            WHERE dropped_at IS NULL AND range_to > ? AND range_from < ? AND CASE
+                WHEN sealed_at IS NULL THEN relation IS NOT NULL
+                    AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = relation AND NOT inhdetachpending)
+                ELSE kept_because LIKE 'not dropped: slot%%' OR EXISTS (
+                    SELECT FROM unnest(?::text[]) AS wanted
+                    LEFT JOIN pg_replication_slots slot ON slot.slot_name::text = wanted
+                    LEFT JOIN %s registered ON registered.slot_name::text = wanted
+                    WHERE owes_events OR coalesce(confirmed_flush_lsn < sealed_lsn, true)) END
+            ORDER BY range_to""";
+
+    private DetachedPartitions() {}
+
+    /** Whether the table may have such partitions, and the role may not see their list. */
+    static boolean areHidden(Connection connection, TableId table) throws SQLException {
+        return listing(connection, table) == Listing.FORBIDDEN;
+    }
+
+    /** The statement that makes the list readable; empty text if it already is. */
+    static String missingGrant(Connection connection, TableId table, String role) throws SQLException {
+        String grant = "SELECT format(' GRANT SELECT ON %1$I.%2$I, %1$I.%3$I TO %4$s;', ?, ?, ?, ?)";
+        return areHidden(connection, table)
+                ? Sql.text(
+                        connection,
+                        grant,
+                        table.schema(),
+                        Sql.related(table, "partition").name(),
+                        Sql.related(table, "slot").name(),
+                        role)
+                : "";
+    }
+
+    /** The partitions that may have rows in the selected time range. */
+    static List<String> read(Connection connection, List<MappedTable> tables, VerifyOptions options)
+            throws SQLException {
+        List<String> partitions = new ArrayList<>();
+        for (MappedTable table : tables) {
+            if (listing(connection, table.id()) == Listing.READABLE) {
+                partitions.addAll(waiting(connection, table.id(), options));
+            }
+        }
+        return partitions;
+    }
+
+    private static Listing listing(Connection connection, TableId table) throws SQLException {
+        return Listing.valueOf(Sql.text(
+                connection,
+                LISTING,
+                Sql.related(table, "partition").sql(),
+                Sql.related(table, "slot").sql(),
+                table.sql()));
+    }
+
+    private static List<String> waiting(Connection connection, TableId table, VerifyOptions options)
+            throws SQLException {
+        return Sql.texts(
+                connection,
+                WAITING.formatted(
+                        Sql.related(table, "partition").sql(),
+                        Sql.literal(table.schema()),
+                        Sql.related(table, "slot").sql()),
+                options.since()
+                        .map(time ->
+                                time.minus(RowSelection.LONGEST_TRANSACTION).atOffset(ZoneOffset.UTC))
+                        .orElse(OffsetDateTime.MIN),
+                options.until().map(time -> time.atOffset(ZoneOffset.UTC)).orElse(OffsetDateTime.MAX),
+                options.slots().toArray(String[]::new));
+    }
+}

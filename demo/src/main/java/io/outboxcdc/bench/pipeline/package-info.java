@@ -1,5 +1,0 @@
-/** Benchmarks whole pipelines side by side on one local stack. The method is in docs/reference/performance.md. */
-@NullMarked
-package io.outboxcdc.bench.pipeline;
-
-import org.jspecify.annotations.NullMarked;

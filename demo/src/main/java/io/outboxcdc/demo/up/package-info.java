@@ -1,0 +1,5 @@
+/** The {@code up} command. */
+@NullMarked
+package io.outboxcdc.demo.up;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The demo: writers of orders on one side, a reader of their events on the other, a verdict at the end. */
-@NullMarked
-package io.outboxcdc.devcli.demo;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Starts the local pipeline and its monitor for {@code demo} and {@code up}. */
-@NullMarked
-package io.outboxcdc.devcli.local;
-
-import org.jspecify.annotations.NullMarked;

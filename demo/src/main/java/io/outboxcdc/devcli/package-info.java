@@ -1,5 +1,0 @@
-/** The development commands of {@code outboxctl}. */
-@NullMarked
-package io.outboxcdc.devcli;
-
-import org.jspecify.annotations.NullMarked;

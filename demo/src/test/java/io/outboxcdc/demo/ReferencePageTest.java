@@ -1,0 +1,112 @@
+package io.outboxcdc.demo;
+
+import io.outboxcdc.cli.Outboxctl;
+import io.outboxcdc.cli.console.Interruption;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Compares the reference page of {@code outboxctl} with the commands' help. */
+class ReferencePageTest {
+
+    private static final Path PAGE = Path.of("../docs/reference/outboxctl.md");
+    private static final String MARKER = "<!-- The rest is generated from the commands' help. -->\n";
+
+    /** The page's introduction describes these flags and exit codes once for all commands. */
+    private static final List<String> SHARED_FLAGS = List.of(
+            "--help",
+            "--version",
+            "--config",
+            "--output",
+            "--connector",
+            "--jdbc-url",
+            "--bootstrap-servers",
+            "--kafka-config",
+            "--connect-url",
+            "--connect-user");
+
+    private static final List<String> SHARED_EXIT_CODES =
+            List.of("failed", "the command failed", "could not check", "invalid arguments");
+
+    @Test
+    void thePageMatchesTheCommandsHelp() throws IOException {
+        String page = Files.readString(PAGE);
+        assertThat(page).contains(MARKER);
+        String expected = page.substring(0, page.indexOf(MARKER))
+                + MARKER
+                + subcommands(Outboxctl.commandLine(Map.of(), new Interruption()))
+                        .map(ReferencePageTest::section)
+                        .collect(Collectors.joining());
+        if (Boolean.getBoolean("docs.write")) {
+            Files.writeString(PAGE, expected);
+        }
+
+        assertThat(PAGE)
+                .as("regenerate it with: mvn test -pl demo -am -Ddocs.write=true"
+                        + " -Dtest=ReferencePageTest -Dsurefire.failIfNoSpecifiedTests=false")
+                .content()
+                .isEqualTo(expected);
+    }
+
+    private static String section(CommandSpec command) {
+        String description =
+                String.join(" ", command.usageMessage().description()).replace("%n", " ");
+        String heading = "\n## " + command.qualifiedName() + "\n\n";
+        if (!command.subcommands().isEmpty()) {
+            return heading + description + "\n";
+        }
+        return heading + description + "\n" + arguments(command) + exitCodes(command);
+    }
+
+    private static String arguments(CommandSpec command) {
+        // The performance page shows how the benchmarks are run.
+        if (command.qualifiedName().startsWith("outboxctl bench ")) {
+            return "";
+        }
+        Stream<String> flags = command.options().stream()
+                .filter(option -> !option.hidden() && !SHARED_FLAGS.contains(option.longestName()))
+                .map(ReferencePageTest::flag);
+        String arguments = Stream.concat(
+                        command.positionalParameters().stream().map(PositionalParamSpec::paramLabel), flags)
+                .map(argument -> "`" + argument + "`")
+                .collect(Collectors.joining(", "));
+        return arguments.isEmpty() ? "" : "\nArguments: " + arguments + ".\n";
+    }
+
+    private static String flag(OptionSpec option) {
+        // The first name is the current one. Later ones are aliases.
+        String name = Stream.of(option.names())
+                .filter(each -> each.startsWith("--"))
+                .findFirst()
+                .orElseThrow();
+        return option.arity().min() == 0 ? name : name + "=" + option.paramLabel();
+    }
+
+    private static String exitCodes(CommandSpec command) {
+        List<String> codes = command.usageMessage().exitCodeList().entrySet().stream()
+                .filter(code -> !SHARED_EXIT_CODES.contains(code.getValue()))
+                .map(code -> "**" + code.getKey().strip() + "** " + code.getValue())
+                .toList();
+        return codes.size() < 2 ? "" : "\nExit codes: " + String.join(", ", codes) + ".\n";
+    }
+
+    /** An alias maps to the same command. */
+    private static Stream<CommandSpec> subcommands(CommandLine parent) {
+        return parent.getSubcommands().values().stream()
+                .distinct()
+                .filter(command -> !command.getCommandName().equals("help"))
+                .flatMap(command -> Stream.concat(Stream.of(command.getCommandSpec()), subcommands(command)));
+    }
+}

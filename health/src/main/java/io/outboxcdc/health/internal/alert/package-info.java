@@ -1,5 +1,0 @@
-/** The alert rules. The monitor, the Prometheus rule file and the health verdict all derive from them. */
-@NullMarked
-package io.outboxcdc.health.internal.alert;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package io.outboxcdc.health.internal.binding;
-
-/** What a command or service does with a connector: its column in the table of {@link Certainty}. */
-public enum Access {
-    READ,
-    /** Changes the connector, or changes data or a slot according to its configuration. */
-    CHANGE,
-    UNATTENDED
-}

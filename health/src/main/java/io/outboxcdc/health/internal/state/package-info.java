@@ -1,5 +1,0 @@
-/** Facts, and pure functions of them: states, lag, growth and forecasts. */
-@NullMarked
-package io.outboxcdc.health.internal.state;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,186 @@
+package io.outboxcdc.health.read;
+
+import io.outboxcdc.health.state.OutboxFacts;
+import io.outboxcdc.health.state.PendingReplay;
+import io.outboxcdc.health.state.PublicationFacts;
+import io.outboxcdc.health.state.ServerFacts;
+import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.binding.RecordedCluster;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.AdvisoryLock;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.ServerIdentity;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Samples one database over one connection with short timeouts. Not thread-safe. */
+public final class PostgresReader implements AutoCloseable {
+
+    public static final String APPLICATION_NAME = "slot-monitor";
+
+    private static final Logger LOG = LoggerFactory.getLogger(PostgresReader.class);
+    private static final int TABLE_SIZES_EVERY = 12;
+
+    private final DatabaseTarget configured;
+    private final ReconnectingSession connection;
+    private final List<StandbyReader> standbys;
+    private final SuffixSearch search = new SuffixSearch();
+    private final Replies replies = new Replies();
+    private final Map<String, OutboxFacts> outboxes = new HashMap<>();
+    private final Publications publications;
+    private final Capabilities capabilities;
+    private List<TableId> measured = List.of();
+    private DatabaseTarget target;
+    private int samples;
+
+    public PostgresReader(DatabaseTarget target) {
+        this.configured = target;
+        this.target = target;
+        this.capabilities = new Capabilities(target.name());
+        this.publications = new Publications();
+        this.connection = new ReconnectingSession(target.jdbcUrl(), target);
+        this.standbys = target.standbyUrls().stream()
+                .map(url -> new StandbyReader(url, target))
+                .toList();
+    }
+
+    /** The state of the server, its slots and its publications. */
+    public Reading<ServerFacts> read() {
+        Reading<ServerFacts> facts = connection.attempt(open -> {
+            if (configured.discovers()) {
+                target = configured.watching(RegisteredSlots.addTo(configured, open, search));
+            }
+            publications.watch(target.slots());
+            List<TableId> tables = target.slots().stream()
+                    .filter(slot -> !publications.isTableFree(slot))
+                    .flatMap(slot -> publications.tables(slot).stream())
+                    .toList();
+            if (samples++ % TABLE_SIZES_EVERY == 0 || !tables.equals(measured)) {
+                measured = tables;
+                readOutboxes(open);
+            }
+            return new ServerReading(open, target, replies, capabilities)
+                    .read(publications, Map.copyOf(outboxes), new RelayReading(open, search).read(tables));
+        });
+        if (facts.value().filter(ServerFacts::inRecovery).isPresent()) {
+            // After a failover, the address may resolve to the new primary.
+            connection.close();
+        }
+        return standbys.isEmpty()
+                ? facts
+                : facts.map(known ->
+                        known.with(standbys.stream().map(StandbyReader::read).toList()));
+    }
+
+    /** The target, including the registered slots that the last sample found. */
+    public DatabaseTarget target() {
+        return target;
+    }
+
+    /** The objects of a slot's pipeline. Later samples read the same pipeline. */
+    public Reading<PublicationFacts> publication(ExpectedSlot slot, Pipeline pipeline) {
+        return connection.attempt(open -> publications.read(open, slot, pipeline));
+    }
+
+    /** Makes the next sample read the tables' statistics, which most samples skip. */
+    public void expireTableStatistics() {
+        samples = 0;
+    }
+
+    /** The end of the WAL now. */
+    public Optional<Lsn> head() {
+        return connection
+                .attempt(open -> Lsn.parse(Sql.text(open, ServerSql.HEAD)))
+                .value();
+    }
+
+    public Reading<ServerIdentity> identity() {
+        return connection.attempt(ServerIdentity::read);
+    }
+
+    public Reading<Optional<RecordedCluster>> recordedCluster(ExpectedSlot slot) {
+        return connection.attempt(open -> RecordedCluster.read(open, List.of(slot.slot()), publications.tables(slot)));
+    }
+
+    /** The time by the server's clock. */
+    public Reading<Instant> time() {
+        return connection.attempt(open -> Instant.ofEpochMilli(
+                Sql.number(open, "SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint")));
+    }
+
+    /** Those of the locks that any session holds. */
+    public Reading<List<AdvisoryLock>> heldLocks(List<AdvisoryLock> locks) {
+        return connection.attempt(open -> AdvisoryLock.held(open, locks));
+    }
+
+    /** Gives an idle connector something to confirm. */
+    public void emitHeartbeat() throws SQLException {
+        Sql.execute(connection.open(), ServerSql.HEARTBEAT);
+    }
+
+    /** Ends a walsender that blocks the checkpointer. Returns false if it no longer does. */
+    public boolean endBlockedSender(String slot, int pid) throws SQLException {
+        return Sql.first(connection.open(), ServerSql.END_BLOCKED_SENDER, row -> row.getBoolean(1), slot, pid)
+                .orElse(false);
+    }
+
+    /** Suspends retention. Returns false if the replay is already recorded or done, or {@code outboxctl} moved the slot. */
+    public boolean keepEvents(ExpectedSlot slot, PendingReplay replay) throws SQLException {
+        Connection open = connection.open();
+        open.setAutoCommit(false);
+        try {
+            Sql.execute(open, ServerSql.BEGIN_TO_WRITE);
+            boolean marked = Sql.isTrue(
+                    open,
+                    ServerSql.KEEP_EVENTS.formatted(
+                            Sql.related(publications.table(slot), "keep_events").sql()),
+                    slot.slot(),
+                    replay.registered().toString(),
+                    replay.movedTo().map(Lsn::toString).orElse(null));
+            open.commit();
+            open.setAutoCommit(true);
+            return marked;
+        } catch (SQLException e) {
+            connection.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public void close() {
+        connection.close();
+        standbys.forEach(StandbyReader::close);
+    }
+
+    /** Reads the outboxes' statistics. A table that cannot be read, such as a locked one, keeps its last values. */
+    private void readOutboxes(Connection open) {
+        for (ExpectedSlot slot : target.slots()) {
+            if (publications.isTableFree(slot)) {
+                outboxes.remove(slot.slot());
+                continue;
+            }
+            try {
+                outboxes.put(slot.slot(), new TableReading(open, slot.slot()).read(publications.tables(slot)));
+            } catch (SQLException e) {
+                if (!outboxes.containsKey(slot.slot())) {
+                    LOG.warn(
+                            "Cannot read the size and partitions of {} in {}, so their alerts cannot fire: {}",
+                            slot.table(),
+                            target,
+                            e.getMessage());
+                }
+            }
+        }
+    }
+}

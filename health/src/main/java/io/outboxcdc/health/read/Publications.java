@@ -1,0 +1,128 @@
+package io.outboxcdc.health.read;
+
+import io.outboxcdc.health.state.OutboxWrites;
+import io.outboxcdc.health.state.PublicationFacts;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.Catalog;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
+import io.outboxcdc.pipeline.postgres.slot.SlotRegistrations;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads each slot's catalog objects. Remembers the connectors' pipelines, because a sample reads Connect after the database. */
+final class Publications {
+
+    private final Map<ExpectedSlot, Pipeline> pipelines = new HashMap<>();
+    private final Map<ExpectedSlot, PublicationFacts> latest = new HashMap<>();
+
+    /** Sets the slots to read. */
+    void watch(List<ExpectedSlot> slots) {
+        pipelines.keySet().retainAll(slots);
+        latest.keySet().retainAll(slots);
+        slots.forEach(slot -> pipelines.computeIfAbsent(slot, ExpectedSlot::assumedPipeline));
+    }
+
+    Map<String, PublicationFacts> read(Connection connection) throws SQLException {
+        Map<String, PublicationFacts> found = new HashMap<>();
+        for (Map.Entry<ExpectedSlot, Pipeline> slot : Map.copyOf(pipelines).entrySet()) {
+            found.put(slot.getKey().slot(), read(connection, slot.getKey(), slot.getValue()));
+        }
+        return found;
+    }
+
+    PublicationFacts read(Connection connection, ExpectedSlot slot, Pipeline pipeline) throws SQLException {
+        pipelines.put(slot, pipeline);
+        CatalogReader reader = new CatalogReader(connection);
+        Catalog catalog = reader.read(pipeline, slot.tableId());
+        if (isAnotherPipelinesDefault(connection, slot, pipeline, catalog) || isTableFree(pipeline, catalog)) {
+            catalog = reader.read(pipeline);
+        }
+        String mark = new ComparisonMark(connection, slot.slot())
+                .read(catalog.tables().stream().map(CatalogTable::id).toList());
+        PublicationFacts found =
+                new PublicationFacts(pipeline, catalog, slot.accepted(), writes(connection, pipeline, catalog), mark);
+        latest.put(slot, found);
+        return found;
+    }
+
+    /** Empty if heartbeats make the counters needless. Events that are logical messages are not counted. */
+    private static Optional<OutboxWrites> writes(Connection connection, Pipeline pipeline, Catalog catalog)
+            throws SQLException {
+        if (!ConnectorFacts.lacksHeartbeats(pipeline)) {
+            return Optional.empty();
+        }
+        List<OutboxWrites> all = new ArrayList<>();
+        for (CatalogTable table : catalog.tables()) {
+            // The counters cannot tell which rows pass a filter.
+            if (table.rowFilter().isEmpty() && catalog.shards().isEmpty()) {
+                all.addAll(Sql.list(
+                        connection,
+                        ServerSql.WRITES,
+                        row -> new OutboxWrites(row.getLong(1), row.getLong(2)),
+                        table.id().sql()));
+            }
+        }
+        return Optional.of(new OutboxWrites(
+                all.stream().mapToLong(OutboxWrites::inserted).sum(),
+                all.stream().mapToLong(OutboxWrites::committed).sum()));
+    }
+
+    /** Whether all of a slot's events are logical messages, as last read. */
+    boolean isTableFree(ExpectedSlot slot) {
+        PublicationFacts known = latest.get(slot);
+        return known != null
+                && known.pipeline().routesMessages()
+                && known.catalog().tables().isEmpty();
+    }
+
+    private static boolean isTableFree(Pipeline pipeline, Catalog catalog) {
+        return pipeline.routesMessages()
+                && pipeline.namedTables().isEmpty()
+                && catalog.tables().stream().noneMatch(CatalogTable::published);
+    }
+
+    /**
+     * Whether the default table belongs to another pipeline, because this connector routes other tables. If the publication
+     * is shared or empty, the slot registry decides.
+     */
+    private static boolean isAnotherPipelinesDefault(
+            Connection connection, ExpectedSlot slot, Pipeline pipeline, Catalog catalog) throws SQLException {
+        TableId expected = slot.tableId();
+        List<TableId> published = catalog.tables().stream()
+                .filter(CatalogTable::published)
+                .map(CatalogTable::id)
+                .toList();
+        boolean unroutedDefault = expected.equals(TableId.parse("outbox"))
+                && !pipeline.isOutbox(expected)
+                && catalog.tables().stream().anyMatch(table -> table.id().equals(expected));
+        if (!unroutedDefault || published.equals(List.of(expected))) {
+            return false;
+        }
+        boolean publishesOnlyOthers = !published.isEmpty() && !published.contains(expected);
+        return publishesOnlyOthers
+                || SlotRegistrations.read(connection, expected, slot.slot()).isEmpty();
+    }
+
+    /** A slot's outboxes as last read; never empty. */
+    List<TableId> tables(ExpectedSlot slot) {
+        PublicationFacts known = latest.get(slot);
+        return known == null ? List.of(slot.tableId()) : known.tables(slot);
+    }
+
+    /** The outbox whose registry tracks the slot. */
+    TableId table(ExpectedSlot slot) {
+        return tables(slot).get(0);
+    }
+}

@@ -1,0 +1,163 @@
+package io.outboxcdc.health.read;
+
+import io.outboxcdc.health.read.Capabilities.Source;
+import io.outboxcdc.health.state.OpenWriter;
+import io.outboxcdc.health.state.OutboxFacts;
+import io.outboxcdc.health.state.Promotion;
+import io.outboxcdc.health.state.PublicationFacts;
+import io.outboxcdc.health.state.RelayFacts;
+import io.outboxcdc.health.state.ServerFacts;
+import io.outboxcdc.health.state.ServerFacts.StandbySlot;
+import io.outboxcdc.health.state.SlotFacts;
+import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.pipeline.postgres.catalog.ServerSettings;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.pipeline.postgres.slot.ServiceReport;
+import io.outboxcdc.pipeline.postgres.slot.SlotHarms;
+import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.pipeline.postgres.slot.SlotRegistrations;
+import io.outboxcdc.pipeline.postgres.table.AuditFacts;
+import io.outboxcdc.pipeline.postgres.table.AuditReading;
+import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.OffsetDateTime;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** One sample of one server. */
+record ServerReading(Connection connection, DatabaseTarget target, Replies replies, Capabilities capabilities) {
+
+    ServerFacts read(Publications source, Map<String, OutboxFacts> outboxes, Optional<Reading<RelayFacts>> relay)
+            throws SQLException {
+        int version = connection.getMetaData().getDatabaseMajorVersion();
+        if (version < ServerSql.MIN_VERSION) {
+            throw new SQLException("the server is PostgreSQL " + version + ", and 14 or newer is needed");
+        }
+        capabilities.probe(connection);
+        // Read the registrations first, so that a fault is never attributed to the registration that repaired it.
+        Map<String, SlotRegistration> registered = registered(source);
+        // Read the slots before the end of the WAL, so that none appears to be past it.
+        List<SlotFacts> rows = slots();
+        replies.retain(rows.stream().map(SlotFacts::name).collect(Collectors.toSet()));
+
+        List<OpenWriter> writers = writers();
+        SlotHarms harms = SlotHarms.read(connection);
+        Map<String, PublicationFacts> publications = source.read(connection);
+        Map<String, AuditFacts> audits = audits(source);
+        ServerSettings settings = new CatalogReader(connection).server();
+        WalReading wal = WalReading.of(connection, target, capabilities, settings);
+        RowMapper<ServerFacts> facts = row -> {
+            Lsn head = Lsn.parse(row.getString("head"));
+
+            return new ServerFacts(
+                    version,
+                    row.getString("system_identifier"),
+                    row.getObject("started", OffsetDateTime.class).toInstant(),
+                    row.getInt("timeline"),
+                    promotion(row.getInt("timeline")),
+                    row.getBoolean("in_recovery"),
+                    head,
+                    Lsn.parse(row.getString("flushed")),
+                    Lsn.parse(row.getString("checkpoint")),
+                    settings,
+                    wal.wal(),
+                    logicalSlots(rows),
+                    rows.stream()
+                            .collect(Collectors.toMap(
+                                    SlotFacts::name, slot -> slot, (first, last) -> last, TreeMap::new)),
+                    wal.holders(rows, head),
+                    writers,
+                    standbys(row.getString("standby_slots"), rows),
+                    List.of(),
+                    publications,
+                    outboxes,
+                    registered,
+                    audits,
+                    relay,
+                    harms);
+        };
+        return Sql.list(connection, ServerSql.server(capabilities), facts).get(0);
+    }
+
+    private Map<String, SlotRegistration> registered(Publications source) throws SQLException {
+        Map<String, SlotRegistration> slots = new HashMap<>();
+        for (ExpectedSlot expected : target.slots()) {
+            Optional<SlotRegistration> found =
+                    SlotRegistrations.read(connection, source.table(expected), expected.slot());
+            if (found.isPresent()) {
+                slots.put(expected.slot(), found.get().with(ServiceReport.read(connection, expected.slot())));
+            }
+        }
+        return slots;
+    }
+
+    private Map<String, AuditFacts> audits(Publications source) throws SQLException {
+        Map<String, AuditFacts> audits = new HashMap<>();
+        for (ExpectedSlot slot : target.slots()) {
+            audits.put(
+                    slot.slot(),
+                    source.isTableFree(slot)
+                            ? AuditFacts.notAudited(AuditFacts.TABLE_FREE)
+                            : AuditReading.read(connection, source.tables(slot), slot.slot()));
+        }
+        return audits;
+    }
+
+    private Optional<Promotion> promotion(int timeline) throws SQLException {
+        RowMapper<Promotion> mapper = row -> new Promotion(Lsn.parse(row.getString(1)), row.getDouble(2));
+        return timeline == 1 || !capabilities.has(Source.WAL_FILES) || !capabilities.has(Source.CONTROL_FILE)
+                ? Optional.empty()
+                : Sql.first(connection, ServerSql.PROMOTION, mapper, timeline);
+    }
+
+    private List<SlotFacts> slots() throws SQLException {
+        Object expected = target.slots().stream().map(ExpectedSlot::slot).toArray(String[]::new);
+        return Sql.list(connection, ServerSql.slots(capabilities), row -> SlotRows.read(row, replies), expected);
+    }
+
+    /** The logical slots of this database. */
+    private Map<String, SlotFacts> logicalSlots(List<SlotFacts> rows) throws SQLException {
+        String database = connection.getCatalog();
+        return rows.stream()
+                .filter(row -> row.slot().logical() && row.slot().database().equals(database))
+                .collect(Collectors.toMap(SlotFacts::name, row -> row, (first, last) -> last));
+    }
+
+    private static List<StandbySlot> standbys(String setting, List<SlotFacts> rows) {
+        return Stream.of(setting.split(","))
+                .map(name -> name.strip().replace("\"", ""))
+                .filter(name -> !name.isEmpty())
+                .map(name -> new StandbySlot(
+                        name,
+                        rows.stream().anyMatch(row -> row.name().equals(name)),
+                        rows.stream().anyMatch(row -> row.name().equals(name) && row.active())))
+                .toList();
+    }
+
+    private List<OpenWriter> writers() throws SQLException {
+        return Sql.list(
+                connection,
+                ServerSql.WRITERS,
+                row -> new OpenWriter(
+                        row.getBoolean("prepared"),
+                        row.getString("id"),
+                        row.getString("xid"),
+                        row.getDouble("seconds"),
+                        row.getString("owner"),
+                        row.getString("idle") == null
+                                ? OptionalDouble.empty()
+                                : OptionalDouble.of(row.getDouble("idle")),
+                        Optional.ofNullable(row.getString("statement"))));
+    }
+}

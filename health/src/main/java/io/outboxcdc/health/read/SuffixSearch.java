@@ -1,0 +1,63 @@
+package io.outboxcdc.health.read;
+
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import org.jspecify.annotations.Nullable;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Finds an outbox's supporting tables by the end of their names, which no index of the catalog covers. It remembers its results,
+ * and usually reads only the relations created since. Not thread-safe.
+ */
+final class SuffixSearch {
+
+    /** A full search also finds a renamed table, and one that was committed after another with a higher OID. */
+    private static final Duration FULL_SEARCH_INTERVAL = Duration.ofMinutes(5);
+
+    /** The OID is a literal, because a generic plan would scan the catalog. */
+    private static final String NEWER = """
+            SELECT nspname, relname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+            WHERE c.oid > '%d'::oid AND relkind IN ('r', 'v') AND relname ~ '_(slot|shard|waiting)$'""";
+
+    private final Set<TableId> found = new LinkedHashSet<>();
+    private @Nullable Connection searchedOn;
+    private long fullSearchNanos;
+    private long highestOid;
+
+    /** The names of the relations with this suffix. Some may have been dropped, or be unrelated to an outbox. */
+    String[] names(Connection connection, String suffix) throws SQLException {
+        return search(connection, suffix).map(TableId::name).distinct().toArray(String[]::new);
+    }
+
+    /** The outboxes that those relations would belong to. */
+    List<TableId> outboxes(Connection connection, String suffix) throws SQLException {
+        return search(connection, suffix)
+                .map(table -> new TableId(
+                        table.schema(), table.name().substring(0, table.name().lastIndexOf(suffix))))
+                .toList();
+    }
+
+    private Stream<TableId> search(Connection connection, String suffix) throws SQLException {
+        // A new connection may lead to another server.
+        if (!connection.equals(searchedOn) || System.nanoTime() - fullSearchNanos > FULL_SEARCH_INTERVAL.toNanos()) {
+            searchedOn = connection;
+            fullSearchNanos = System.nanoTime();
+            highestOid = 0;
+            found.clear();
+        }
+        long highest = Sql.number(connection, "SELECT max(oid) FROM pg_class");
+        if (highest > highestOid) {
+            found.addAll(Sql.list(
+                    connection, NEWER.formatted(highestOid), row -> new TableId(row.getString(1), row.getString(2))));
+        }
+        highestOid = highest;
+        return found.stream().filter(table -> table.name().endsWith(suffix));
+    }
+}

@@ -1,0 +1,88 @@
+package io.outboxcdc.health.read;
+
+import io.outboxcdc.health.state.InsertCount;
+import io.outboxcdc.health.state.OutboxFacts;
+import io.outboxcdc.health.state.OutboxFacts.Partition;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.pipeline.postgres.table.TableFindings;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+
+/** Reads the size, partitions and findings of a slot's outboxes. */
+record TableReading(Connection connection, String slot) {
+
+    /** The default in {@code sql/25_upkeep.sql}. */
+    private static final double MAKE_AHEAD_SECONDS = 7 * 86_400;
+
+    /** The outbox or one of its partitions. */
+    private record Relation(Optional<Partition> partition, long rows, long inserted, long bytes) {}
+
+    /** The sum of a slot's outboxes, with the partition horizon of the one that runs out first. */
+    OutboxFacts read(List<TableId> tables) throws SQLException {
+        List<OutboxFacts> all = new ArrayList<>();
+        for (TableId table : tables) {
+            all.add(read(table));
+        }
+        OutboxFacts first = Collections.min(
+                all, Comparator.comparingDouble(facts -> facts.aheadRatio().orElse(Double.POSITIVE_INFINITY)));
+        return new OutboxFacts(
+                all.stream().mapToLong(OutboxFacts::estimatedRows).sum(),
+                all.stream().mapToLong(OutboxFacts::bytes).sum(),
+                first.partitions(),
+                first.aheadSeconds(),
+                first.makeAheadSeconds(),
+                all.stream()
+                        .flatMap(facts -> facts.inserts().stream())
+                        .reduce((one, other) -> new InsertCount(one.rows() + other.rows(), other.millis())),
+                all.stream().flatMap(facts -> facts.findings().stream()).toList(),
+                first.serverOffsets());
+    }
+
+    static boolean hasServerOffsets(Connection connection, TableId outbox) throws SQLException {
+        return Sql.exists(connection, Sql.related(outbox, "server_offset"), "offset_val");
+    }
+
+    private OutboxFacts read(TableId table) throws SQLException {
+        List<Relation> relations =
+                Sql.list(connection, ServerSql.OUTBOX, TableReading::relation, table.sql(), table.sql());
+        List<Partition> partitions =
+                relations.stream().flatMap(each -> each.partition.stream()).toList();
+        Optional<Double> ahead = partitions.isEmpty()
+                ? Optional.empty()
+                : Sql.first(connection, ServerSql.PARTITIONS_AHEAD, row -> row.getDouble(1), table.sql());
+        long inserted = relations.stream().mapToLong(Relation::inserted).sum();
+        return new OutboxFacts(
+                relations.stream().mapToLong(Relation::rows).sum(),
+                relations.stream().mapToLong(Relation::bytes).sum(),
+                partitions,
+                ahead.map(OptionalDouble::of).orElse(OptionalDouble.empty()),
+                ahead.isEmpty() ? MAKE_AHEAD_SECONDS : makeAhead(Sql.related(table, "upkeep")),
+                Optional.of(new InsertCount(inserted, System.currentTimeMillis())),
+                TableFindings.read(connection, table, slot),
+                hasServerOffsets(connection, table));
+    }
+
+    private static Relation relation(ResultSet row) throws SQLException {
+        String name = row.getString("name");
+        Optional<Partition> partition =
+                Optional.ofNullable(row.getString("bounds")).map(bounds -> new Partition(name, bounds));
+        return new Relation(partition, row.getLong("rows"), row.getLong("inserted"), row.getLong("bytes"));
+    }
+
+    private double makeAhead(TableId upkeep) throws SQLException {
+        return new CatalogReader(connection).isReadable(upkeep)
+                ? Sql.first(connection, ServerSql.MAKE_AHEAD.formatted(upkeep.sql()), row -> row.getDouble(1))
+                        .orElse(MAKE_AHEAD_SECONDS)
+                : MAKE_AHEAD_SECONDS;
+    }
+}

@@ -1,0 +1,293 @@
+package io.outboxcdc.health.read;
+
+import io.outboxcdc.health.state.Backlog;
+import io.outboxcdc.health.state.PublicationFacts;
+import io.outboxcdc.pipeline.Poll;
+import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.binding.Misdirection;
+import io.outboxcdc.pipeline.binding.PipelineIdentity;
+import io.outboxcdc.pipeline.deadletter.DeadLetterReader;
+import io.outboxcdc.pipeline.kafka.FirstContact;
+import io.outboxcdc.pipeline.kafka.KafkaAcls;
+import io.outboxcdc.pipeline.kafka.TopicScanner;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.model.TransformChain;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.table.HeldCount;
+import io.outboxcdc.pipeline.postgres.table.HoldTables;
+import io.outboxcdc.pipeline.postgres.table.ParkedMessages;
+import io.outboxcdc.service.Daemons;
+import org.apache.kafka.common.KafkaException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Counts one database's unresolved dead letters, held aggregates and parked inbox messages. It has its own thread and connection, because a flood of
+ * letters must not delay a sample. A count that cannot be read keeps its last value.
+ */
+public final class UnresolvedCounts implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(UnresolvedCounts.class);
+
+    private static final String OUTBOX_SCHEMAS = """
+            SELECT nspname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace JOIN pg_attribute ON attrelid = c.oid
+            WHERE relname = ANY (?::name[]) AND attname = 'registered_lsn'""";
+
+    private volatile DatabaseTarget database;
+    private final Function<ExpectedSlot, Map<String, String>> kafka;
+    private final ReconnectingSession connection;
+    private final SuffixSearch search = new SuffixSearch();
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(Daemons.named("unresolved-counts"));
+    private final Map<Map<String, String>, TopicScanner> scanners = new HashMap<>();
+    private final Map<String, DeadLetterReader> readers = new HashMap<>();
+    private final Map<String, String> problems = new HashMap<>();
+    private final Map<String, Map<String, Long>> letters = new ConcurrentHashMap<>();
+    private final Map<String, Reading<Long>> lettersByPipeline = new ConcurrentHashMap<>();
+    private final Map<String, Reading<Long>> parkedByPipeline = new ConcurrentHashMap<>();
+    private final Map<String, Reading<HeldCount>> heldByPipeline = new ConcurrentHashMap<>();
+    private final Map<String, HeldCount> held = new ConcurrentHashMap<>();
+    private volatile OptionalLong parked = OptionalLong.empty();
+    private volatile List<TableId> parkedInboxes = List.of();
+    private volatile Future<?> reading = CompletableFuture.completedFuture(null);
+
+    /** {@code kafka} gives the client settings for a slot's dead letters, or none. */
+    public UnresolvedCounts(DatabaseTarget database, Function<ExpectedSlot, Map<String, String>> kafka) {
+        this.database = database;
+        this.kafka = kafka;
+        this.connection = new ReconnectingSession(database.jdbcUrl(), database);
+    }
+
+    public synchronized void watch(List<ExpectedSlot> slots) {
+        database = database.watching(slots);
+        Set<String> names = slots.isEmpty()
+                ? Set.of("")
+                : slots.stream().map(ExpectedSlot::slot).collect(Collectors.toSet());
+        letters.keySet().retainAll(names);
+        held.keySet().retainAll(names);
+    }
+
+    /** Starts a read, unless one is running. */
+    public synchronized void refresh(Map<String, PublicationFacts> bySlot) {
+        if (reading.isDone() && !thread.isShutdown()) {
+            reading = thread.submit(() -> read(bySlot));
+        }
+    }
+
+    /** Waits for the running read. */
+    public void await(Duration atMost) {
+        Poll.until(reading::isDone, atMost);
+    }
+
+    /** The latest results by {@link ExpectedSlot#key()}, and for the whole database by its name. */
+    public Map<String, Backlog> backlogs() {
+        Map<String, Backlog> all = new HashMap<>();
+        all.put(database.name(), backlog(database.name(), false));
+        database.slots()
+                .forEach(slot -> all.put(
+                        slot.key(), backlog(slot.key(), !kafka.apply(slot).isEmpty())));
+        return all;
+    }
+
+    /** The unresolved dead letters, by slot and reason. */
+    public Map<String, Map<String, Long>> letters() {
+        return Map.copyOf(letters);
+    }
+
+    /** The held aggregates, by slot. The slot's name is empty for a database that has only a relay. */
+    public Map<String, HeldCount> held() {
+        return Map.copyOf(held);
+    }
+
+    /** The number of parked messages; empty until the first read. */
+    public OptionalLong parked() {
+        return parked;
+    }
+
+    public List<TableId> parkedInboxes() {
+        return parkedInboxes;
+    }
+
+    @Override
+    public synchronized void close() {
+        if (thread.isShutdown()) {
+            return;
+        }
+        thread.execute(() -> {
+            connection.close();
+            scanners.values().forEach(TopicScanner::close);
+        });
+        thread.shutdown();
+        reading.cancel(true);
+    }
+
+    private Backlog backlog(String key, boolean withKafka) {
+        return new Backlog(
+                withKafka
+                        ? Optional.of(lettersByPipeline.getOrDefault(key, Backlog.NOT_COUNTED))
+                        : Optional.ofNullable(lettersByPipeline.get(key)),
+                parkedByPipeline.getOrDefault(key, Backlog.NOT_COUNTED),
+                heldByPipeline.getOrDefault(key, Reading.known(HeldCount.NONE)));
+    }
+
+    private void read(Map<String, PublicationFacts> bySlot) {
+        // Count held aggregates first, because the verdict can become healthy as soon as the parked messages are
+        // counted.
+        countHeld(bySlot);
+        Reading<ParkedMessages> messages = connection.attempt(ParkedMessages::read);
+        messages.value().ifPresent(found -> {
+            parked = OptionalLong.of(found.total());
+            parkedInboxes = found.counts().stream()
+                    .map(ParkedMessages.Count::inbox)
+                    .distinct()
+                    .toList();
+        });
+        parkedByPipeline.put(
+                database.name(), logged("parked messages", messages.flatMap(found -> ParkedCount.of(found, Set.of()))));
+        List<String> schemas = connection
+                .attempt(open -> Sql.texts(open, OUTBOX_SCHEMAS, (Object) search.names(open, "_slot")))
+                .value()
+                .orElse(List.of());
+        for (ExpectedSlot slot : database.slots()) {
+            Set<String> foreign = new HashSet<>(schemas);
+            Optional.ofNullable(bySlot.get(slot.slot()))
+                    .map(facts -> facts.tables(slot))
+                    .orElse(List.of(slot.tableId()))
+                    .forEach(table -> foreign.remove(table.schema()));
+            parkedByPipeline.put(slot.key(), messages.flatMap(found -> ParkedCount.of(found, foreign)));
+        }
+        for (ExpectedSlot slot : database.slots()) {
+            PublicationFacts facts = bySlot.get(slot.slot());
+            if (slot.connector().isEmpty() && countKeptRows(slot)) {
+                continue;
+            }
+            // A connector names its dead-letter topics, so its configuration must be known.
+            if (facts != null
+                    && !kafka.apply(slot).isEmpty()
+                    && (facts.pipeline().configured() || slot.connector().isEmpty())) {
+                lettersByPipeline.put(
+                        slot.key(),
+                        logged(
+                                "dead letters of slot " + slot.slot(),
+                                connection
+                                        .attempt(open -> countLetters(open, slot, facts))
+                                        .flatMap(count -> count)));
+            }
+        }
+    }
+
+    /**
+     * Counts a Debezium Server pipeline's dead letters by the rows that retention keeps for them. Returns false for other
+     * pipelines.
+     */
+    private boolean countKeptRows(ExpectedSlot slot) {
+        TableId outbox = slot.tableId();
+        Reading<Boolean> usesServer = connection.attempt(open -> TableReading.hasServerOffsets(open, outbox));
+        if (!usesServer.value().orElse(false)) {
+            return false;
+        }
+        String query = "SELECT count(*) FROM " + Sql.related(outbox, "kept_row").sql();
+        Reading<Long> count = connection.attempt(open -> Sql.number(open, query));
+        count.value().ifPresent(rows -> letters.put(slot.slot(), Map.of("UNKNOWN", rows)));
+        lettersByPipeline.put(slot.key(), logged("dead letters of slot " + slot.slot(), count));
+        return true;
+    }
+
+    /** Counts the held aggregates. The total of all shards is reported under the first one, as with dead letters. */
+    private void countHeld(Map<String, PublicationFacts> bySlot) {
+        if (database.slots().isEmpty()) {
+            putHeld(
+                    database.name(),
+                    "",
+                    connection.attempt(open -> HoldTables.of(open, search.outboxes(open, "_waiting"), false)
+                            .count(open, List.of())));
+        }
+        for (ExpectedSlot slot : database.slots()) {
+            PublicationFacts facts = bySlot.get(slot.slot());
+            if (facts != null && !Shard.of(slot.slot()).follows(held.keySet().stream())) {
+                putHeld(
+                        slot.key(),
+                        slot.slot(),
+                        connection.attempt(open -> HoldTables.of(
+                                        open,
+                                        facts.tables(slot),
+                                        facts.pipeline().holdsAggregates())
+                                .count(open, List.of(slot.slot()))));
+            }
+        }
+    }
+
+    private void putHeld(String key, String slot, Reading<HeldCount> count) {
+        heldByPipeline.put(key, count);
+        count.value().ifPresent(known -> held.put(slot, known));
+    }
+
+    private Reading<Long> countLetters(Connection open, ExpectedSlot slot, PublicationFacts facts) throws SQLException {
+        if (Shard.of(slot.slot()).follows(letters.keySet().stream())) {
+            letters.put(slot.slot(), Map.of());
+            return Reading.known(0L);
+        }
+        try {
+            if (!readers.containsKey(slot.slot())) {
+                FirstContact.requireReachable(kafka.apply(slot));
+                Optional<Misdirection> wrong =
+                        PipelineIdentity.ofKafka(open, List.of(slot.slot()), facts.tables(slot), kafka.apply(slot));
+                if (wrong.isPresent()) {
+                    return Reading.unknown(wrong.get().message());
+                }
+            }
+            TopicScanner scanner = scanners.computeIfAbsent(kafka.apply(slot), TopicScanner::new);
+            List<String> topics =
+                    facts.pipeline().configured() ? facts.pipeline().deadLetterTopics() : DeadLetters.usualTopics(slot);
+            Map<String, Long> byReason = readers.computeIfAbsent(slot.slot(), first -> new DeadLetterReader(scanner))
+                    .unresolved(open, facts.tables(slot), topics);
+            TransformChain chain = facts.pipeline().chain();
+            // Lists the topics only if the name of the dead-letter topic is uncertain.
+            Optional<String> doubt =
+                    chain.deadLetterDoubt(Set.of()).flatMap(any -> chain.deadLetterDoubt(scanner.topics()));
+            if (byReason.isEmpty() && doubt.isPresent()) {
+                letters.remove(slot.slot());
+                return Reading.unknown("not checked, because " + doubt.get());
+            }
+            letters.put(slot.slot(), byReason);
+            return Reading.known(
+                    byReason.values().stream().mapToLong(Long::longValue).sum());
+        } catch (KafkaException e) {
+            // Report only the exception's class. Its message contains times, so every attempt would look like a new
+            // problem.
+            return Reading.unknown(Objects.requireNonNullElse(e.getCause(), e)
+                            .getClass()
+                            .getSimpleName() + " from Kafka"
+                    + KafkaAcls.missing(kafka.apply(slot), e).map(". "::concat).orElse(""));
+        }
+    }
+
+    /** Logs each problem once. */
+    private Reading<Long> logged(String what, Reading<Long> count) {
+        String problem = count.reason().orElse("");
+        if (!problem.equals(problems.put(what, problem)) && !problem.isEmpty() && !thread.isShutdown()) {
+            LOG.warn("Cannot count the {} in {}: {}", what, database, problem);
+        }
+        return count;
+    }
+}

@@ -1,0 +1,238 @@
+package io.outboxcdc.health.sample;
+
+import io.outboxcdc.health.read.DatabaseTarget;
+import io.outboxcdc.health.sample.HealthSample.ClusterStatus;
+import io.outboxcdc.health.sample.HealthSample.DatabaseStatus;
+import io.outboxcdc.health.state.KafkaFacts;
+import io.outboxcdc.health.state.Observation;
+import io.outboxcdc.health.state.Preflight;
+import io.outboxcdc.health.state.ServerFacts;
+import io.outboxcdc.health.state.SlotFacts.Walsender;
+import io.outboxcdc.health.state.Thresholds;
+import io.outboxcdc.health.state.TimeSeries;
+import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.binding.Misdirection;
+import io.outboxcdc.pipeline.check.Checks;
+import io.outboxcdc.pipeline.check.Facts;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
+import io.outboxcdc.pipeline.connect.reader.SlotPosition;
+import io.outboxcdc.pipeline.connect.reader.SlotPosition.Outlook;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.model.ExpectedSlot.ConnectorRef;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Takes health samples: it reads the databases, Connect and Kafka, selects the slots to watch, and has the
+ * {@link Evaluator} rate each slot against its history. A misdirection is a connector or Kafka cluster that turns out to
+ * belong to another database. Its facts are hidden, so that they are never compared with our slots. Not thread-safe.
+ */
+public final class Sampler {
+
+    private final Clock clock;
+    private final Sources sources;
+    private final Evaluator evaluator;
+    private final IdentityWatch identity;
+    private final SlotSelection selection;
+    private final HeartbeatClock heartbeats = new HeartbeatClock();
+
+    /** The slots of each database, as of its last successful sample. */
+    private final Map<String, List<ExpectedSlot>> watched = new LinkedHashMap<>();
+
+    /** How far this clock is ahead of each database's, as last measured. */
+    private final Map<String, Duration> clockOffsets = new HashMap<>();
+
+    /** By slot key, whether the previous sample expects the slot to advance. It helps to skip offset requests. */
+    private final Map<String, Outlook> outlooks = new HashMap<>();
+
+    public Sampler(
+            Clock clock, Sources sources, List<DatabaseTarget> databases, Thresholds thresholds, Duration interval) {
+        this.clock = clock;
+        this.sources = sources;
+        this.evaluator = new Evaluator(databases, thresholds, interval);
+        this.identity = new IdentityWatch(sources);
+        this.selection = new SlotSelection(
+                sources, evaluator, identity, thresholds.schedules().keySet());
+        databases.forEach(database -> watched.put(
+                database.name(),
+                database.slots().stream()
+                        .filter(slot -> slot.kind() != ExpectedSlot.Kind.ASSUMED)
+                        .toList()));
+    }
+
+    /** Part of the state file. Older files lack {@code topics}, the settings that name each connector's topics. */
+    public record Saved(
+            Map<String, ServerTrack.Saved> servers,
+            Map<String, SlotTrack.Saved> slots,
+            Optional<Map<String, Map<String, String>>> topics) {}
+
+    public Saved save() {
+        Saved saved = evaluator.save();
+        Map<String, Map<String, String>> topics = new HashMap<>();
+        sources.clusters().forEach(cluster -> cluster.saveTopics(topics));
+        return new Saved(saved.servers(), saved.slots(), Optional.of(topics));
+    }
+
+    /** Ignores databases and slots that are no longer configured. */
+    public void restore(Saved saved) {
+        evaluator.restore(saved);
+        sources.clusters().forEach(cluster -> saved.topics().ifPresent(cluster::restoreTopics));
+    }
+
+    /** Each slot's WAL over time, as {@code database/slot/retained} and {@code database/slot/unconfirmed}. */
+    public Map<String, List<TimeSeries.Point>> histories() {
+        Map<String, List<TimeSeries.Point>> all = new HashMap<>();
+        evaluator.tracks().forEach(track -> track.addHistoriesTo(all));
+        return all;
+    }
+
+    /** Reads, corrects what was read, and evaluates, strictly in that order. The maps are by database or cluster name. */
+    public HealthSample sample() {
+        Instant begin = clock.instant();
+        // Slots, offsets, end of the WAL: in this order, concurrent progress cannot look like a mismatch.
+        Map<String, Reading<ServerFacts>> servers = sources.readDatabases();
+        Map<String, ClusterStatus> clusters = sources.readClusters(slotPositions(servers));
+        Map<String, Optional<Lsn>> walEnds = sources.readHeads();
+
+        // The comparison also updates identity.ownConnector, which all later steps rely on.
+        Misdirections misdirections = identity.compare(servers, clusters);
+        clusters.replaceAll((name, cluster) -> misdirections.hideFrom(cluster));
+        if (clusters.values().stream().anyMatch(cluster -> cluster.kafka().isPresent())) {
+            servers.forEach(this::measureClockOffset);
+        }
+        servers.replaceAll((name, reading) -> reading.map(server -> selection.rereadPublications(name, server)));
+
+        Instant now = clock.instant();
+        watched.putAll(selection.select(servers));
+        List<SlotStatus> slots = new ArrayList<>();
+        List<DatabaseStatus> databases = new ArrayList<>();
+        watched.forEach((name, own) -> {
+            Reading<ServerFacts> facts = Objects.requireNonNull(servers.get(name))
+                    .map(server -> evaluator.withOutboxPublications(own, server));
+            List<Evaluator.Input> inputs = own.stream()
+                    .map(slot -> input(slot, clusters, misdirections, now))
+                    .toList();
+            List<SlotStatus> rated =
+                    evaluator.evaluate(now, name, facts, walEnds.getOrDefault(name, Optional.empty()), inputs);
+            slots.addAll(rated);
+            databases.add(evaluator.status(name, facts, server -> preflight(server, rated)));
+        });
+        outlooks.clear();
+        slots.forEach(slot -> outlooks.put(slot.expected().key(), outlook(slot.observation())));
+
+        List<Misdirection> reported = misdirections.all();
+        if (reported.isEmpty() && !hasPipeline(slots, databases)) {
+            // The URL may name the wrong database. If outbox connectors read another one on this server, report
+            // Connect as unreadable for that reason, which raises an alert.
+            reported = identity.readersOfOtherDatabases(servers, clusters);
+            reported.forEach(reason -> clusters.replaceAll((name, cluster) -> Misdirections.unusable(cluster, reason)));
+        }
+        Duration elapsed = Duration.between(begin, now);
+        return new HealthSample(now, elapsed, databases, slots, List.copyOf(clusters.values()), List.of(), reported);
+    }
+
+    /** The positions of the configured slots, by cluster and connector name. */
+    private Map<String, Map<String, SlotPosition>> slotPositions(Map<String, Reading<ServerFacts>> servers) {
+        Map<String, Map<String, SlotPosition>> positions = new HashMap<>();
+        servers.forEach((database, reading) -> {
+            for (ExpectedSlot slot : sources.target(database).slots()) {
+                Outlook outlook = outlooks.getOrDefault(slot.key(), Outlook.ADVANCE);
+                SlotPosition position = reading.value()
+                        .map(server -> server.slots().get(slot.slot()))
+                        .map(found ->
+                                new SlotPosition(found.walsender().map(Walsender::pid), found.confirmed(), outlook))
+                        .orElse(SlotPosition.UNKNOWN);
+                slot.connector()
+                        .ifPresent(connector -> positions
+                                .computeIfAbsent(connector.cluster(), unused -> new HashMap<>())
+                                .merge(connector.name(), position, SlotPosition::farther));
+            }
+        });
+        return positions;
+    }
+
+    private static Outlook outlook(Observation sample) {
+        if (sample.kafkaFailure().isPresent()) {
+            return Outlook.KAFKA_UNREADABLE;
+        }
+        // A standstill is the time for which an advance has been due, so an idle slot has none.
+        return sample.standstill().isZero() ? Outlook.IDLE : Outlook.ADVANCE;
+    }
+
+    /** The offset corrects the age of the heartbeats that are read from Kafka. */
+    private void measureClockOffset(String database, Reading<ServerFacts> reading) {
+        Optional<Instant> time =
+                reading.flatMap(any -> sources.database(database).time()).value();
+        time.ifPresent(theirs -> clockOffsets.put(database, Duration.between(theirs, clock.instant())));
+    }
+
+    /** Adds what Connect and Kafka report about the slot's connector. */
+    private Evaluator.Input input(
+            ExpectedSlot slot, Map<String, ClusterStatus> clusters, Misdirections wrong, Instant now) {
+        if (slot.connector().isEmpty()) {
+            return new Evaluator.Input(slot, Optional.empty(), Optional.empty(), Optional.empty());
+        }
+        ConnectorRef connector = slot.connector().get();
+        Misdirection foreign = wrong.connectors().get(connector);
+        if (foreign != null) {
+            return new Evaluator.Input(
+                    slot, Optional.of(Reading.unknown(foreign.message())), Optional.empty(), Optional.empty());
+        }
+        ClusterStatus cluster = Objects.requireNonNull(clusters.get(connector.cluster()));
+        Reading<Optional<ConnectorFacts>> current =
+                cluster.reading().map(all -> Optional.ofNullable(all.get(connector.name())));
+        Duration ahead = clockOffsets.getOrDefault(slot.database(), Duration.ZERO);
+        Optional<Reading<KafkaFacts>> kafka = cluster.kafkaOf(connector.name())
+                .filter(any -> !wrong.kafka().containsKey(connector))
+                .filter(any -> sources.cluster(cluster.name()).readsHeartbeats(connector.name()))
+                .map(reading -> reading.map(topics -> heartbeats.convert(slot.key(), topics, now, ahead)));
+        return new Evaluator.Input(slot, Optional.of(current), identity.ownConnector(slot), kafka);
+    }
+
+    /** Whether there is a polling relay, or any slot besides those that were merely found on the server. */
+    private static boolean hasPipeline(List<SlotStatus> slots, List<DatabaseStatus> databases) {
+        return slots.stream().anyMatch(slot -> !slot.expected().isDiscovered())
+                || databases.stream()
+                        .anyMatch(each ->
+                                each.lastKnown().flatMap(ServerFacts::relay).isPresent());
+    }
+
+    /** The findings about a slot's connector, brokers and tables. */
+    public List<Finding> findings(Observation sample) {
+        ExpectedSlot slot = sample.expected();
+        List<Finding> findings = new ArrayList<>();
+        identity.ownConnector(slot)
+                .ifPresent(found -> findings.addAll(Checks.run(found.pipelineOf(slot), clusterFacts(slot))));
+        sample.server().value().ifPresent(server -> findings.addAll(server.tableFindings(slot.slot())));
+        sample.divergence().ifPresent(findings::add);
+        return findings;
+    }
+
+    private Facts clusterFacts(ExpectedSlot slot) {
+        return slot.connector()
+                .map(connector -> sources.cluster(connector.cluster()).facts(connector.name()))
+                .orElseGet(() -> Facts.none(slot.slot()));
+    }
+
+    /** A database's configuration problems, as the lines of its preflight alert. */
+    private List<String> preflight(ServerFacts server, List<SlotStatus> slots) {
+        List<Observation> samples = slots.stream().map(SlotStatus::observation).toList();
+        Map<String, Facts> facts = new HashMap<>();
+        slots.forEach(slot -> facts.put(slot.expected().slot(), clusterFacts(slot.expected())));
+        List<String> findings = new ArrayList<>(Preflight.of(server, facts));
+        samples.forEach(sample -> Preflight.ofWatch(sample).ifPresent(findings::add));
+        samples.forEach(sample -> sample.divergence().ifPresent(found -> findings.add(found.object() + ": " + found)));
+        return findings;
+    }
+}

@@ -1,0 +1,5 @@
+/** Samples all sources, and keeps their history. */
+@NullMarked
+package io.outboxcdc.health.sample;
+
+import org.jspecify.annotations.NullMarked;

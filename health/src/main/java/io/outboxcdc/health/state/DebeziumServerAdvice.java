@@ -1,0 +1,26 @@
+package io.outboxcdc.health.state;
+
+/** Replaces advice that needs Kafka or Connect. */
+public final class DebeziumServerAdvice {
+
+    private static final String PAGE = "docs/how-to/use-rabbitmq-or-nats.md";
+
+    public static final String RECOVER = "Follow " + PAGE + "#recover-a-slot.";
+    public static final String REDRIVE = "Follow " + PAGE + "#redrive-a-dead-letter.";
+
+    private DebeziumServerAdvice() {}
+
+    static StateFinding adapt(StateFinding finding, Observation sample) {
+        String check = "Check the broker, and that Debezium Server is running; then read its log.";
+        return switch (finding.state()) {
+            case MISSING, LOST, OFFSET_GAP ->
+                finding.with(new Remedy(sample.serverChange().isPresent() ? finding.next() + " " + RECOVER : RECOVER));
+            case INACTIVE, STALLED_DOWNSTREAM, BACKPRESSURE ->
+                sample.beingDecoded() ? finding : finding.with(new Remedy(check));
+            case PUBLICATION_BROKEN ->
+                finding.with(new Remedy("Stop Debezium Server. "
+                        + sample.publication().map(PublicationFacts::fixes).orElse("") + " " + RECOVER));
+            default -> finding;
+        };
+    }
+}

@@ -1,0 +1,141 @@
+package io.outboxcdc.health.state;
+
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Predicts how fast one slot's retained WAL will grow. A slot that keeps up retains the WAL of a constant time, so its bytes rise
+ * with the write rate and then level off: that is no growth. A slot whose position ages grows at the server's write rate, minus
+ * what its client still reads. A known cause lets the forecast begin earlier than {@link Retention} alone would. Not thread-safe.
+ */
+public final class Growth {
+
+    /** How late a client must be. A restart or a rebalance takes less. */
+    private static final double LATE_SECONDS = 45;
+
+    /** The same in sample intervals for a slot without a working client, if that is shorter. */
+    private static final int LATE_SAMPLES = 9;
+
+    /** The server logs a restart point every 15 to 20 s, and a healthy slot can miss two. */
+    private static final double RESTART_POINT_SECONDS = 60;
+
+    private final Thresholds thresholds;
+    private final Duration interval;
+    private final BacklogTrend unsent = new BacklogTrend();
+    private final BacklogTrend unconfirmed = new BacklogTrend();
+    private Optional<Instant> stoppedSince = Optional.empty();
+    private Optional<Lsn> restart = Optional.empty();
+    private Instant released = Instant.EPOCH;
+
+    /** The ages of the confirmed and the sent position, without the time in which the slot was idle. */
+    public record Ages(TimeLag confirmed, TimeLag sent) {
+        public static final Ages NONE = new Ages(new TimeLag(0, false), new TimeLag(0, false));
+    }
+
+    public Growth(Thresholds thresholds, Duration interval) {
+        this.thresholds = thresholds;
+        this.interval = interval;
+    }
+
+    /** Adds a sample of a usable slot that has been in {@code state} since {@code since}, and returns bytes per second. */
+    public double after(Observation sample, SlotState state, Instant since, Ages ages, TimeSeries heads) {
+        SlotFacts slot = sample.slot().orElseThrow();
+        ServerFacts server = sample.server().value().orElseThrow();
+        Instant now = sample.now();
+        Retention.Limits limits = Retention.Limits.of(server, true);
+        boolean material = limits.isMaterial(slot.retainedBytes(server.head()));
+        double headroom = limits.headroom(slot.retainedBytes(server.head()));
+        boolean pinned = isPinned(sample, slot);
+        boolean selfResolving = sample.waitsForDecoding()
+                || (sample.recovery().isPresent() && state == SlotState.CATCHING_UP)
+                || PlainStates.whyPassive(sample).isPresent();
+        boolean stopped = !selfResolving
+                && (!slot.active() || state == SlotState.STALLED_DOWNSTREAM || state == SlotState.HUNG_CLIENT);
+        stoppedSince = stopped
+                ? stoppedSince.or(() -> Optional.of(state == SlotState.INACTIVE ? since : now))
+                : Optional.empty();
+        boolean behind = slot.active() && sample.lag().seconds() > seconds(thresholds.catchingUpLag());
+        track(now.toEpochMilli(), slot, server, behind);
+
+        boolean late = behind
+                && (material || !selfResolving)
+                && isLate(sample, ages, material ? seconds(thresholds.catchingUpLag()) : LATE_SECONDS);
+        boolean stoppedLong = stoppedSince
+                .filter(time -> seconds(Duration.between(time, now).abs()) >= patience(interval))
+                .isPresent();
+        if (stoppedLong || (stopped && late) || (material && !late && !selfResolving && sample.isQuiet())) {
+            return WalRate.expected(
+                    heads, seconds(Duration.between(sample.memory().progressed(), now)));
+        }
+        if (material && (state == SlotState.HELD_BY_TRANSACTION || (pinned && late && !selfResolving))) {
+            return WalRate.expected(heads, seconds(Duration.between(released, now)));
+        }
+        if (late && !selfResolving) {
+            // The sent position shows a slow client's speed without the steps of its offset flushes.
+            return ages.sent().seconds() > seconds(thresholds.catchingUpLag())
+                    ? unsent.growth(0, headroom)
+                    : unconfirmed.growth(seconds(sample.cadence().confirmationDelay()), headroom);
+        }
+        if (material && (pinned || sample.isQuiet() || sample.recovery().isPresent())) {
+            return WalRate.current(heads);
+        }
+        return late ? Math.min(unsent.growth(0, headroom), WalRate.current(heads)) : 0;
+    }
+
+    /** The growth for a failing archiver, or an inactive slot that is not watched. */
+    public static double ofUnwatched(
+            ServerFacts.Holder holder, ServerFacts server, TimeSeries heads, Duration interval) {
+        long now = heads.latest().map(TimeSeries.Point::millis).orElse(0L);
+        double age = TimeLag.of(heads, new Lsn(server.head().position() - holder.retainedBytes()), now)
+                .seconds();
+        return !holder.active() && age >= patience(interval) ? WalRate.expected(heads, age) : 0;
+    }
+
+    /** Keeps the backlog since the slot fell behind, because its earlier speed would make the forecast late. */
+    private void track(long millis, SlotFacts slot, ServerFacts server, boolean behind) {
+        if (behind) {
+            slot.walsender()
+                    .flatMap(SlotFacts.Walsender::sent)
+                    .ifPresent(lsn -> unsent.add(millis, server.flushed().position() - lsn.position()));
+            unconfirmed.add(millis, slot.unconfirmedBytes(server.flushed()));
+        } else {
+            unsent.clear();
+            unconfirmed.clear();
+        }
+    }
+
+    /** Whether {@code restart_lsn} has missed its turn to advance. */
+    private boolean isPinned(Observation sample, SlotFacts slot) {
+        if (!restart.equals(Lsn.restart(slot.slot())) || released.isAfter(sample.now())) {
+            restart = Lsn.restart(slot.slot());
+            released = sample.now();
+        }
+        return seconds(Duration.between(released, sample.now()))
+                > 2 * seconds(sample.cadence().confirmationDelay()) + RESTART_POINT_SECONDS;
+    }
+
+    private boolean isLate(Observation sample, Ages ages, double bySeconds) {
+        double delay = seconds(sample.cadence().confirmationDelay());
+        double connected = sample.memory()
+                .reader()
+                .map(reader -> seconds(Duration.between(reader.since(), sample.now())))
+                .orElse(0.0);
+        // A client that has just reconnected has had no time to catch up, or to flush its offsets.
+        double grace = seconds(thresholds.catchingUpLag());
+        return (connected > grace && ages.sent().seconds() >= bySeconds)
+                || (connected > grace
+                        && sample.heartbeatOverdue().map(Growth::seconds).orElse(0.0) >= bySeconds)
+                || (connected > grace + delay && ages.confirmed().seconds() >= delay + bySeconds);
+    }
+
+    private static double patience(Duration interval) {
+        return Math.min(LATE_SECONDS, LATE_SAMPLES * seconds(interval));
+    }
+
+    private static double seconds(Duration duration) {
+        return duration.toMillis() / 1000.0;
+    }
+}

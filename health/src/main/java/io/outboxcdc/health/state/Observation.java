@@ -1,0 +1,319 @@
+package io.outboxcdc.health.state;
+
+import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.check.Checks;
+import io.outboxcdc.pipeline.check.Facts;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.RunState;
+import io.outboxcdc.pipeline.connect.TaskFailure;
+import io.outboxcdc.pipeline.connect.offset.Cadence;
+import io.outboxcdc.pipeline.connect.offset.OffsetCheck;
+import io.outboxcdc.pipeline.connect.offset.RecoveryProgress;
+import io.outboxcdc.pipeline.connect.offset.StoredOffset;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.pipeline.postgres.slot.ServiceReport;
+import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * One sample of one slot. The sampler reads the slot, then the offset, then the end of the WAL. Each is at or before the
+ * next, so concurrent progress cannot look like a mismatch.
+ *
+ * @param connector empty if not monitored; the inner value is empty if Connect has no such connector
+ * @param kafka empty if not monitored
+ * @param serverChange the evidence that this is not the expected server
+ * @param lag how late events reach Kafka
+ * @param memory includes this sample, except for its mismatches
+ * @param idleUntil the last time at which the slot had no reason to advance; see {@link IdleDetector}
+ * @param reconnections since the slot last advanced
+ */
+public record Observation(
+        Instant now,
+        ExpectedSlot expected,
+        Reading<ServerFacts> server,
+        Optional<Reading<Optional<ConnectorFacts>>> connector,
+        Optional<Lsn> headAfterOffset,
+        Optional<Reading<KafkaFacts>> kafka,
+        Optional<String> serverChange,
+        boolean beingDecoded,
+        TimeLag lag,
+        SlotMemory memory,
+        Cadence cadence,
+        Optional<Instant> idleUntil,
+        Retention retention,
+        int reconnections) {
+
+    /** Heartbeats sent before a stall can arrive this much later. */
+    private static final Duration IN_FLIGHT = Duration.ofSeconds(10);
+
+    public Observation with(TimeLag other, Optional<Instant> idle) {
+        return new Observation(
+                now,
+                expected,
+                server,
+                connector,
+                headAfterOffset,
+                kafka,
+                serverChange,
+                beingDecoded,
+                other,
+                memory,
+                cadence,
+                idle,
+                retention,
+                reconnections);
+    }
+
+    /** Whether the client fails in a loop. If Connect reports on the client, that says more. */
+    boolean isReconnecting() {
+        return reconnections >= Reconnections.LOOP && connector.isEmpty() && !isSlotReleased();
+    }
+
+    public Optional<SlotFacts> slot() {
+        return server.value().flatMap(facts -> facts.slot(expected));
+    }
+
+    public boolean isSlotActive() {
+        return slot().filter(SlotFacts::active).isPresent();
+    }
+
+    public boolean isSlotReleased() {
+        return slot().filter(SlotFacts::released).isPresent();
+    }
+
+    public Optional<SlotFacts.Walsender> walsender() {
+        return slot().flatMap(SlotFacts::walsender);
+    }
+
+    public Optional<OutboxFacts> outbox() {
+        return server.value()
+                .filter(any -> expected.servesOutbox())
+                .map(facts -> facts.outboxes().get(expected.slot()));
+    }
+
+    /** Empty on a standby, whose copy may be outdated. */
+    Optional<SlotRegistration> registration() {
+        return server.value()
+                .filter(facts -> !facts.inRecovery())
+                .map(facts -> facts.registered().get(expected.slot()));
+    }
+
+    /** Whether events may have been skipped and not replayed, as {@code outbox_slot} or the slot's memory records. */
+    public boolean isReplayPending() {
+        return memory.excluded().flatMap(ExcludedRows::fault).isPresent()
+                || server.value()
+                        .map(facts -> facts.registered().get(expected.slot()))
+                        .filter(SlotRegistration::replayPending)
+                        .isPresent();
+    }
+
+    /** Empty unless a recovery service watches the slot. */
+    public Optional<ServiceReport> recoveryService() {
+        return registration().flatMap(SlotRegistration::service);
+    }
+
+    public Optional<PublicationFacts> publication() {
+        return server.value().map(facts -> facts.publications().get(expected.slot()));
+    }
+
+    public Optional<ConnectorFacts> connectorFacts() {
+        return connector.flatMap(Reading::value).flatMap(found -> found);
+    }
+
+    /** What Connect reports; {@link ReportedState#ABSENT} if the connector was not read. */
+    public ReportedState reported() {
+        return connectorFacts().map(ConnectorFacts::reported).orElse(ReportedState.ABSENT);
+    }
+
+    public Optional<TaskFailure> failure() {
+        return connectorFacts().flatMap(ConnectorFacts::firstFailure);
+    }
+
+    public boolean isConnectorStopped() {
+        return reported().connector() == RunState.STOPPED;
+    }
+
+    public Optional<StoredOffset> storedOffset() {
+        return connectorFacts().flatMap(ConnectorFacts::storedOffset);
+    }
+
+    public Optional<Lsn> offsetPosition() {
+        return storedOffset().flatMap(StoredOffset::farthest);
+    }
+
+    public Optional<String> connectFailure() {
+        return connector.flatMap(Reading::reason);
+    }
+
+    public Optional<String> kafkaFailure() {
+        return kafka.flatMap(Reading::reason);
+    }
+
+    /** Whether neither the monitor nor Connect can read Kafka. One of them alone may have a wrong login or be slow. */
+    public boolean isKafkaDown() {
+        return kafkaFailure().isPresent() && !connectReadsKafka();
+    }
+
+    /** Whether the slot confirms that an unreadable Kafka stops delivery. */
+    public boolean isStalledByKafka() {
+        return isKafkaDown()
+                && slot().filter(found -> !found.active() || isStalledFor(Thresholds.USUAL.stalledAfter()))
+                        .isPresent();
+    }
+
+    /** Whether Kafka is the likely cause. If Kafka is not monitored, an unreadable offset is the only sign of an outage. */
+    boolean pointsToKafka() {
+        return isKafkaDown() || (kafka.isEmpty() && connectorFacts().isPresent() && !connectReadsKafka());
+    }
+
+    /** Whether Connect can reach Kafka. It reads offsets from there, so any answer to an offset request is proof. */
+    public boolean connectReadsKafka() {
+        return connectorFacts()
+                .map(facts -> facts.offset().value().isPresent())
+                .orElse(connector.flatMap(Reading::value).isPresent());
+    }
+
+    /** Whether a heartbeat has reached Kafka since the slot stalled, which shows that the producer and brokers work. */
+    boolean heartbeatsArrive() {
+        return kafka.flatMap(Reading::value)
+                .flatMap(KafkaFacts::newestHeartbeat)
+                .filter(beat -> beat.isAfter(
+                        memory.stalledSince().plus(cadence.offsetFlush()).plus(IN_FLIGHT)))
+                .isPresent();
+    }
+
+    /** How late the next heartbeat is; empty if none is expected or none was read. */
+    Optional<Duration> heartbeatOverdue() {
+        return kafka.flatMap(Reading::value)
+                .flatMap(KafkaFacts::newestHeartbeat)
+                .filter(beat -> !cadence.heartbeat().isZero() && recovery().isEmpty())
+                .map(beat -> Duration.between(beat.plus(cadence.heartbeat()), now))
+                .map(late -> late.isNegative() ? Duration.ZERO : late);
+    }
+
+    /** Whether the slot's next advance is this late. If Kafka already shows a stall, the usual interval does not apply. */
+    boolean isStalledFor(Duration limit) {
+        boolean shownByKafka = isKafkaDown()
+                || heartbeatOverdue().filter(late -> late.compareTo(limit) >= 0).isPresent();
+        return standstill().compareTo(shownByKafka ? limit : limit.plus(cadence.confirmationInterval())) >= 0;
+    }
+
+    /**
+     * Whether decoding is what delays events. An open transaction can have spill files while the walsender is idle or blocked by its client.
+     * For a client that fails in a loop, the server decodes the same WAL at each attempt, so waiting does not help.
+     */
+    public boolean waitsForDecoding() {
+        return beingDecoded
+                && !isReconnecting()
+                && walsender().filter(SlotFacts.Walsender::isBusy).isPresent();
+    }
+
+    /** Whether the offset request succeeded, even if it returned no offset. */
+    boolean isOffsetKnown() {
+        return connectorFacts().flatMap(facts -> facts.offset().value()).isPresent();
+    }
+
+    /** Whether the task is known to rewind or fail after a promotion or restore, and so skips nothing. */
+    public boolean taskChecksContinuity() {
+        return otherSlot().isEmpty()
+                && connectorFacts()
+                        .flatMap(facts -> storedOffset().filter(offset -> offset.isCheckedBy(facts.pipeline())))
+                        .isPresent();
+    }
+
+    /** Whether the slot has not advanced for a while, only because its client has nothing to confirm. */
+    public boolean isQuiet() {
+        // Only an outbox shows whether changes await the next offset flush.
+        Duration usual = expected.servesOutbox() ? IN_FLIGHT : IN_FLIGHT.plus(cadence.confirmationInterval());
+        return idleUntil.equals(Optional.of(now))
+                && now.isAfter(memory.stalledSince().plus(usual));
+    }
+
+    /** The unfinished recovery whose events the task publishes before it streams. */
+    public Optional<RecoveryProgress> recovery() {
+        return storedOffset().flatMap(StoredOffset::recovery);
+    }
+
+    /** Whether the polling relay publishes the outbox, which then needs no slot. */
+    public boolean isRelayed() {
+        return slot().isEmpty()
+                && publication().stream()
+                        .flatMap(facts -> facts.catalog().tables().stream())
+                        .anyMatch(CatalogTable::ofRelay);
+    }
+
+    /** Whether the outbox is set up for Debezium Server, and no Connect cluster is named for the slot. */
+    public boolean usesDebeziumServer() {
+        return connector().isEmpty()
+                && outbox().filter(OutboxFacts::serverOffsets).isPresent();
+    }
+
+    /** Why a RUNNING task does not read yet, if the database shows it. */
+    public Optional<String> waitReason() {
+        if (waitsForDecoding()) {
+            return Optional.of(ConnectorCauses.DECODING);
+        }
+        if (server.value().filter(ServerFacts::inRecovery).isPresent()) {
+            return Optional.of("the server is a standby");
+        }
+        return publication().stream()
+                .flatMap(facts -> Checks.run(facts.pipeline(), Facts.none("").with(facts.catalog())).stream())
+                .filter(finding -> finding.code().equals(Checks.CUTOVER_PENDING) && finding.blocksDeployment())
+                .map(Finding::toString)
+                .findFirst();
+    }
+
+    /** Whether positions on this server are conclusive. A standby may lag, and another server has unrelated positions. */
+    public boolean isExpectedPrimary() {
+        return serverChange.isEmpty()
+                && !server.value().map(ServerFacts::inRecovery).orElse(true);
+    }
+
+    /** The comparison of the stored offset with the slot; empty unless both the database and the connector were read. */
+    Optional<OffsetCheck> offsetCheck() {
+        return server.value()
+                .flatMap(facts -> connectorFacts()
+                        .map(found -> new OffsetCheck(
+                                found.name(),
+                                found.pipeline(),
+                                slot().map(SlotFacts::slot),
+                                Optional.ofNullable(facts.registered().get(expected.slot())),
+                                storedOffset(),
+                                new OffsetCheck.History(
+                                        facts.systemIdentifier(),
+                                        isExpectedPrimary() ? facts.timeline() : 0,
+                                        headAfterOffset.orElse(facts.head())))));
+    }
+
+    /** The warning that Kafka may have events that the database lost. */
+    public Optional<Finding> divergence() {
+        return connectorFacts()
+                .flatMap(facts -> facts.divergence().map(found -> found.finding(facts.name())))
+                .filter(finding -> !expected.accepted().contains(finding.code()));
+    }
+
+    /** The slot that the connector reads in place of the expected one. */
+    public Optional<String> otherSlot() {
+        return connectorFacts().flatMap(facts -> facts.slotOtherThan(expected.slot()));
+    }
+
+    public Mismatch mismatch() {
+        // Other clients may advance an inactive slot with SQL, or recreate it.
+        return expected.isReadByConnector()
+                ? Mismatch.of(this, memory.mismatch().orElse(Mismatch.NONE))
+                : Mismatch.NONE;
+    }
+
+    /** The time without progress while WAL awaits confirmation. */
+    public Duration standstill() {
+        return Duration.between(
+                idleUntil.filter(memory.stalledSince()::isBefore).orElse(memory.stalledSince()), now);
+    }
+}

@@ -1,0 +1,109 @@
+package io.outboxcdc.health.state;
+
+import io.outboxcdc.pipeline.check.Checks;
+import io.outboxcdc.pipeline.check.Facts;
+import io.outboxcdc.pipeline.check.finding.ExclusionSteps;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.catalog.Catalog;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A slot's pipeline, what the catalogs say about its objects, and the finding codes that the operator accepts.
+ * {@code writes} is read only if the pipeline may lack heartbeats.
+ *
+ * @param comparisonMark see {@link ComparisonMark#read}
+ */
+public record PublicationFacts(
+        Pipeline pipeline,
+        Catalog catalog,
+        Set<String> accepted,
+        Optional<OutboxWrites> writes,
+        String comparisonMark) {
+
+    static final String ROW_FILTER = "PUBLICATION_ROW_FILTER";
+
+    private static final int SHOWN = 5;
+
+    /** The publication's name. */
+    public String name() {
+        return pipeline.publication().orElse("");
+    }
+
+    /** Empty when the publication does not exist. */
+    public Optional<Long> oid() {
+        return catalog.publication().map(Catalog.Publication::oid);
+    }
+
+    /** Why outbox rows do not reach Kafka; empty when they do. */
+    public Optional<String> problem() {
+        return critical()
+                .limit(SHOWN)
+                .map(finding -> "[" + finding.code() + "] " + finding.problem())
+                .reduce((one, other) -> one + "; " + other);
+    }
+
+    /** The slot's outboxes, with the configured table first. If no outbox exists, returns just the configured table. */
+    public List<TableId> tables(ExpectedSlot slot) {
+        return catalog.tables().isEmpty()
+                ? List.of(slot.tableId())
+                : catalog.tables().stream()
+                        .map(CatalogTable::id)
+                        .sorted(Comparator.comparing(id -> !id.equals(slot.tableId())))
+                        .toList();
+    }
+
+    /** Whether rows of the slot's first outbox are being skipped. A fault of another table does not count. */
+    boolean skips(ExpectedSlot slot) {
+        return excludedTables().contains(tables(slot).get(0));
+    }
+
+    /** The existing outboxes whose rows are being skipped. */
+    List<TableId> excludedTables() {
+        List<String> objects = critical().map(Finding::object).toList();
+        return catalog.tables().stream()
+                .map(CatalogTable::id)
+                .filter(table -> objects.stream()
+                        .anyMatch(object -> !object.startsWith("table ") || object.equals("table " + table)))
+                .toList();
+    }
+
+    /** All that excludes rows, whether or not it is accepted. */
+    String exclusions() {
+        return criticalOrAccepted().map(Finding::problem).collect(Collectors.joining("; "));
+    }
+
+    String remedy() {
+        List<Finding> findings = critical().limit(SHOWN).toList();
+        if (catalog.tables().isEmpty()) {
+            return fixes();
+        }
+        boolean filtered = critical().anyMatch(finding -> finding.code().equals(ROW_FILTER));
+        return (filtered ? AcceptedFilter.advice(this) : "") + ExclusionSteps.of(findings)
+                + " Never drop a publication that a slot reads.";
+    }
+
+    String fixes() {
+        return critical().limit(SHOWN).map(Finding::fix).distinct().collect(Collectors.joining(" "));
+    }
+
+    private Stream<Finding> critical() {
+        return criticalOrAccepted()
+                .filter(finding -> !(finding.code().equals(ROW_FILTER) && accepted.contains(ROW_FILTER)));
+    }
+
+    private Stream<Finding> criticalOrAccepted() {
+        return Checks.run(pipeline, Facts.none("").with(catalog)).stream()
+                .filter(finding -> finding.severity() == Finding.Level.CRITICAL);
+    }
+}

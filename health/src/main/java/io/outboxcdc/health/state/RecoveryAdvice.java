@@ -1,0 +1,36 @@
+package io.outboxcdc.health.state;
+
+import io.outboxcdc.pipeline.postgres.slot.ServiceReport;
+import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+
+import java.util.Optional;
+
+/** Keeps an operator from starting a recovery that is already under way. */
+public final class RecoveryAdvice {
+
+    private RecoveryAdvice() {}
+
+    /** A service that was waiting for the task to fail still says so until its next check. */
+    public static Optional<ServiceReport> service(Observation sample) {
+        return sample.recoveryService()
+                .map(report ->
+                        report.awaitsFailure() && sample.failure().isPresent() ? ServiceReport.WATCHING : report);
+    }
+
+    /** The step for a slot that needs a recovery: {@code manual}, unless a service or another operator is attending to it. */
+    public static String or(String manual, Observation sample) {
+        if (sample.server().value().filter(ServerFacts::inRecovery).isPresent()) {
+            return "A slot cannot be recovered on a standby. Point the monitor and outboxctl at the primary, and check the slot there.";
+        }
+        boolean running =
+                sample.registration().filter(SlotRegistration::recovering).isPresent();
+        return service(sample)
+                .map(service -> switch (service.activity()) {
+                    case RECOVERING -> "Wait for the recovery service, which is recovering the slot.";
+                    case WATCHING ->
+                        "Wait for the recovery service, which watches this slot. Read its log if events do not flow within five minutes.";
+                    case WAITING -> "The recovery service continues once the reason in its log is removed.";
+                })
+                .orElse(running ? "Wait for the recovery that is running." : manual);
+    }
+}

@@ -1,5 +1,0 @@
-/** Test support that makes property tests repeatable. */
-@NullMarked
-package io.outboxcdc.seed.internal;
-
-import org.jspecify.annotations.NullMarked;

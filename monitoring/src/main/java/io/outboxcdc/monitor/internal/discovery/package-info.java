@@ -1,5 +1,0 @@
-/** Finds the connectors of a configuration that names no slot, and remembers them. */
-@NullMarked
-package io.outboxcdc.monitor.internal.discovery;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Groups alerts into incidents, and decides when an incident notifies. It does no I/O. */
-@NullMarked
-package io.outboxcdc.monitor.internal.incident;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-package io.outboxcdc.operations.audit;
-
-import java.time.Instant;
-
-/** A row of {@code outbox_audit_mark} without its Kafka positions. {@code sql/57_audit.sql} describes the columns. */
-record Checkpoint(
-        long xid, Instant time, boolean complete, long verified, long unverified, long listed, long missing) {}

@@ -1,5 +1,0 @@
-/** The monitor's continuous comparison of new rows with new records. It must load without Debezium and Connect. */
-@NullMarked
-package io.outboxcdc.operations.audit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** What the audit has verified, for the commands that start from there. It must load without Debezium and Connect. */
-@NullMarked
-package io.outboxcdc.operations.checkpoint;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Decides which rows a recovery publishes, and names the reason for every other one. Start at {@link
- * io.outboxcdc.operations.internal.selection.Selection}. The package writes only temporary tables, whose names stay inside it.
- */
-@NullMarked
-package io.outboxcdc.operations.internal.selection;
-
-import org.jspecify.annotations.NullMarked;

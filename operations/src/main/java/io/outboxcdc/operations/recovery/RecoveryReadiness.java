@@ -1,0 +1,96 @@
+package io.outboxcdc.operations.recovery;
+
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.operations.recovery.listing.ListSupport;
+import io.outboxcdc.operations.replay.InsertOrder;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.table.AuditReading;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds what would stop or impair an unattended recovery, while the slot is still intact. It reads no outbox row, and changes nothing. */
+public record RecoveryReadiness(Connection connection, Pipeline pipeline) {
+
+    private static final String NEEDS_OPERATOR = "RECOVERY_NEEDS_OPERATOR";
+    private static final String WOULD_REFUSE = "slot recover --watch would not recover a lost slot, because ";
+
+    public List<Finding> findings() throws SQLException {
+        OutboxTables outbox = OutboxTables.of(Optional.of(pipeline));
+        if (pipeline.routers().isEmpty() || outbox.routed(connection).isEmpty()) {
+            return List.of();
+        }
+        if (pipeline.slot().isEmpty() || pipeline.publication().isEmpty()) {
+            return List.of(finding(
+                    NEEDS_OPERATOR,
+                    WOULD_REFUSE + "it cannot tell the slot or the publication",
+                    "Use pgoutput, and set slot.name and publication.name without a config provider."));
+        }
+        List<MappedTable> tables = outbox.selected(connection);
+        List<Finding> findings = refusals(outbox.slot(), tables);
+        Optional<String> obstacle = new ListSupport(connection, outbox).obstacleForAnyLogin();
+        if (obstacle.isPresent()) {
+            findings.add(finding(
+                    "RECOVERY_REINSERTS",
+                    "a recovery would reinsert the rows, and refuse a backlog that exceeds max_slot_wal_keep_size, because "
+                            + obstacle.get(),
+                    "See docs/reference/repairs.md#when-rows-are-reinserted."));
+        }
+        for (MappedTable table : tables) {
+            new RecoveryLogins(connection, table.id()).finding().ifPresent(findings::add);
+            if (!Sql.tracksCommitTimes(connection)) {
+                InsertOrder order = InsertOrder.of(connection, table);
+                if (!order.isProven()) {
+                    findings.add(Finding.warning(
+                            "RECOVERY_ORDER", "table " + table.id(), order.describe(), InsertOrder.FIX));
+                }
+            }
+        }
+        return findings;
+    }
+
+    private List<Finding> refusals(String slot, List<MappedTable> tables) throws SQLException {
+        List<Finding> findings = new ArrayList<>();
+        for (String loss : new RecoveryRisks(connection, pipeline).possibleLosses(slot, tables)) {
+            findings.add(
+                    finding(
+                            NEEDS_OPERATOR,
+                            WOULD_REFUSE + loss,
+                            "Remove the cause, or plan to recover manually with --accept-loss. See docs/how-to/recover-a-slot.md#recover-unattended."));
+        }
+        if (RecoveryPreflight.choseSnapshots(pipeline)) {
+            findings.add(finding(
+                    NEEDS_OPERATOR,
+                    WOULD_REFUSE + "the connector would take a snapshot afterwards",
+                    "Set snapshot.mode=no_data."));
+        }
+        if (!pipeline.usesOutboxConnector()
+                && AuditReading.read(connection, MappedTable.ids(tables), slot)
+                        .progress()
+                        .isEmpty()) {
+            findings.add(finding(
+                    NEEDS_OPERATOR,
+                    "if rows outlive their records in Kafka, " + WOULD_REFUSE
+                            + "Debezium's connector class leaves no proof of their delivery",
+                    "Use OutboxConnector, or enable the audit."));
+        }
+        return findings;
+    }
+
+    /** A warning under a WAL limit, where any long outage loses the slot, and otherwise a note. */
+    private Finding finding(String code, String problem, String fix) throws SQLException {
+        boolean limited = Sql.isTrue(connection, "current_setting('max_slot_wal_keep_size') <> '-1'");
+        return new Finding(
+                code,
+                limited ? Finding.Level.WARNING : Finding.Level.INFO,
+                "slot " + pipeline.slot().orElse(""),
+                problem,
+                fix);
+    }
+}

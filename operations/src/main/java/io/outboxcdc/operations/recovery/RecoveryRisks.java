@@ -1,0 +1,133 @@
+package io.outboxcdc.operations.recovery;
+
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.operations.slot.OtherChanges;
+import io.outboxcdc.operations.slot.SlotRegistry;
+import io.outboxcdc.pipeline.check.Checks;
+import io.outboxcdc.pipeline.check.Facts;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.catalog.Catalog;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+import io.outboxcdc.pipeline.postgres.slot.SynchronizedStandbys;
+import io.outboxcdc.sql.internal.task.RecoveryOption;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** What keeps a recovery from working, and what it may be unable to restore. */
+record RecoveryRisks(Connection connection, Pipeline pipeline) {
+    /** The findings under which a replay would be misdirected, duplicated or early. A gap in another shard does not affect it. */
+    private static final Set<String> SHARD_BLOCKERS =
+            Set.of("SHARD_NAMES", "SHARD_OVERLAP", "SHARD_COUNT", Checks.CUTOVER_PENDING);
+
+    /**
+     * One problem for each inactive slot in {@code synchronized_standby_slots}. Reading or advancing a failover slot would wait
+     * for it indefinitely.
+     */
+    static List<String> unavailableStandbys(Connection connection, String slot) throws SQLException {
+        return SynchronizedStandbys.unavailable(connection, slot).stream()
+                .map(standby -> "synchronized_standby_slots names " + standby
+                        + ", which no standby is reading, so the slot could deliver nothing."
+                        + " Start that standby, or remove it from the setting and reload.")
+                .toList();
+    }
+
+    /**
+     * The problems that prevent a recovery. A replay that is not published would release the rows to retention without delivering
+     * them. A column list or a filter of the connector blocks only if the slot is usable: the operator may have accepted it, and
+     * a lost slot delivers nothing at all.
+     */
+    List<String> blockers(String slot, List<MappedTable> tables, boolean slotIsUsable) throws SQLException {
+        Catalog catalog = new CatalogReader(connection).read(pipeline);
+        boolean inserts = catalog.publication()
+                .filter(found -> found.operations().contains("insert"))
+                .isPresent();
+        boolean viaRoot =
+                catalog.publication().filter(Catalog.Publication::viaRoot).isPresent();
+        List<String> blockers = new ArrayList<>(unavailableStandbys(connection, slot));
+        for (CatalogTable table : catalog.tables()) {
+            boolean routed = viaRoot || table.leaves().stream().allMatch(leaf -> pipeline.isOutbox(leaf.id()));
+            boolean logged = table.leaves().stream().allMatch(CatalogTable.Relation::logged);
+            boolean knownFilter = !catalog.shards().isEmpty()
+                    || tables.stream()
+                            .anyMatch(each -> each.id().equals(table.id())
+                                    && each.rowFilter().isPresent());
+            if (!inserts
+                    || !table.published()
+                    || !routed
+                    || !logged
+                    || (table.rowFilter().isPresent() && !knownFilter)) {
+                blockers.add("publication " + pipeline.publication().orElse("") + " does not deliver all inserts of "
+                        + table.id() + ". Fix that first; outboxctl doctor names the statement.");
+            }
+        }
+        boolean checksFilters = slotIsUsable && blockers.isEmpty();
+        Checks.run(pipeline, Facts.none("").with(catalog)).stream()
+                .filter(found -> (found.blocksDeployment() && SHARD_BLOCKERS.contains(found.code()))
+                        || (checksFilters && excludesEvents(found)))
+                .forEach(found -> blockers.add(found.toString()));
+        return blockers;
+    }
+
+    /** The rows that a row filter excludes are not events. */
+    private static boolean excludesEvents(Finding finding) {
+        return finding.severity() == Finding.Level.CRITICAL && !finding.code().equals("PUBLICATION_ROW_FILTER");
+    }
+
+    /** Why the tables may lack an undelivered change; empty if only our retention deletes rows, which waits for the slot. */
+    List<String> possibleLosses(String slot, List<MappedTable> tables) throws SQLException {
+        List<String> losses = new ArrayList<>(changesWithoutRows(tables));
+        losses.addAll(unregistered(slot, tables));
+        if (!pipeline.settings().keyword(RecoveryOption.ROWS_KEPT, "").equals("true")) {
+            deletions(slot, tables)
+                    .forEach(deletion -> losses.add(deletion + " (if no row is deleted before delivery, set "
+                            + RecoveryOption.ROWS_KEPT + "=true on the connector for later recoveries)"));
+        }
+        return losses;
+    }
+
+    /** What other than our retention may delete rows, whatever the operator has stated. */
+    List<String> deletions(String slot, List<MappedTable> tables) throws SQLException {
+        List<String> deletions = new ArrayList<>();
+        for (MappedTable table : tables) {
+            List<String> deleters = RowDeleters.of(connection, table.id());
+            if (SlotRegistry.of(connection, slot, List.of(table.id()))
+                    .outboxes()
+                    .isEmpty()) {
+                deletions.add("a cleanup job can delete undelivered rows of " + table.id());
+            } else if (!deleters.isEmpty()) {
+                deletions.add(String.join(" and ", deleters) + " can delete undelivered rows of " + table.id());
+            }
+        }
+        return deletions;
+    }
+
+    private List<String> changesWithoutRows(List<MappedTable> tables) throws SQLException {
+        List<String> losses = new ArrayList<>();
+        OtherChanges others = new OtherChanges(pipeline);
+        others.loss(connection, MappedTable.ids(tables)).ifPresent(losses::add);
+        if (others.capturesMessages()) {
+            losses.add("events written as logical decoding messages exist only in the WAL");
+        }
+        return losses;
+    }
+
+    /** Our retention does not wait for an unregistered slot, so no statement of the operator covers it. */
+    private List<String> unregistered(String slot, List<MappedTable> tables) throws SQLException {
+        List<String> losses = new ArrayList<>();
+        for (TableId outbox :
+                SlotRegistry.of(connection, slot, MappedTable.ids(tables)).outboxes()) {
+            if (SlotRegistry.of(connection, slot, List.of(outbox)).read().isEmpty()) {
+                losses.add("no slot registration protects the rows of " + outbox
+                        + ", so undelivered ones may have been deleted");
+            }
+        }
+        return losses;
+    }
+}

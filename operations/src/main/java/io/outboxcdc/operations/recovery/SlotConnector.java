@@ -1,0 +1,179 @@
+package io.outboxcdc.operations.recovery;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.outboxcdc.operations.recovery.RecoveryFacts.ConnectorStatus;
+import io.outboxcdc.operations.slot.SlotContext;
+import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.TaskFailure;
+import io.outboxcdc.pipeline.connect.WorkerAnswer;
+import io.outboxcdc.pipeline.connect.WorkerAnswer.Demand;
+import io.outboxcdc.pipeline.connect.reader.ConnectReader;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
+import io.outboxcdc.pipeline.connect.reader.ConnectorOffsets;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.pipeline.operation.PostgresOnly;
+import io.outboxcdc.sql.internal.task.ListPosition;
+import io.outboxcdc.sql.internal.task.OffsetKey;
+import io.outboxcdc.sql.internal.task.ServerIdentity;
+
+import java.net.URI;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The connector that reads a slot, in its Connect cluster.
+ *
+ * @param demand what its worker must say before its offset is changed
+ * @param confirmation fails if it may no longer be changed
+ */
+public record SlotConnector(
+        String name,
+        URI url,
+        ConnectClient client,
+        Supplier<ConnectReader> newReader,
+        Demand demand,
+        Runnable confirmation) {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /**
+     * The combined state of a connector and its task.
+     *
+     * @param failure empty unless the state is {@code FAILED}
+     */
+    record Status(ConnectorStatus state, boolean taskRuns, Optional<TaskFailure> failure) {
+        boolean mayBeStopped() {
+            return state == ConnectorStatus.STOPPED || state == ConnectorStatus.UNASSIGNED;
+        }
+    }
+
+    public Pipeline pipeline() {
+        return PostgresOnly.require(Pipeline.of(client.config(name).orElseThrow(this::missing)));
+    }
+
+    /** Reads the connector's state, which unlike its offset is cheap to read. */
+    Status status() {
+        JsonNode status =
+                ReportedState.readSettled(() -> client.status(name).orElseThrow(this::missing), ReportedState::of);
+        ReportedState state = ReportedState.of(status);
+        if (state.mayHideStop()) {
+            return new Status(ConnectorStatus.UNASSIGNED, false, Optional.empty());
+        }
+        if (state.isHalted()) {
+            return new Status(ConnectorStatus.STOPPED, false, Optional.empty());
+        }
+        if (state.hasFailed()) {
+            // Only the task's failure can be evidence of a loss, so it precedes the connector's.
+            Optional<TaskFailure> failure = Stream.of("/tasks/0/trace", "/connector/trace")
+                    .flatMap(trace -> TaskFailure.of(status.at(trace).asText("")).stream())
+                    .findFirst();
+            return new Status(ConnectorStatus.FAILED, false, failure);
+        }
+        return new Status(ConnectorStatus.RUNNING, state.taskRuns(), Optional.empty());
+    }
+
+    /** Whether the offset was stored by a task that checks continuity, and does not let the slot lead. */
+    boolean stopsAtGaps() {
+        Map<String, Object> offset = new ConnectorOffsets(client.offsets(name))
+                .current(pipeline().topicPrefix().orElse(""))
+                .orElse(Map.of());
+        return OffsetKey.SYSTEM_ID.isIn(offset) && !OffsetKey.SLOT_MAY_LEAD.isIn(offset);
+    }
+
+    /** What the worker finds wrong with the settings that a recovery leaves behind. It also tries the connector's login. */
+    List<String> validationErrors() {
+        return client.validate(name, withoutSnapshot())
+                .valueStream()
+                .map(setting -> setting.path("value"))
+                .flatMap(value -> value.path("errors")
+                        .valueStream()
+                        .map(error -> value.path("name").asText() + ": " + error.asText()))
+                .toList();
+    }
+
+    /** Why the worker forbids a change of the offset from this connection, which is to the slot's server. */
+    Optional<String> veto(Connection connection, Demand required) throws SQLException {
+        return ask().objection(ServerIdentity.read(connection), required);
+    }
+
+    WorkerAnswer ask() {
+        return WorkerAnswer.ask(client, name, client.config(name).orElseThrow(this::missing));
+    }
+
+    /** Keeps the connector from taking a snapshot once its offset is deleted, which would duplicate or skip events. */
+    void disableSnapshot() {
+        client.put(name, withoutSnapshot());
+    }
+
+    private Map<String, String> withoutSnapshot() {
+        Map<String, String> settings = new HashMap<>(client.config(name).orElseThrow(this::missing));
+        if (Pipeline.of(settings).takesSnapshot()) {
+            settings.put("snapshot.mode", "no_data");
+        }
+        return settings;
+    }
+
+    /** The position in the recovery list that the stored offset names, if it names one. */
+    Optional<ListPosition> listPosition() {
+        return ListPosition.of(offset());
+    }
+
+    /** The stored offset with all its labels; empty if there is none. */
+    Map<String, Object> offset() {
+        String prefix = pipeline().topicPrefix().orElse("");
+        return new ConnectorOffsets(client.offsets(name)).of(prefix).orElse(Map.of());
+    }
+
+    /** Replaces the offsets of the stopped connector in one request, so that it is never without one. */
+    void replaceOffsets(Map<String, Object> offset) {
+        JsonNode own =
+                JSON.valueToTree(Map.of("server", pipeline().topicPrefix().orElseThrow()));
+        ArrayNode offsets = JSON.createArrayNode();
+        offsets.addObject().putPOJO("offset", offset).set("partition", own);
+        for (JsonNode stored : client.offsets(name)) {
+            if (!stored.path("partition").equals(own)) {
+                offsets.addObject().putNull("offset").set("partition", stored.path("partition"));
+            }
+        }
+        client.send("PATCH", ConnectClient.path(name) + "/offsets", Map.of("offsets", offsets));
+    }
+
+    /** The connector's current state and offset. */
+    public SlotContext.Connector read() {
+        ConnectorFacts found = ReportedState.readSettled(this::facts, ConnectorFacts::reported);
+        PostgresOnly.require(Pipeline.of(found.config()));
+        return SlotContext.Connector.of(found);
+    }
+
+    private ConnectorFacts facts() {
+        return Optional.ofNullable(all(newReader.get()).get(name)).orElseThrow(this::missing);
+    }
+
+    /** The cluster's connectors. Fails if Connect cannot be read. */
+    public static Map<String, ConnectorFacts> all(ConnectReader reader) {
+        Reading<Map<String, ConnectorFacts>> reading = reader.read();
+        return reading.value()
+                .orElseThrow(() -> new OperationException(reading.reason().orElse("") + "."));
+    }
+
+    private OperationException missing() {
+        List<String> shards = client.withShards(name);
+        if (!shards.isEmpty()) {
+            return new OperationException("Pipeline " + name + " has shards. Choose one with --connector: "
+                    + String.join(", ", shards) + ".");
+        }
+        return new OperationException("There is no connector " + name + " at " + url
+                + ". Check --connector. Connect keeps the offsets of"
+                + " a deleted connector; to inspect them, create it with \"initial_state\": \"STOPPED\".");
+    }
+}

@@ -1,0 +1,105 @@
+package io.outboxcdc.operations.recovery;
+
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.operations.recovery.selection.MissingEvents;
+import io.outboxcdc.operations.recovery.selection.SlotRows;
+import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.slot.OtherChanges;
+import io.outboxcdc.pipeline.model.ColumnRole;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
+
+import java.nio.ByteBuffer;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** Reads what a slot holds: rows of the outboxes, and other changes that the connector would publish. */
+final class SlotContents implements SlotStream.Listener {
+    private final Connection connection;
+    private final List<MappedTable> tables;
+    private final SlotRows rows;
+    private final Optional<OtherChanges> others;
+    private final Map<TableId, Optional<MappedTable>> outboxes = new HashMap<>();
+    private boolean otherChanges;
+
+    SlotContents(MissingEvents missing) throws SQLException {
+        this.connection = missing.scope().connection();
+        this.tables = missing.scope().tables();
+        this.rows = missing.slotRows();
+        this.others = missing.scope().outbox().connector().map(OtherChanges::new);
+    }
+
+    /** Queues the rows that were committed since the last call, and returns the position reached. */
+    Lsn queueNext(SlotStream stream, ReplayQueue queue) throws SQLException {
+        rows.clear();
+        Lsn position = stream.readToEnd(this);
+        rows.addTo(queue);
+        return position;
+    }
+
+    /** The rows of the last reading. */
+    SlotRows rows() {
+        return rows;
+    }
+
+    /**
+     * Whether the slot holds something that the queue cannot replace: a deleted row, a table-free event, or another captured change.
+     *
+     * @param exceptArrived whether to disregard deleted rows that Kafka has
+     */
+    boolean exceedsQueue(ReplayQueue queue, boolean exceptArrived) throws SQLException {
+        return otherChanges || rows.exceed(queue, exceptArrived);
+    }
+
+    @Override
+    public void inserted(TableId table, Map<String, ByteBuffer> row, long transaction) throws SQLException {
+        Optional<MappedTable> outbox = outboxOf(table);
+        ByteBuffer id =
+                outbox.map(each -> row.get(each.column(ColumnRole.ID).name())).orElse(null);
+        if (id == null) {
+            otherChanges |= outbox.isPresent() || isCaptured(table);
+            return;
+        }
+        rows.add(outbox.orElseThrow(), UTF_8.decode(id).toString(), transaction);
+    }
+
+    @Override
+    public void updatedOrDeleted(TableId table) throws SQLException {
+        otherChanges |= outboxOf(table).isEmpty() && isCaptured(table);
+    }
+
+    @Override
+    public void message(String prefix) {
+        otherChanges |= others.filter(each -> each.capturesMessage(prefix)).isPresent();
+    }
+
+    private boolean isCaptured(TableId table) {
+        return others.filter(each -> each.captures(table)).isPresent();
+    }
+
+    /** The outbox that a changed table belongs to. Without {@code publish_via_partition_root}, a change names the partition. */
+    private Optional<MappedTable> outboxOf(TableId table) throws SQLException {
+        Optional<MappedTable> known = outboxes.get(table);
+        if (known != null) {
+            return known;
+        }
+        List<String> ancestors = Sql.texts(
+                connection,
+                "SELECT relid::text FROM pg_partition_ancestors("
+                        + "(SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = ? AND relname = ?))",
+                table.schema(),
+                table.name());
+        Optional<MappedTable> found = tables.stream()
+                .filter(each -> each.id().equals(table) || ancestors.contains(each.name()))
+                .findFirst();
+        outboxes.put(table, found);
+        return found;
+    }
+}

@@ -1,0 +1,168 @@
+package io.outboxcdc.operations.recovery.listing;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.delivery.table.ListTables;
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.operations.replay.ReplayQueue;
+import io.outboxcdc.operations.schema.SchemaVersion;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.SqlErrors;
+import io.outboxcdc.sql.internal.task.GapRule;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds what keeps a pipeline from publishing a recovery list. Each obstacle completes the sentence "Rows are reinserted, because". */
+public record ListSupport(Connection connection, OutboxTables captured) {
+    private static final SchemaVersion FIRST_PLUGIN = new SchemaVersion(0, 6);
+    /** The first plugin that counts the listed rows that were deleted before it read them. */
+    private static final SchemaVersion FIRST_COUNTING_PLUGIN = new SchemaVersion(0, 7);
+
+    /** The first version that leaves the slot where it is until the task confirms it. */
+    private static final SchemaVersion FIRST_DEBEZIUM = new SchemaVersion(3, 4);
+
+    private static final String OF_OUTBOX = """
+            SELECT CASE
+                WHEN (SELECT bool_and(relid <> c.oid) FROM pg_partition_tree(c.oid)
+                        JOIN pg_class part ON part.oid = relid JOIN pg_namespace space ON space.oid = part.relnamespace
+                        JOIN pg_publication_tables ON (pubname, schemaname, tablename) = (?, space.nspname, part.relname))
+                    THEN 'is published under the names of its partitions'
+                WHEN EXISTS (SELECT FROM pg_proc WHERE (pronamespace, proname) = (n.oid, (c.relname || '_slots_behind')::name)
+                        AND strpos(prosrc, 'listed_at') = 0)
+                    THEN 'has a schema older than 0.6.0. Run outboxctl schema apply'
+                WHEN ? AND NOT pg_has_role(c.relowner, 'USAGE') THEN 'belongs to a role whose privileges this login lacks'
+                WHEN EXISTS (SELECT FROM pg_roles r WHERE rolname = ? AND NOT has_schema_privilege(r.oid, n.oid, 'USAGE'))
+                    THEN 'is in a schema on which the connector lacks USAGE' END
+            FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = ?::regclass""";
+
+    /** The list's functions read the rows as the owner of the first outbox. */
+    private static final String OF_SOURCE = """
+            SELECT CASE
+                WHEN source.relowner <> first.relowner THEN 'has another owner than ' || first.oid::regclass
+                WHEN source.relrowsecurity AND source.relforcerowsecurity THEN 'forces row-level security on its owner'
+                WHEN EXISTS (
+                    SELECT FROM pg_attribute WHERE attrelid IN (source.oid, outbox.oid) AND source.oid <> outbox.oid AND attnum > 0 AND NOT attisdropped
+                    GROUP BY attname, atttypid HAVING count(*) = 1) THEN 'has other columns than the outbox' END
+            FROM pg_class source, pg_class outbox, pg_class first
+            WHERE source.oid = ?::regclass AND outbox.oid = ?::regclass AND first.oid = ?::regclass""";
+
+    private static final String SOURCES =
+            "SELECT from_relid::regclass::text FROM %s WHERE target = ? GROUP BY from_relid";
+
+    /** Checks the connector, the worker and the outboxes, in auto-commit mode. */
+    public Optional<String> obstacle(ConnectClient connect, boolean rowsMayBeDeleted) throws SQLException {
+        Optional<String> obstacle =
+                ofSettings().or(() -> ofWorker(connect, rowsMayBeDeleted ? FIRST_COUNTING_PLUGIN : FIRST_PLUGIN));
+        if (obstacle.isEmpty()) {
+            obstacle = ofOutboxes(true);
+        }
+        return obstacle.isPresent()
+                ? obstacle
+                : ofCreation(new ListTables(captured.selected(connection).get(0).id()));
+    }
+
+    /** The obstacles that depend on neither this login nor the worker. It only reads the catalog. */
+    public Optional<String> obstacleForAnyLogin() throws SQLException {
+        return ofSettings().isPresent() ? ofSettings() : ofOutboxes(false);
+    }
+
+    private Optional<String> ofOutboxes(boolean checksLogin) throws SQLException {
+        Optional<String> obstacle = Optional.empty();
+        Pipeline pipeline = captured.pipeline();
+        List<MappedTable> outboxes = captured.selected(connection);
+        for (MappedTable outbox : outboxes) {
+            if (obstacle.isEmpty()) {
+                obstacle = about(
+                        outbox.name(),
+                        OF_OUTBOX,
+                        pipeline.publication().orElse(""),
+                        checksLogin,
+                        pipeline.role().orElse(""),
+                        outbox.id().sql());
+            }
+            if (obstacle.isEmpty()) {
+                obstacle = ofSource(outbox.name(), outbox, outboxes.get(0));
+            }
+        }
+        return obstacle;
+    }
+
+    /** Checks the partitions that have queued rows. A detached one has missed later changes to its outbox. */
+    public Optional<String> obstacle(ReplayQueue queue) throws SQLException {
+        List<MappedTable> outboxes = captured.selected(connection);
+        for (MappedTable outbox : outboxes) {
+            for (String source : Sql.texts(connection, SOURCES.formatted(queue.table()), outboxes.indexOf(outbox))) {
+                Optional<String> obstacle = ofSource(source, outbox, outboxes.get(0));
+                if (obstacle.isPresent()) {
+                    return obstacle;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> ofSettings() {
+        Pipeline pipeline = captured.pipeline();
+        if (!pipeline.usesOutboxConnector()) {
+            return Optional.of("connector.class is not OutboxConnector");
+        }
+        if (pipeline.topicPrefix().isEmpty()) {
+            return Optional.of("a config provider supplies topic.prefix");
+        }
+        if (GapRule.letsSlotLead(key -> pipeline.settings().keyword(key, ""), true)) {
+            return Optional.of("lsn.flush.mode or offset.mismatch.strategy lets the slot pass the offset");
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<String> ofWorker(ConnectClient connect, SchemaVersion oldestPlugin) {
+        JsonNode plugins = connect.get("/connector-plugins?connectorsOnly=false");
+        if (!hasOnly(plugins, "OutboxRouter", oldestPlugin)) {
+            return Optional.of("the worker has a plugin older than " + oldestPlugin);
+        }
+        // The connector reports Debezium's version.
+        return hasOnly(plugins, "OutboxConnector", FIRST_DEBEZIUM)
+                ? Optional.empty()
+                : Optional.of("the worker has a Debezium older than " + FIRST_DEBEZIUM);
+    }
+
+    private static boolean hasOnly(JsonNode plugins, String type, SchemaVersion oldest) {
+        return plugins.valueStream()
+                .filter(plugin -> plugin.path("class").asText().equals("io.outboxcdc.router." + type))
+                .flatMap(plugin -> SchemaVersion.parse(plugin.path("version").asText()).stream())
+                .min(Comparator.naturalOrder())
+                .filter(version -> version.compareTo(oldest) >= 0)
+                .isPresent();
+    }
+
+    private Optional<String> ofSource(String source, MappedTable outbox, MappedTable first) throws SQLException {
+        if (ListKey.of(connection, outbox, source).isEmpty()) {
+            return Optional.of("table " + source + " has no primary key on its event id");
+        }
+        return about(source, OF_SOURCE, source, outbox.id().sql(), first.id().sql());
+    }
+
+    private Optional<String> about(String table, String query, Object... values) throws SQLException {
+        return Sql.texts(connection, query, values).stream()
+                .findFirst()
+                .map(problem -> "table " + table + " " + problem);
+    }
+
+    private Optional<String> ofCreation(ListTables tables) throws SQLException {
+        connection.setAutoCommit(false);
+        try {
+            ListInstaller.install(connection, tables, captured);
+            return Optional.empty();
+        } catch (SQLException e) {
+            return Optional.of("table " + tables.lists() + " cannot be created: " + SqlErrors.firstLine(e));
+        } finally {
+            Sql.endTransaction(connection);
+        }
+    }
+}

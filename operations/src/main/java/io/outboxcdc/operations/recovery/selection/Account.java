@@ -1,0 +1,18 @@
+package io.outboxcdc.operations.recovery.selection;
+
+import io.outboxcdc.delivery.rule.ReusedIds;
+
+import java.util.Map;
+
+/**
+ * Accounts for the compared rows that are not published, and warns about those that are.
+ *
+ * @param skipped the number of rows for each reason that applies to any
+ * @param reused the ids of published events under which Kafka already has another event
+ * @param unproven the rows whose only records may be those of earlier rows
+ */
+public record Account(Map<SkipReason, Long> skipped, ReusedIds reused, long unproven) {
+    public static Account empty() {
+        return new Account(Map.of(), new ReusedIds(), 0);
+    }
+}

@@ -1,0 +1,92 @@
+package io.outboxcdc.operations.recovery.selection;
+
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
+import io.outboxcdc.pipeline.postgres.slot.SlotRegistrations;
+
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** What the {@code <outbox>_slot} tables say about the slot's past. An own table has none. */
+record Registrations(SelectionScope scope) {
+    /**
+     * Reads when the slot was first registered. If the schema lacks {@code first_registered_at}, it derives the value that
+     * {@code 20_outbox.sql} would store.
+     */
+    private static final String FIRST_REGISTERED = """
+            SELECT first FROM %s AS r, coalesce((to_jsonb(r) ->> 'first_registered_at')::timestamptz,
+                CASE WHEN %s THEN '-infinity' ELSE registered_at END) AS first
+            WHERE slot_name = ? AND isfinite(first)""";
+
+    private static final String RECOVERED =
+            "EXISTS (SELECT FROM %s WHERE slot_name = r.slot_name AND action IN ('recreate', 'replay') AND logged_at < registered_at)";
+
+    /** If a logged operation may have lost events, only the rows since the latest registration are accounted for. */
+    private static final String COMPLETE_SINCE = """
+            SELECT CASE WHEN EXISTS (SELECT FROM %s WHERE slot_name = r.slot_name AND lost <> 'no event' AND logged_at <= registered_at)
+                        THEN registered_at
+                        ELSE coalesce(nullif((to_jsonb(r) ->> 'first_registered_at')::timestamptz, '-infinity'), registered_at) END AS since
+            FROM %s AS r WHERE slot_name = ? AND registered_lsn - '0/0' = ?""";
+
+    /**
+     * If the slot was registered at this position, the time since which every row is in the slot or was accounted for by a recovery.
+     */
+    Optional<Instant> completeSince(long position) throws SQLException {
+        List<Instant> times = new ArrayList<>();
+        for (TableId outbox : registered()) {
+            TableId log = Sql.related(outbox, "slot_log");
+            if (Sql.exists(scope.connection(), log, "to_lsn")) {
+                times.addAll(Sql.list(
+                        scope.connection(),
+                        COMPLETE_SINCE.formatted(
+                                log.sql(), Sql.related(outbox, "slot").sql()),
+                        row -> row.getObject("since", OffsetDateTime.class).toInstant(),
+                        scope.slot(),
+                        position));
+            }
+        }
+        return times.size() == scope.tables().size() ? times.stream().max(Instant::compareTo) : Optional.empty();
+    }
+
+    boolean lostByKafka() throws SQLException {
+        for (TableId outbox : registered()) {
+            if (SlotRegistrations.read(scope.connection(), outbox, scope.slot())
+                    .filter(SlotRegistration::lostByKafka)
+                    .isPresent()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Since when the pipeline has had a slot, through all recoveries; empty if that is unknown. */
+    Optional<Instant> firstRegistered() throws SQLException {
+        List<Instant> times = new ArrayList<>();
+        for (TableId outbox : registered()) {
+            TableId log = Sql.related(outbox, "slot_log");
+            String recovered = Sql.exists(scope.connection(), log, "to_lsn") ? RECOVERED.formatted(log.sql()) : "false";
+            times.addAll(Sql.list(
+                    scope.connection(),
+                    FIRST_REGISTERED.formatted(Sql.related(outbox, "slot").sql(), recovered),
+                    row -> row.getObject(1, OffsetDateTime.class).toInstant(),
+                    scope.slot()));
+        }
+        return times.stream().min(Instant::compareTo);
+    }
+
+    private List<TableId> registered() throws SQLException {
+        List<TableId> outboxes = new ArrayList<>();
+        for (TableId outbox : MappedTable.ids(scope.tables())) {
+            if (Sql.exists(scope.connection(), Sql.related(outbox, "slot"), "registered_lsn")) {
+                outboxes.add(outbox);
+            }
+        }
+        return outboxes;
+    }
+}

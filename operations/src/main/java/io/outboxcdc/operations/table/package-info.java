@@ -1,5 +1,0 @@
-/** The outbox tables of a pipeline, with the router's column mapping applied. */
-@NullMarked
-package io.outboxcdc.operations.table;
-
-import org.jspecify.annotations.NullMarked;

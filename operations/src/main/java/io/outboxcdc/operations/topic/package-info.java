@@ -1,5 +1,0 @@
-/** What all commands that read event topics have in common. */
-@NullMarked
-package io.outboxcdc.operations.topic;
-
-import org.jspecify.annotations.NullMarked;

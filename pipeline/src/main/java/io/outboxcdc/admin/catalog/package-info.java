@@ -1,9 +1,0 @@
-/**
- * Reads what the PostgreSQL catalogs say about a pipeline.
- *
- * <p><b>Deprecated:</b> this package is for the project's own programs. Use {@code outboxctl} or the monitor's HTTP API.
- */
-@NullMarked
-package io.outboxcdc.admin.catalog;
-
-import org.jspecify.annotations.NullMarked;

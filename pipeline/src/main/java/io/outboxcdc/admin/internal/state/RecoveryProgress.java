@@ -1,9 +1,0 @@
-package io.outboxcdc.admin.internal.state;
-
-/** How many of the events that a recovery has listed the task has published. */
-public record RecoveryProgress(long published, long events) {
-
-    public String describe() {
-        return "recovery: " + published + " of " + Words.count(events, "event") + " published";
-    }
-}

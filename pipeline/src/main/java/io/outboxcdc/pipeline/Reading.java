@@ -1,0 +1,37 @@
+package io.outboxcdc.pipeline;
+
+import java.util.Optional;
+import java.util.function.Function;
+
+/** A value that was read, or the reason why it is unknown. */
+public sealed interface Reading<T> {
+
+    record Known<T>(T answer) implements Reading<T> {}
+
+    /** The reason contains no payload or secret. */
+    record Unknown<T>(String why) implements Reading<T> {}
+
+    static <T> Reading<T> known(T value) {
+        return new Known<>(value);
+    }
+
+    static <T> Reading<T> unknown(String reason) {
+        return new Unknown<>(reason);
+    }
+
+    default Optional<T> value() {
+        return this instanceof Known<T> known ? Optional.of(known.answer()) : Optional.empty();
+    }
+
+    default Optional<String> reason() {
+        return this instanceof Unknown<T> unknown ? Optional.of(unknown.why()) : Optional.empty();
+    }
+
+    default <R> Reading<R> map(Function<? super T, ? extends R> inner) {
+        return flatMap(answer -> new Known<R>(inner.apply(answer)));
+    }
+
+    default <R> Reading<R> flatMap(Function<? super T, Reading<R>> inner) {
+        return this instanceof Known<T> known ? inner.apply(known.answer()) : new Unknown<>(reason().orElseThrow());
+    }
+}

@@ -1,0 +1,34 @@
+package io.outboxcdc.pipeline.binding;
+
+import io.outboxcdc.pipeline.check.Checks;
+import io.outboxcdc.pipeline.check.finding.Finding;
+
+/**
+ * Evidence that a program's addresses belong to different pipelines.
+ *
+ * @param problem a clause that names both sides
+ * @param fix sentences that name the settings, and the step after a deliberate move
+ */
+public record Misdirection(Kind kind, String problem, String fix) {
+
+    /** The system that does not belong to the database. */
+    public enum Kind {
+        KAFKA,
+        CONNECTOR
+    }
+
+    public String message() {
+        return summary() + " " + fix;
+    }
+
+    /** The problem as a sentence. */
+    public String summary() {
+        return Character.toUpperCase(problem.charAt(0)) + problem.substring(1) + ".";
+    }
+
+    public Finding finding() {
+        return kind == Kind.KAFKA
+                ? Finding.error("KAFKA", "brokers", problem, fix)
+                : Finding.error(Checks.OTHER_DATABASE, "server", problem, fix);
+    }
+}

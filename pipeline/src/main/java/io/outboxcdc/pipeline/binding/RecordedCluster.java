@@ -1,0 +1,98 @@
+package io.outboxcdc.pipeline.binding;
+
+import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The Kafka cluster to which a pipeline delivers, according to its database. The relay records it in its shard table. A connector
+ * records it in a <em>receipt</em>, a JSON value in its slot's row of the slot registry. Immutable; {@link #read} changes nothing.
+ *
+ * @param ids the clusters that count as the pipeline's own: that of the last delivery and, during a move, the new one
+ * @param recordMove the statement that records another cluster, with {@link #NEW_ID} for its id
+ */
+public record RecordedCluster(String subject, List<String> ids, String recordMove) {
+
+    static final String NEW_ID = "<cluster>";
+
+    private static final TableId DEFAULT_OUTBOX = new TableId("public", "outbox");
+
+    /** The relay publishes a table whose {@code published_at} has no default. With a default, it ignores new rows. */
+    private static final String IS_RELAYED = """
+            SELECT FROM pg_attribute a JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace
+            WHERE nspname = ? AND relname = ? AND attname = 'published_at' AND NOT atthasdef""";
+
+    /** Rows are read as JSON, because older scripts lack columns. */
+    private static final String OF_RELAY =
+            "SELECT DISTINCT id FROM %s s, jsonb_extract_path_text(to_jsonb(s), 'kafka_cluster') id WHERE id <> ''";
+
+    /**
+     * Returns a row (slot, cluster id) for each of three keys that a receipt has, in this order: {@code cluster} received the events,
+     * a task found them missing in {@code loss_cluster}, and the operator named {@code moved_to}. It ignores a receipt from before
+     * the slot's registration, and one for another LSN, since an older plugin updates {@code delivered_lsn} but not the receipt.
+     */
+    private static final String OF_RECEIPTS = """
+            SELECT j ->> 'slot_name', j -> 'receipt' ->> key
+            FROM %s r, to_jsonb(r) j, unnest('{cluster,loss_cluster,moved_to}'::text[]) WITH ORDINALITY k (key, place)
+            WHERE (j ->> 'delivered_at')::timestamptz > (j ->> 'registered_at')::timestamptz
+                AND (j #>> '{receipt,lsn}')::pg_lsn = (j ->> 'delivered_lsn')::pg_lsn
+                AND j #>> '{receipt,cluster}' <> '' AND j -> 'receipt' ->> key <> ''
+            ORDER BY place, 1""";
+
+    /** The record of whichever publishes the tables: the relay, or the connector of these slots and their shards. */
+    public static Optional<RecordedCluster> read(Connection connection, List<String> slots, List<TableId> tables)
+            throws SQLException {
+        CatalogReader catalog = new CatalogReader(connection);
+        for (TableId table : tables) {
+            TableId shards = Sql.related(table, "shard");
+            if (catalog.isReadable(shards) && Sql.hasRows(connection, IS_RELAYED, table.schema(), table.name())) {
+                List<String> ids = Sql.texts(connection, OF_RELAY.formatted(shards.sql()));
+                String recordMove = "UPDATE " + shards.sql() + " SET kafka_cluster = " + NEW_ID + ";";
+                return ids.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(new RecordedCluster("table " + table, ids, recordMove));
+            }
+        }
+        // The slot of an outbox without a registry may be registered in the default one.
+        for (TableId table : Stream.concat(tables.stream(), Stream.of(DEFAULT_OUTBOX))
+                .distinct()
+                .toList()) {
+            TableId registry = Sql.related(table, "slot");
+            Optional<RecordedCluster> found =
+                    catalog.isReadable(registry) ? ofReceipts(connection, registry, slots) : Optional.empty();
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<RecordedCluster> ofReceipts(Connection connection, TableId registry, List<String> slots)
+            throws SQLException {
+        List<String> pipelines =
+                slots.stream().map(slot -> Shard.of(slot).base()).toList();
+        List<String> slotsWithReceipt = new ArrayList<>();
+        List<String> ids = new ArrayList<>();
+        Sql.forEach(connection, OF_RECEIPTS.formatted(registry.sql()), row -> {
+            String slot = row.getString(1);
+            if (slot != null && pipelines.contains(Shard.of(slot).base())) {
+                slotsWithReceipt.add(slot);
+                ids.add(row.getString(2));
+            }
+        });
+        // The ids of all shards count, so it is enough to record a move in one slot's receipt.
+        return slotsWithReceipt.stream().findFirst().map(slot -> {
+            String recordMove = "UPDATE " + registry.sql() + " SET receipt = receipt || jsonb_build_object('moved_to', "
+                    + NEW_ID + ") WHERE slot_name = " + Sql.literal(slot) + ";";
+            return new RecordedCluster("slot " + slot, ids.stream().distinct().toList(), recordMove);
+        });
+    }
+}

@@ -1,0 +1,48 @@
+package io.outboxcdc.pipeline.check;
+
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.catalog.Catalog;
+
+/** Whether the slot keeps moving while the outbox is quiet. */
+final class HeartbeatChecks {
+
+    private static final String MESSAGE = "pg_logical_emit_message";
+    private static final String INTERVAL = "heartbeat.interval.ms";
+    private static final String QUERY = "heartbeat.action.query";
+    private static final String INITIAL = "database.initial.statements";
+    private static final String EFFECT = "an idle outbox retains the WAL of busy tables";
+
+    private HeartbeatChecks() {}
+
+    static void run(Pipeline pipeline, Facts facts, Findings out) {
+        boolean needsQuery = !pipeline.usesOutboxConnector()
+                || facts.deployed().filter(Facts.Connector::lacksKeepalives).isPresent();
+        if (needsQuery && pipeline.settings().text(QUERY).isEmpty()) {
+            out.warn(QUERY, "no " + QUERY + ": " + EFFECT, fix(pipeline, false));
+        } else if (!pipeline.sendsHeartbeats()
+                && pipeline.chain().heartbeatFilter().isEmpty()) {
+            out.warn(INTERVAL, "no " + INTERVAL + ": " + EFFECT, SettingChecks.COPY);
+        } else if (needsQuery && !writesPublishedTable(pipeline, facts) && !pipeline.heartbeatMentions(MESSAGE)) {
+            out.warn(QUERY, QUERY + " writes to no table of the slot's publication: " + EFFECT, fix(pipeline, false));
+        }
+        if (needsQuery && !pipeline.settings().keyword(INITIAL, "").contains(MESSAGE)) {
+            out.warn(INITIAL, "no message in " + INITIAL + ": after a restart " + EFFECT, fix(pipeline, true));
+        }
+    }
+
+    private static boolean writesPublishedTable(Pipeline pipeline, Facts facts) {
+        return facts.database()
+                .flatMap(Catalog::publication)
+                .flatMap(Catalog.Publication::tables)
+                .map(tables -> tables.stream().anyMatch(pipeline::heartbeatMentions))
+                .orElse(true);
+    }
+
+    private static String fix(Pipeline pipeline, boolean transactional) {
+        return (pipeline.usesOutboxConnector()
+                        ? "Upgrade the workers' plugin to 0.7.0 or later"
+                        : "Use io.outboxcdc.router.OutboxConnector")
+                + ", which needs only " + INTERVAL + ", or set this option to SELECT " + MESSAGE + "(" + transactional
+                + ", 'heartbeat', '').";
+    }
+}

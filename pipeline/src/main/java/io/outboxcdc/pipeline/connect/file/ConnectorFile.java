@@ -1,0 +1,102 @@
+package io.outboxcdc.pipeline.connect.file;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * A connector's configuration: JSON as Connect's REST API takes it, a Strimzi {@code KafkaConnector}, or properties.
+ *
+ * @param name empty when the file names none
+ * @param settings sorted by name
+ */
+public record ConnectorFile(Optional<String> name, Map<String, String> settings) {
+
+    private static final String NAME = "name";
+
+    /** All connectors of a file, and whether Strimzi's operator is meant to deploy them. */
+    public record Contents(List<ConnectorFile> connectors, boolean strimzi) {}
+
+    /**
+     * Parses a connector's configuration.
+     *
+     * @throws IllegalArgumentException if it is invalid; the message does not quote the text, which can contain secrets
+     */
+    public static ConnectorFile parse(String text) {
+        List<ConnectorFile> all = parseAll(text).connectors();
+        if (all.size() > 1) {
+            throw new IllegalArgumentException("it has " + all.size() + " connectors; use one connector per file");
+        }
+        return all.get(0);
+    }
+
+    /** Like {@link #parse}, for a manifest that may have several connectors. */
+    public static Contents parseAll(String text) {
+        List<JsonNode> documents = documents(text);
+        boolean strimzi = documents.stream().anyMatch(document -> document.has("kind"));
+        List<ConnectorFile> connectors = documents.stream()
+                .flatMap(document -> strimzi ? ConnectorYaml.connectors(document) : Stream.of(document))
+                .map(ConnectorFile::of)
+                .toList();
+        if (connectors.isEmpty()) {
+            throw new IllegalArgumentException(
+                    strimzi
+                            ? "no resource has kind: KafkaConnector"
+                            : "expected a JSON object of settings, a KafkaConnector resource, or key=value lines");
+        }
+        return new Contents(connectors, strimzi);
+    }
+
+    /** Parses JSON, YAML or properties. The format is detected from the content, because a pipe has no file extension. */
+    private static List<JsonNode> documents(String text) {
+        String first = text.lines()
+                .map(String::strip)
+                .filter(line -> !line.matches("([#!].*)?"))
+                .findFirst()
+                .orElse("");
+        if (first.startsWith("```")) {
+            throw new IllegalArgumentException("remove the Markdown code fence");
+        }
+        if (first.matches("[\\w.-]+\\s*=.*")) {
+            return List.of(ConnectorProperties.parse(text));
+        }
+        return first.matches("[{\\[/].*") ? List.of(ConnectorJson.parse(text)) : ConnectorYaml.documents(text);
+    }
+
+    private static ConnectorFile of(JsonNode json) {
+        JsonNode config = json.path("config").isObject() ? json.path("config") : json;
+        if (!config.isObject()) {
+            throw new IllegalArgumentException("expected a JSON object of settings");
+        }
+        Map<String, String> settings = new TreeMap<>();
+        for (Map.Entry<String, JsonNode> setting : config.properties()) {
+            if (setting.getValue().isContainerNode()) {
+                throw new IllegalArgumentException(
+                        "the value of " + setting.getKey() + " must be a string; write a list as \"a,b\"");
+            }
+            if (!setting.getValue().isNull()) {
+                settings.put(setting.getKey(), setting.getValue().asText());
+            }
+        }
+        Optional<String> inside = Optional.ofNullable(settings.remove(NAME));
+        Optional<String> outside = Optional.ofNullable(json.path(NAME).textValue());
+        if (outside.filter(String::isBlank).isPresent()) {
+            throw new IllegalArgumentException("the name is empty");
+        }
+        return new ConnectorFile(outside.or(() -> inside), Collections.unmodifiableMap(settings));
+    }
+
+    /** The settings as a flat JSON object, without the {@code name} and {@code config} wrapper. */
+    public static String json(Map<String, String> settings) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        settings.forEach(json::put);
+        return json.toString();
+    }
+}

@@ -1,0 +1,25 @@
+package io.outboxcdc.pipeline.connect.offset;
+
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
+/**
+ * WAL that the connector had read, and that the database lost in a failover or restore.
+ *
+ * @param at when the task noticed, before it published anything from the new history
+ */
+public record Divergence(Lsn from, Lsn to, Instant at) {
+
+    public Finding finding(String connector) {
+        return Finding.warning(
+                "HISTORY_DIVERGED",
+                "connector " + connector,
+                "at " + at.truncatedTo(ChronoUnit.SECONDS) + ", connector " + connector + " went back from " + to
+                        + " to " + from
+                        + " after a failover or restore: Kafka may have events whose transactions the database lost",
+                "List them with outboxctl verify --connect-url URL; see docs/how-to/fail-over.md#after-a-failover.");
+    }
+}

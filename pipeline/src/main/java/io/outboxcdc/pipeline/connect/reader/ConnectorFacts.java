@@ -1,0 +1,152 @@
+package io.outboxcdc.pipeline.connect.reader;
+
+import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.check.Facts;
+import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.ReportedState;
+import io.outboxcdc.pipeline.connect.RunState;
+import io.outboxcdc.pipeline.connect.TaskFailure;
+import io.outboxcdc.pipeline.connect.offset.Divergence;
+import io.outboxcdc.pipeline.connect.offset.StoredOffset;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.sql.internal.task.Safeguard;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * A connector as Connect reports it.
+ *
+ * @param version of its plugin; empty text before Connect 4.1
+ * @param config may contain secrets
+ */
+public record ConnectorFacts(
+        String name,
+        String version,
+        String state,
+        List<Task> tasks,
+        Map<String, String> config,
+        Reading<Optional<StoredOffset>> offset) {
+
+    /** The advice for a connector that {@linkplain ReportedState#awaitsWorker awaits a worker}. */
+    public static final String AWAIT_WORKER =
+            "After a worker has left its group, as it does in a Kafka outage, Connect delays the assignment by up to"
+                    + " scheduled.rebalance.max.delay.ms (5 minutes by default). Check that the workers run, and wait: a restart of the connector does not help."
+                    + " To shorten the next wait, lower that setting on the workers.";
+
+    public record Task(int id, String state, Optional<TaskFailure> failure) {}
+
+    /** The connectors that a name stands for: that connector, then its shards. */
+    public static List<ConnectorFacts> withShards(Map<String, ConnectorFacts> all, String name) {
+        return new TreeMap<>(all)
+                .values().stream()
+                        .filter(found -> found.name.equals(name)
+                                || Shard.of(found.name).base().equals(name))
+                        .toList();
+    }
+
+    public Pipeline pipeline() {
+        return Pipeline.of(config);
+    }
+
+    /** Empty if there is none, or it could not be read. */
+    public Optional<StoredOffset> storedOffset() {
+        return offset.value().flatMap(stored -> stored);
+    }
+
+    /** Its slot, if that is known to differ from {@code expected}. */
+    public Optional<String> slotOtherThan(String expected) {
+        return pipeline().slot().filter(name -> !name.equals(expected));
+    }
+
+    public String database() {
+        return pipeline().database();
+    }
+
+    /** The pipeline of a slot: this connector's, unless it reads another slot. */
+    public Pipeline pipelineOf(ExpectedSlot slot) {
+        return slotOtherThan(slot.slot()).isPresent()
+                ? slot.assumedPipeline()
+                : pipeline().assuming(slot.slot(), slot.publication());
+    }
+
+    public Facts.Connector forChecks() {
+        return new Facts.Connector(
+                name,
+                state,
+                version,
+                pipeline(),
+                storedOffset().flatMap(StoredOffset::deliveryGuard),
+                storedOffset().stream()
+                        .flatMap(stored -> stored.safeguardsOff().stream())
+                        .map(Safeguard::name)
+                        .collect(Collectors.toSet()),
+                lacksKeepalives());
+    }
+
+    public ReportedState reported() {
+        return ReportedState.of(state, tasks.stream().map(Task::state).toList());
+    }
+
+    /** Whether the connector and its tasks are RUNNING. */
+    public boolean saysRunning() {
+        return reported().isRunning();
+    }
+
+    /** The advice for a connector whose task runs without it, and reads the slot. */
+    public static String restartAloneAdvice(String name) {
+        return "If this lasts, read the worker's log: a config provider may have failed during a reload. Fix the cause, then restart"
+                + " the connector without its task: POST " + ConnectClient.path(name) + "/restart.";
+    }
+
+    /** Whether it confirms WAL only when an event is written. */
+    public boolean lacksHeartbeats() {
+        return lacksHeartbeats(pipeline(), followsKeepalives());
+    }
+
+    /** Assumes a current plugin. */
+    public static boolean lacksHeartbeats(Pipeline pipeline) {
+        return lacksHeartbeats(pipeline, pipeline.usesOutboxConnector());
+    }
+
+    private static boolean lacksHeartbeats(Pipeline pipeline, boolean followsKeepalives) {
+        return !pipeline.sendsHeartbeats()
+                || (!followsKeepalives
+                        && pipeline.settings().text("heartbeat.action.query").isEmpty());
+    }
+
+    /** Whether its heartbeats confirm WAL without any message in the slot. */
+    public boolean followsKeepalives() {
+        return pipeline().usesOutboxConnector() && !lacksKeepalives();
+    }
+
+    private boolean lacksKeepalives() {
+        return storedOffset()
+                .filter(stored -> stored.worker().lacksKeepalives())
+                .isPresent();
+    }
+
+    public Optional<Divergence> divergence() {
+        return storedOffset().flatMap(StoredOffset::divergence);
+    }
+
+    public List<Task> failedTasks() {
+        return tasks.stream()
+                .filter(task -> RunState.of(task.state()) == RunState.FAILED)
+                .toList();
+    }
+
+    public Optional<TaskFailure> firstFailure() {
+        return failedTasks().stream().flatMap(task -> task.failure().stream()).findFirst();
+    }
+
+    @Override
+    public String toString() {
+        return "connector " + name + " " + state + " " + tasks;
+    }
+}

@@ -1,0 +1,158 @@
+package io.outboxcdc.pipeline.postgres.catalog;
+
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.Catalog.Publication;
+import io.outboxcdc.pipeline.postgres.catalog.Catalog.Role;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogTable.Column;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogTable.Relation;
+import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
+/** Reads a pipeline's objects from PostgreSQL 14 to 18. It needs no privileges, and writes and locks nothing. */
+public final class CatalogReader {
+
+    private final Connection connection;
+    private final String with;
+
+    public CatalogReader(Connection connection) throws SQLException {
+        this.connection = connection;
+        this.with = CatalogSql.withPublication(connection.getMetaData().getDatabaseMajorVersion());
+    }
+
+    /** Reads everything that the checks need. The {@code expected} tables count as outboxes whatever the connector captures. */
+    public Catalog read(Pipeline pipeline, TableId... expected) throws SQLException {
+        TableSelection selection = new TableSelection(pipeline, List.of(expected));
+        List<CatalogTable> tables = tables(selection);
+        String slot = pipeline.slot().orElse("");
+        String role = pipeline.role().orElse("");
+        Optional<Publication> publication = Sql.first(
+                connection,
+                with + CatalogSql.PUBLICATION,
+                CatalogReader::publication,
+                pipeline.publication().orElse(""),
+                slot);
+        if (publication.filter(Publication::youngerThanSlot).isPresent()) {
+            publication = Optional.of(PublicationAge.review(publication.get(), connection, slot, tables));
+        }
+        return new Catalog(
+                connection.getCatalog(),
+                Sql.text(connection, "SHOW server_encoding"),
+                server(),
+                tables,
+                selection.missing(tables),
+                publication,
+                slot(slot),
+                Sql.first(connection, CatalogSql.ROLE, row -> new Role(row.getBoolean(1), row.getBoolean(2)), role),
+                new ShardReader(connection).publications(pipeline.publication().orElse("")));
+    }
+
+    public ServerSettings server() throws SQLException {
+        return Sql.first(connection, ServerSettings.SQL, ServerSettings::of).orElseThrow();
+    }
+
+    /** The slot with this name, in any database of the server. */
+    public Optional<ReplicationSlot> slot(String name) throws SQLException {
+        return Sql.first(connection, ReplicationSlot.QUERY + "WHERE s.slot_name = ?", ReplicationSlot::of, name);
+    }
+
+    /** The tables whose rows are meant to become events, whether or not they are published. */
+    public List<CatalogTable> outboxTables(Pipeline pipeline) throws SQLException {
+        return tables(new TableSelection(pipeline, List.of()));
+    }
+
+    /** One table, or the root of a partition. The publication need not exist. */
+    public Optional<CatalogTable> table(TableId id, String publication) throws SQLException {
+        return tables(new TableSelection(Pipeline.withoutConnector("", publication), List.of(id))).stream()
+                .findFirst();
+    }
+
+    /** The columns of any relation, including a view or a single partition. */
+    public List<Column> columns(long oid) throws SQLException {
+        return Sql.list(connection, with + CatalogSql.COLUMNS, CatalogReader::column, "", new long[] {oid});
+    }
+
+    /** Whether the table exists and this role may select all its columns. */
+    public boolean isReadable(TableId id) throws SQLException {
+        return Sql.hasRows(connection, CatalogSql.READABLE, id.schema(), id.name());
+    }
+
+    /** The tables that were added to a publication by name. */
+    public List<TableId> publishedTables(String publication) throws SQLException {
+        return Sql.list(
+                connection, CatalogSql.PUBLISHED, row -> new TableId(row.getString(1), row.getString(2)), publication);
+    }
+
+    /** Whether the table exists and the polling relay publishes it. */
+    public boolean isOfRelay(TableId id) throws SQLException {
+        return table(id, "").filter(CatalogTable::ofRelay).isPresent();
+    }
+
+    private List<CatalogTable> tables(TableSelection selection) throws SQLException {
+        String publication = selection.pipeline().publication().orElse("");
+        Optional<String[]> names = selection.candidateNames();
+        Map<Long, List<Relation>> trees = names.isPresent()
+                ? byTable(
+                        CatalogSql.NAMED_TABLES + CatalogSql.RELATIONS,
+                        CatalogReader::relation,
+                        publication,
+                        names.get())
+                : byTable(CatalogSql.ALL_TABLES + CatalogSql.RELATIONS, CatalogReader::relation, publication);
+        long[] oids = trees.entrySet().stream()
+                .filter(tree -> tree.getValue().stream().anyMatch(selection::isCandidate))
+                .mapToLong(Map.Entry::getKey)
+                .toArray();
+        Map<Long, List<Column>> columns = byTable(CatalogSql.COLUMNS, CatalogReader::column, publication, oids);
+        RowMapper<CatalogTable> table = row -> new CatalogTable(
+                trees.getOrDefault(row.getLong("oid"), List.of()),
+                columns.getOrDefault(row.getLong("oid"), List.of()),
+                Optional.ofNullable(row.getString("row_filter")),
+                row.getBoolean("of_relay"),
+                row.getBoolean("has_identity"),
+                Sql.array(row, "grantees"));
+        return selection.outboxes(Sql.list(connection, with + CatalogSql.TABLES, table, publication, oids));
+    }
+
+    private <T> Map<Long, List<T>> byTable(String sql, RowMapper<T> mapper, Object... parameters) throws SQLException {
+        return Sql.list(connection, with + sql, row -> Map.entry(row.getLong(1), mapper.map(row)), parameters).stream()
+                .collect(groupingBy(Map.Entry::getKey, mapping(Map.Entry::getValue, toList())));
+    }
+
+    private static Relation relation(ResultSet row) throws SQLException {
+        TableId id = new TableId(row.getString("nspname"), row.getString("relname"));
+        return new Relation(id, row.getBoolean("partitioned"), row.getBoolean("logged"), row.getBoolean("published"));
+    }
+
+    private static Column column(ResultSet row) throws SQLException {
+        return new Column(
+                row.getString("attname"),
+                row.getString("type"),
+                row.getString("typcategory").charAt(0),
+                row.getBoolean("user_type"),
+                row.getBoolean("atthasdef"),
+                row.getBoolean("identity"),
+                row.getBoolean("generated"),
+                row.getBoolean("published"));
+    }
+
+    private static Publication publication(ResultSet row) throws SQLException {
+        return new Publication(
+                row.getLong("oid"),
+                Sql.array(row, "operations"),
+                row.getBoolean("pubviaroot"),
+                row.getBoolean("wildcard") ? Optional.empty() : Optional.of(Set.copyOf(Sql.array(row, "tables"))),
+                row.getBoolean("younger"));
+    }
+}

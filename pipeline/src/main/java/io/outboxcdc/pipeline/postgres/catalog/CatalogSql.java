@@ -1,0 +1,130 @@
+package io.outboxcdc.pipeline.postgres.catalog;
+
+/**
+ * Catalog queries. They need no privileges and wait for no table lock, which rules out {@code to_regclass},
+ * {@code pg_partition_tree} and {@code pg_publication_tables}.
+ */
+final class CatalogSql {
+
+    static final String ROLE = """
+            SELECT r.rolcanlogin, r.rolreplication OR r.rolsuper OR EXISTS (
+                SELECT FROM pg_roles m WHERE m.rolname = 'rds_replication' AND pg_has_role(r.oid, m.oid, 'MEMBER'))
+            FROM pg_roles r WHERE r.rolname = ?
+            """;
+
+    static final String READABLE = """
+            SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+            WHERE n.nspname = ? AND c.relname = ? AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')
+            """;
+
+    static final String PUBLISHED = """
+            SELECT nspname, relname FROM pg_publication p JOIN pg_publication_rel ON prpubid = p.oid
+            JOIN pg_class c ON c.oid = prrelid JOIN pg_namespace n ON n.oid = relnamespace WHERE pubname = ? ORDER BY c.oid
+            """;
+
+    static final String PUBLICATION = """
+            SELECT p.oid, p.pubviaroot, p.puballtables OR EXISTS (SELECT FROM schemas) AS wildcard,
+                ARRAY(SELECT o FROM unnest('{insert,update,delete,truncate}'::text[]) o
+                    WHERE to_jsonb(p) ->> ('pub' || o) = 'true') AS operations,
+                ARRAY(SELECT c.relname::text FROM members m JOIN pg_class c ON c.oid = m.prrelid WHERE m.prpubid = p.oid) AS tables,
+                (SELECT age(p.xmin) BETWEEN 0 AND age(catalog_xmin) FROM pg_replication_slots
+                    WHERE slot_name = ? AND database = current_database()) AS younger
+            FROM pub p
+            """;
+
+    /** Precedes {@link #RELATIONS}, and selects every table. */
+    static final String ALL_TABLES = ", selected AS (SELECT * FROM pg_class)";
+
+    /**
+     * Precedes {@link #RELATIONS}, and selects tables and their ancestors by name, or by a prefix that ends in a percent sign.
+     * Debezium ignores case, but the catalog's index does not, so this extends each existing spelling by one letter at a time.
+     * OFFSET 0 keeps the planner from replacing index lookups with a scan.
+     */
+    static final String NAMED_TABLES = """
+            , spelling (prefix, rest) AS (
+                SELECT '' COLLATE "C", unnest(?::text[]) COLLATE "C"
+                UNION
+                SELECT longer, substr(rest, 2)
+                FROM spelling, LATERAL (VALUES (prefix || lower(left(rest, 1))), (prefix || upper(left(rest, 1)))) AS v (longer)
+                WHERE rest <> ''
+                    AND starts_with((SELECT relname FROM pg_class WHERE relname >= longer::name ORDER BY relname LIMIT 1), longer)),
+            matching (name, prefix, rest) AS (
+                SELECT prefix::name, prefix, rest FROM spelling WHERE rest IN ('', '%')
+                UNION ALL
+                SELECT relname, prefix, rest
+                FROM matching, LATERAL (SELECT relname FROM pg_class WHERE relname > name ORDER BY relname LIMIT 1) AS following
+                WHERE rest = '%' AND starts_with(relname, prefix)),
+            ancestry (oid) AS (
+                SELECT oid FROM pg_class WHERE relname = ANY (ARRAY(SELECT name FROM matching))
+                UNION
+                SELECT inhparent FROM ancestry, LATERAL (SELECT inhparent FROM pg_inherits WHERE inhrelid = ancestry.oid OFFSET 0) i),
+            selected AS (SELECT * FROM pg_class WHERE oid = ANY (ARRAY(SELECT oid FROM ancestry)))
+            """;
+
+    /** The selected tables, each with its partitions. */
+    static final String RELATIONS = """
+            , tree AS (
+                SELECT oid, relname, relnamespace, relkind, relpersistence, ARRAY[oid] AS path, ARRAY[relnamespace] AS namespaces
+                FROM selected WHERE relkind IN ('r', 'p') AND NOT relispartition AND relpersistence <> 't'
+                UNION ALL
+                SELECT c.oid, c.relname, c.relnamespace, c.relkind, c.relpersistence, t.path || c.oid, t.namespaces || c.relnamespace
+                FROM tree t, LATERAL (SELECT * FROM pg_class
+                    WHERE oid = ANY (ARRAY(SELECT inhrelid FROM pg_inherits WHERE inhparent = t.oid)) OFFSET 0) c
+                WHERE t.relkind = 'p' AND c.relispartition)
+            SELECT t.path[1] AS root, n.nspname, t.relname, t.relkind = 'p' AS partitioned, t.relpersistence = 'p' AS logged,
+                (SELECT puballtables FROM pub) OR t.namespaces && ARRAY(SELECT pnnspid FROM schemas)
+                    OR t.path && ARRAY(SELECT prrelid FROM members JOIN pub ON prpubid = pub.oid) AS published
+            FROM tree t JOIN pg_namespace n ON n.oid = t.relnamespace
+            WHERE n.nspname NOT IN ('pg_catalog', 'information_schema')
+            ORDER BY cardinality(t.path), n.nspname, t.relname
+            """;
+
+    /**
+     * Reads each table's row filter, publisher, replica identity and grantees. The filter is omitted if other filtered
+     * publications share the table, or a published schema overrides it. The relay is the publisher if {@code published_at} has no
+     * default and the relay's shard table exists; without that table, the column belongs to the application.
+     */
+    static final String TABLES = """
+            SELECT c.oid,
+                CASE WHEN m.prqual IS NULL OR c.relnamespace IN (SELECT pnnspid FROM schemas) OR EXISTS (
+                        SELECT FROM members o WHERE o.prrelid = c.oid AND o.prpubid <> m.prpubid AND o.prqual IS NOT NULL) THEN NULL
+                    WHEN EXISTS (SELECT FROM pg_locks WHERE relation = c.oid AND mode = 'AccessExclusiveLock')
+                        THEN '(unreadable while the table is locked)'
+                    ELSE pg_get_expr(m.prqual, c.oid) END AS row_filter,
+                EXISTS (SELECT FROM pg_attribute a, pg_class s
+                    WHERE a.attrelid = c.oid AND a.attname = 'published_at' AND NOT a.atthasdef
+                        AND s.relname = (c.relname || '_shard')::name AND s.relnamespace = c.relnamespace AND s.oid <> c.oid) AS of_relay,
+                c.relreplident = 'f' OR EXISTS (SELECT FROM pg_index i WHERE i.indrelid = c.oid
+                    AND (i.indisreplident OR i.indisprimary AND c.relreplident = 'd')) AS has_identity,
+                ARRAY(SELECT DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE pg_get_userbyid(grantee)::text END
+                    FROM (SELECT c.relacl UNION ALL SELECT attacl FROM pg_attribute WHERE attrelid = c.oid AND NOT attisdropped) a (acl),
+                        aclexplode(acl)
+                    WHERE grantee <> c.relowner AND privilege_type IN ('SELECT', 'INSERT') ORDER BY 1) AS grantees
+            FROM pg_class c LEFT JOIN members m ON m.prrelid = c.oid AND m.prpubid = (SELECT oid FROM pub)
+            WHERE c.oid = ANY (?::oid[]) ORDER BY c.relnamespace, c.relname
+            """;
+
+    static final String COLUMNS = """
+            SELECT a.attrelid, a.attname, format_type(coalesce(nullif(t.typbasetype, 0), t.oid), NULL) AS type, t.typcategory,
+                t.typtype IN ('e', 'd') AS user_type, a.atthasdef, a.attidentity <> '' AS identity, a.attgenerated <> '' AS generated,
+                coalesce(a.attnum = ANY (m.prattrs),
+                    a.attgenerated::text IN ('', (SELECT to_jsonb(pub) ->> 'pubgencols' FROM pub))) AS published
+            FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
+            LEFT JOIN members m ON m.prrelid = a.attrelid AND m.prpubid = (SELECT oid FROM pub)
+            WHERE a.attrelid = ANY (?::oid[]) AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum
+            """;
+
+    private CatalogSql() {}
+
+    /** Precedes the queries above and takes the publication's name. PostgreSQL 15 added schemas, column lists and row filters. */
+    static String withPublication(int version) {
+        String members = version < 15 ? "NULL::int2vector AS prattrs, NULL::pg_node_tree AS prqual" : "prattrs, prqual";
+        String schemas = version < 15
+                ? "0::oid WHERE false"
+                : "pnnspid FROM pg_publication_namespace JOIN pub ON pnpubid = pub.oid";
+        return """
+                WITH RECURSIVE pub AS (SELECT xmin, * FROM pg_publication WHERE pubname = ?),
+                    members AS NOT MATERIALIZED (SELECT prpubid, prrelid, %s FROM pg_publication_rel), schemas (pnnspid) AS (SELECT %s)
+                """.formatted(members, schemas);
+    }
+}

@@ -1,0 +1,88 @@
+package io.outboxcdc.pipeline.postgres.slot;
+
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.StandbyNames;
+import io.outboxcdc.pipeline.postgres.slot.SynchronousCommits.Sender;
+import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.stream.Stream;
+
+/** What the slots of a whole server do to its commits and to VACUUM. Any login can read it, and {@code pg_monitor} sees all of it. */
+public record SlotHarms(SynchronousCommits commits, List<VacuumHorizon> horizons) {
+
+    public static final SlotHarms NONE = new SlotHarms(SynchronousCommits.NONE, List.of());
+
+    /** A standby commits nothing. The wait is an upper bound, since it includes the statement that commits. */
+    private static final String COMMITS = """
+            SELECT CASE WHEN pg_is_in_recovery() THEN '' ELSE current_setting('synchronous_standby_names') END AS names,
+                current_setting('synchronous_commit') NOT IN ('off', 'local') AS by_default,
+                (SELECT extract(epoch FROM max(clock_timestamp() - query_start)) FROM pg_stat_activity
+                    WHERE wait_event = 'SyncRep') AS longest_wait
+            """;
+
+    /** Without pg_monitor, the state is NULL. A client may connect to a database for a physical slot, or for no slot. */
+    private static final String SENDERS = """
+            SELECT r.application_name, coalesce(s.slot_name, '') AS slot, s.slot_type = 'logical' AS logical,
+                coalesce(r.sync_state, '') AS sync_state, extract(epoch FROM r.flush_lag) AS flush_lag
+            FROM pg_stat_replication r LEFT JOIN pg_replication_slots s ON s.active_pid = r.pid
+            WHERE coalesce(r.state, 'streaming') = 'streaming' ORDER BY 2, 1
+            """;
+
+    /** PostgreSQL ignores the horizons of an invalidated slot, although the view can still show them. */
+    private static final String HORIZONS = """
+            SELECT slot_name, slot_type = 'logical' AS logical, active, age(s.xmin) AS xmin_age, age(catalog_xmin) AS catalog_age
+            FROM pg_replication_slots s, to_jsonb(s) j
+            WHERE wal_status IS DISTINCT FROM 'lost' AND j ->> 'invalidation_reason' IS NULL
+                AND j ->> 'conflicting' IS DISTINCT FROM 'true'
+            ORDER BY 1
+            """;
+
+    public static SlotHarms read(Connection connection) throws SQLException {
+        RowMapper<VacuumHorizon> horizon = row -> new VacuumHorizon(
+                row.getString("slot_name"),
+                row.getBoolean("logical"),
+                row.getBoolean("active"),
+                row.getLong("xmin_age"),
+                row.getLong("catalog_age"));
+        return new SlotHarms(commits(connection), Sql.list(connection, HORIZONS, horizon));
+    }
+
+    /** Empty if the slot is missing or lost. */
+    public Optional<VacuumHorizon> horizon(String slot) {
+        return horizons.stream().filter(found -> found.slot().equals(slot)).findFirst();
+    }
+
+    /** The findings for a server that a connector reads, or is about to. */
+    public List<Finding> findings() {
+        return Stream.concat(
+                        commits.finding().stream(),
+                        horizons.stream().filter(VacuumHorizon::isOld).map(VacuumHorizon::finding))
+                .toList();
+    }
+
+    private static SynchronousCommits commits(Connection connection) throws SQLException {
+        RowMapper<Sender> sender = row -> new Sender(
+                row.getString("application_name"),
+                row.getString("slot"),
+                row.getBoolean("logical"),
+                row.getString("sync_state"),
+                row.getDouble("flush_lag"));
+        RowMapper<SynchronousCommits> commits = row -> {
+            StandbyNames names = StandbyNames.parse(row.getString("names"));
+            return new SynchronousCommits(
+                    names,
+                    row.getBoolean("by_default"),
+                    row.getString("longest_wait") == null
+                            ? OptionalDouble.empty()
+                            : OptionalDouble.of(row.getDouble("longest_wait")),
+                    names.required() == 0 ? List.of() : Sql.list(connection, SENDERS, sender));
+        };
+        return Sql.list(connection, COMMITS, commits).get(0);
+    }
+}

@@ -1,0 +1,53 @@
+package io.outboxcdc.pipeline.postgres.table;
+
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/**
+ * SQL for one pipeline's rows of {@code outbox_audit_event}.
+ *
+ * @param home the outbox beside which the audit is stored
+ * @param current false for the table of 0.4.0, which lacks the state {@code unverified} and the columns that describe an event
+ */
+public record AuditFindingsTable(TableId home, String pipeline, boolean current) {
+
+    /** The condition for the findings whose rows are kept until an operator acts. */
+    public static final String OPEN = "state IN ('missing', 'unverified')";
+
+    public static AuditFindingsTable of(Connection connection, TableId home, String pipeline) throws SQLException {
+        return new AuditFindingsTable(
+                home, pipeline, Sql.exists(connection, Sql.related(home, "audit_event"), "reason"));
+    }
+
+    public String name() {
+        return Sql.related(home, "audit_event").sql();
+    }
+
+    /** A FROM clause for the findings that meet a condition, with all of today's columns. */
+    public String from(String condition) {
+        return " FROM (SELECT *%s FROM %s) AS finding WHERE pipeline = %s AND (%s)"
+                .formatted(
+                        current
+                                ? ""
+                                : ", NULL::text AS reason, NULL::text AS aggregate_type, NULL::timestamptz AS created_at",
+                        name(),
+                        Sql.literal(pipeline),
+                        condition);
+    }
+
+    public String ids(String condition) {
+        return "SELECT event_id" + from(condition);
+    }
+
+    public boolean has(Connection connection, String condition) throws SQLException {
+        return Sql.isTrue(connection, "EXISTS (" + ids(condition) + ")");
+    }
+
+    /** The condition that an id has such a finding. The alias keeps the finding's columns from hiding those of an outbox. */
+    public String lists(String id, String condition) {
+        return "EXISTS (SELECT FROM (%s) AS listed (listed_id) WHERE listed_id = %s)".formatted(ids(condition), id);
+    }
+}

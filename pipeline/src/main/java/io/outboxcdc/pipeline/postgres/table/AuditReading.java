@@ -1,0 +1,141 @@
+package io.outboxcdc.pipeline.postgres.table;
+
+import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.sql.internal.task.RowSecurity;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads the tables of {@code 57_audit.sql}, so that {@code status} needs no connection to the monitor that audits. */
+public final class AuditReading {
+
+    public static final String NOT_INSTALLED =
+            "the tables of sql/57_audit.sql are missing, or this role cannot read them";
+
+    /** Matches the suffixes of the audit's tables. */
+    public static final String TABLES = "_audit_(state|mark|event)";
+
+    private static final String PROGRESS = """
+            SELECT (SELECT taken_at FROM %2$s WHERE pipeline = s.pipeline ORDER BY before_xid LIMIT 1),
+                extract(epoch FROM now() - taken_at), verified, unverified, unverified - %3$s, doubt, doubted_at > now() - interval '1 hour'
+            FROM %1$s s JOIN %2$s m USING (pipeline) WHERE pipeline = ? AND m.xmin = written_xid ORDER BY before_xid DESC LIMIT 1""";
+
+    private static final String OBSTACLE = """
+            SELECT CASE WHEN checked_at < now() - interval '5 minutes' THEN 'no round has ended recently; see the log of the monitor' ELSE obstacle END
+            FROM %s WHERE pipeline = ?""";
+
+    private static final String UNVERIFIED = """
+            SELECT count(*), coalesce(to_char(min(created_at) AT TIME ZONE 'UTC', '" created from "YYYY-MM-DD"T"HH24:MI:SS"Z"')
+                || to_char(max(created_at) AT TIME ZONE 'UTC', '" to "YYYY-MM-DD"T"HH24:MI:SS"Z"'), ''), (array_agg(DISTINCT reason))[:3]
+            FROM (SELECT created_at, coalesce(reason, '') AS reason %s LIMIT %s) AS found HAVING count(*) > 0""";
+
+    private AuditReading() {}
+
+    /**
+     * The outbox beside which a pipeline's audit is stored: the one where the audit has already started, or else the first that
+     * has the audit's tables.
+     */
+    public static Optional<TableId> home(Connection connection, List<TableId> outboxes, String slot)
+            throws SQLException {
+        List<TableId> installed = new ArrayList<>();
+        CatalogReader catalog = new CatalogReader(connection);
+        for (TableId outbox :
+                outboxes.stream().sorted(Comparator.comparing(TableId::sql)).toList()) {
+            TableId state = Sql.related(outbox, "audit_state");
+            if (Sql.exists(connection, state, "routed_xid")
+                    && catalog.isReadable(state)
+                    && catalog.isReadable(Sql.related(outbox, "audit_mark"))
+                    && catalog.isReadable(Sql.related(outbox, "audit_event"))) {
+                installed.add(outbox);
+            }
+        }
+        if (installed.size() > 1) {
+            for (TableId outbox : installed) {
+                String state = Sql.related(outbox, "audit_state").sql();
+                if (Sql.isTrue(
+                        connection,
+                        "EXISTS (SELECT FROM " + state + " WHERE pipeline = ?)",
+                        Shard.of(slot).base())) {
+                    return Optional.of(outbox);
+                }
+            }
+        }
+        return installed.stream().findFirst();
+    }
+
+    /** The problem and its fix, if row-level security can hide rows of the tables with these suffixes. */
+    public static Optional<String> hiddenRows(Connection connection, TableId outbox, String suffixes)
+            throws SQLException {
+        return RowSecurity.find(connection, outbox.schema(), outbox.name(), suffixes, null).stream()
+                .filter(RowSecurity::hidesRows)
+                .map(found -> found.problem() + ". " + found.policyFix())
+                .findFirst();
+    }
+
+    public static AuditFacts read(Connection connection, List<TableId> outboxes, String slot) throws SQLException {
+        Optional<TableId> home = home(connection, outboxes, slot);
+        if (home.isEmpty()) {
+            return AuditFacts.notAudited(NOT_INSTALLED);
+        }
+        Optional<String> hidden = hiddenRows(connection, home.get(), TABLES);
+        if (hidden.isPresent()) {
+            return AuditFacts.notAudited(hidden.get());
+        }
+        String pipeline = Shard.of(slot).base();
+        String state = Sql.related(home.get(), "audit_state").sql();
+        AuditFindingsTable findings = AuditFindingsTable.of(connection, home.get(), pipeline);
+        // Read the checkpoint before the findings, so that it is never shown without those that were stored with it.
+        Optional<AuditFacts.Progress> progress = Sql.first(
+                connection,
+                PROGRESS.formatted(
+                        state, Sql.related(home.get(), "audit_mark").sql(), findings.current() ? "listed" : "0"),
+                row -> new AuditFacts.Progress(
+                        row.getObject(1, OffsetDateTime.class).toInstant(),
+                        Math.max(0, row.getDouble(2)),
+                        row.getLong(3),
+                        row.getLong(4),
+                        row.getLong(5),
+                        row.getString(6),
+                        row.getBoolean(7)),
+                pipeline);
+        return new AuditFacts(
+                progress,
+                Sql.texts(connection, OBSTACLE.formatted(state), pipeline).stream()
+                        .findFirst()
+                        .orElse("no monitor has started an audit (docs/how-to/audit-delivery.md)"),
+                events(connection, findings, "state = 'missing'"),
+                events(connection, findings, "state = 'duplicated' AND found_at > now() - interval '1 hour'"),
+                unverified(connection, findings));
+    }
+
+    private static AuditFacts.Unverified unverified(Connection connection, AuditFindingsTable findings)
+            throws SQLException {
+        return Sql.first(
+                        connection,
+                        UNVERIFIED.formatted(findings.from("state = 'unverified'"), AuditFacts.Events.MAX_COUNT),
+                        row -> new AuditFacts.Unverified(row.getLong(1), row.getString(2), List.of((String[])
+                                row.getArray(3).getArray())))
+                .orElse(AuditFacts.Unverified.NONE);
+    }
+
+    private static AuditFacts.Events events(Connection connection, AuditFindingsTable findings, String condition)
+            throws SQLException {
+        String first = findings.from(condition) + " ORDER BY found_at LIMIT ";
+        List<String> ids = Sql.texts(connection, "SELECT event_id" + first + 5);
+        return ids.isEmpty()
+                ? AuditFacts.Events.NONE
+                : new AuditFacts.Events(
+                        Sql.number(
+                                connection,
+                                "SELECT count(*) FROM (SELECT" + first + AuditFacts.Events.MAX_COUNT + ") AS found"),
+                        ids);
+    }
+}

@@ -1,0 +1,126 @@
+package io.outboxcdc.pipeline.postgres.table;
+
+import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.internal.task.ShardNames;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** The outboxes of a pipeline that have the tables of {@code 55_holds.sql}. */
+public record HoldTables(List<TableId> outboxes) {
+
+    private static final String FIND = """
+            SELECT nspname, left(relname, -8) FROM pg_class c
+            JOIN pg_namespace n ON n.oid = relnamespace JOIN pg_attribute ON attrelid = c.oid AND attname = 'releasing'
+            WHERE relkind = 'v' AND right(relname, 8) = '_waiting'
+              AND (? OR has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT'))""";
+
+    private static final String LIST = """
+            SELECT aggregate_id, coalesce(string_agg(DISTINCT nullif(aggregate_type, ''), ', '), ''),
+                coalesce((array_agg(event_id ORDER BY place) FILTER (WHERE reason IS NOT NULL))[1], ''),
+                coalesce((array_agg(reason ORDER BY place) FILTER (WHERE reason IS NOT NULL))[1], ''),
+                min(held_at), count(*) FILTER (WHERE reason IS NULL),
+                coalesce((array_agg(event_id ORDER BY place) FILTER (WHERE reason IS NULL))[1:%d], '{}')
+            FROM %s AS waiting WHERE NOT releasing AND aggregate_id = coalesce(?::text, aggregate_id)
+            GROUP BY aggregate_id ORDER BY min(held_at), aggregate_id LIMIT ? OFFSET ?""";
+    private static final String COUNT = """
+            SELECT count(*), coalesce(sum(events), 0) FROM (
+                SELECT count(*) FILTER (WHERE reason IS NULL) AS events FROM %s AS waiting WHERE NOT releasing GROUP BY aggregate_id) AS held""";
+
+    /**
+     * Finds the outboxes that have hold tables. Tables that the role cannot read are omitted, unless {@code holds} says that the
+     * pipeline holds aggregates.
+     */
+    public static HoldTables of(Connection connection, Predicate<TableId> isOutbox, boolean holds) throws SQLException {
+        return new HoldTables(
+                Sql.list(connection, FIND, row -> new TableId(row.getString(1), row.getString(2)), holds).stream()
+                        .filter(isOutbox)
+                        .toList());
+    }
+
+    /** The same among known outboxes, without a scan of the catalog. */
+    public static HoldTables of(Connection connection, Collection<TableId> outboxes, boolean holds)
+            throws SQLException {
+        String[] views = outboxes.stream()
+                .map(outbox -> Sql.related(outbox, "waiting").name())
+                .toArray(String[]::new);
+        List<TableId> found = Sql.list(
+                connection,
+                FIND + " AND relname = ANY (?::name[])",
+                row -> new TableId(row.getString(1), row.getString(2)),
+                holds,
+                views);
+        return new HoldTables(found.stream().filter(outboxes::contains).toList());
+    }
+
+    public boolean isEmpty() {
+        return outboxes.isEmpty();
+    }
+
+    /** A condition on {@code slot_name} for the relay and all shards of these slots. */
+    public static String ofSlots(List<String> slots) {
+        return slots.stream()
+                .map(slot -> "|" + Shard.of(slot).base() + "(" + ShardNames.SUFFIX + ")?")
+                .collect(Collectors.collectingAndThen(
+                        Collectors.joining("", "^(", ")$"), names -> "slot_name ~ " + Sql.literal(names)));
+    }
+
+    /** A subquery for these slots' rows of {@code outbox_waiting}, over all outboxes. There must be at least one outbox. */
+    public String waiting(List<String> slots) {
+        return outboxes.stream()
+                .map(outbox -> "SELECT * FROM " + Sql.related(outbox, "waiting").sql() + " WHERE " + ofSlots(slots))
+                .collect(Collectors.joining(" UNION ALL ", "(", ")"));
+    }
+
+    /**
+     * An aggregate whose events wait for a dead letter.
+     *
+     * @param letter the event id of its first dead letter
+     * @param events the ids of the first waiting events, in order
+     */
+    public record Held(
+            String id, String type, String letter, String reason, String since, long waiting, List<String> events) {}
+
+    /** A page of the held aggregates, oldest first, each with up to {@code events} ids. {@code id} selects one. */
+    public List<Held> list(
+            Connection connection, List<String> slots, Optional<String> id, int events, int limit, long offset)
+            throws SQLException {
+        return isEmpty()
+                ? List.of()
+                : Sql.list(
+                        connection,
+                        LIST.formatted(events, waiting(slots)),
+                        row -> new Held(
+                                row.getString(1),
+                                row.getString(2),
+                                row.getString(3),
+                                row.getString(4),
+                                row.getTimestamp(5)
+                                        .toInstant()
+                                        .truncatedTo(ChronoUnit.SECONDS)
+                                        .toString(),
+                                row.getLong(6),
+                                List.of((String[]) row.getArray(7).getArray())),
+                        id.orElse(null),
+                        limit,
+                        offset);
+    }
+
+    public HeldCount count(Connection connection, List<String> slots) throws SQLException {
+        return isEmpty()
+                ? HeldCount.NONE
+                : Sql.list(
+                                connection,
+                                COUNT.formatted(waiting(slots)),
+                                row -> new HeldCount(row.getLong(1), row.getLong(2)))
+                        .get(0);
+    }
+}

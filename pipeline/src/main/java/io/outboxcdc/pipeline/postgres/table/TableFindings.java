@@ -1,0 +1,36 @@
+package io.outboxcdc.pipeline.postgres.table;
+
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.SqlErrors;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Findings that are too costly for every sample, and can wait for a lock on the outbox. The caller sets a timeout. */
+public final class TableFindings {
+
+    private TableFindings() {}
+
+    /** Checks an outbox's partitioning and retention. An SQL error becomes an informational finding. */
+    public static List<Finding> read(Connection connection, TableId outbox, String slot) {
+        List<Finding> findings = new ArrayList<>();
+        try {
+            if (!new CatalogReader(connection).isOfRelay(outbox)) {
+                findings.addAll(PartitionMoveCheck.run(connection, outbox));
+                findings.addAll(new RetentionCheck(connection, outbox).run(slot));
+            }
+        } catch (SQLException e) {
+            findings.add(new Finding(
+                    "NOT_CHECKED",
+                    Finding.Level.INFO,
+                    "table " + outbox,
+                    "cannot check the partitioning and retention of " + outbox + ": " + SqlErrors.firstLine(e),
+                    "Run outboxctl doctor again later."));
+        }
+        return findings;
+    }
+}

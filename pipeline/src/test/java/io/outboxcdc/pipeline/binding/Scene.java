@@ -1,0 +1,150 @@
+package io.outboxcdc.pipeline.binding;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.binding.Candidate.OffsetLook;
+import io.outboxcdc.pipeline.binding.ServerEvidence.Registration;
+import io.outboxcdc.pipeline.binding.ServerEvidence.Slot;
+import io.outboxcdc.pipeline.connect.offset.StoredOffset;
+import io.outboxcdc.pipeline.connect.reader.ConnectReader;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
+import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.sql.internal.task.OffsetKey;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A server and its candidates, in words. The server is {@code here}, with the database {@code shop} and the identifier 1, on
+ * timeline 2. Its slots were registered at 100 MB and have confirmed 200 MB, and its WAL ends at 300 MB.
+ */
+final class Scene {
+    private static final long MB = 1024 * 1024;
+
+    private final ServerEvidence server;
+    private final List<Candidate> candidates = new ArrayList<>();
+    private final Map<String, Set<String>> prior = new HashMap<>();
+
+    /**
+     * Words are separated by spaces, and items by semicolons.
+     *
+     * @param slots each a name, then any of {@code active missing registered receipt=NAME fresh}
+     * @param connectors each a name, then any of {@code slot= db= host= id= at=MB timeline= failed stock plain named bound doubted}
+     */
+    Scene(String slots, String connectors) {
+        Map<String, Slot> existing = new HashMap<>();
+        Map<String, Registration> registrations = new HashMap<>();
+        Set<String> publications = new HashSet<>();
+        items(slots).forEach(slot -> {
+            String name = slot.getOrDefault("name", "");
+            publications.add(name);
+            if (!slot.containsKey("missing")) {
+                existing.put(name, new Slot(slot.containsKey("active"), Optional.of(new Lsn(200 * MB))));
+            }
+            if (slot.containsKey("registered") || slot.containsKey("receipt")) {
+                registrations.put(
+                        name,
+                        new Registration(
+                                new Lsn(100 * MB),
+                                Optional.ofNullable(slot.get("receipt")),
+                                slot.containsKey("fresh")));
+            }
+        });
+        server = new ServerEvidence(
+                "shop", Set.of("here:5432"), Optional.of("1"), 2, false, existing, registrations, publications);
+        items(connectors).forEach(this::add);
+    }
+
+    List<Claim> claims() {
+        return BindingRule.apply(candidates, new PriorKnowledge(marked("named"), marked("bound"), marked("doubted")));
+    }
+
+    /** Each connector's name and standing, by name. */
+    String standings() {
+        return claims().stream()
+                .map(claim -> claim.name() + " " + claim.standing())
+                .sorted()
+                .collect(Collectors.joining("; "));
+    }
+
+    Optional<PipelineChoice> choice() {
+        return choice(new ConnectorHistory());
+    }
+
+    /** The choice of a service that has seen earlier scenes. */
+    Optional<PipelineChoice> choice(ConnectorHistory history) {
+        history.forgetMoved(candidates.stream().collect(Collectors.toMap(Candidate::name, Candidate::connector)));
+        return history.recordAndChoose(
+                BindingRule.apply(candidates, history.knowledge()).stream()
+                        .filter(claim -> PipelineChoice.looksLikeOutbox(claim.connector()))
+                        .toList(),
+                server);
+    }
+
+    private void add(Map<String, String> words) {
+        String name = words.getOrDefault("name", "");
+        String slot = words.getOrDefault("slot", "outbox");
+        Map<String, String> config = new HashMap<>(Map.of(
+                "slot.name",
+                slot,
+                "publication.name",
+                slot,
+                "plugin.name",
+                "pgoutput",
+                "database.dbname",
+                words.getOrDefault("db", "shop"),
+                "database.hostname",
+                words.getOrDefault("host", "alias-of-" + name)));
+        if (!words.containsKey("plain")) {
+            config.putAll(Map.of(
+                    "transforms",
+                    "t",
+                    "transforms.t.type",
+                    words.containsKey("stock") ? "EventRouter" : "OutboxRouter"));
+        }
+        ConnectorFacts.Task task =
+                new ConnectorFacts.Task(0, words.containsKey("failed") ? "FAILED" : "RUNNING", Optional.empty());
+        Optional<Lsn> confirmed = Optional.ofNullable(server.slots().get(slot)).flatMap(Slot::confirmed);
+        OffsetLook look = new OffsetLook(confirmed, offset(words), new Lsn(300 * MB));
+        candidates.add(new Candidate(
+                new ConnectorFacts(name, "", "RUNNING", List.of(task), config, Reading.unknown("")),
+                Optional.of(look),
+                server));
+        words.keySet()
+                .forEach(word ->
+                        prior.computeIfAbsent(word, key -> new HashSet<>()).add(name));
+    }
+
+    private static Optional<StoredOffset> offset(Map<String, String> words) {
+        return Optional.ofNullable(words.get("at")).map(megabytes -> {
+            Map<String, Object> offset = new HashMap<>();
+            OffsetKey.LSN.put(offset, (long) (Double.parseDouble(megabytes) * MB));
+            if (words.containsKey("id")) {
+                OffsetKey.SYSTEM_ID.put(offset, words.get("id"));
+                OffsetKey.TIMELINE.put(offset, Long.parseLong(words.getOrDefault("timeline", "2")));
+            }
+            ObjectNode json = new ObjectMapper().valueToTree(offset);
+            return ConnectReader.offset(json);
+        });
+    }
+
+    private Set<String> marked(String word) {
+        return prior.getOrDefault(word, Set.of());
+    }
+
+    private static Stream<Map<String, String>> items(String text) {
+        return Stream.of(text.split(";", -1))
+                .filter(item -> !item.isBlank())
+                .map(item -> Stream.of(("name=" + item.strip()).split(" +"))
+                        .map(word -> word.split("=", 2))
+                        .collect(Collectors.toMap(parts -> parts[0], parts -> parts[parts.length - 1])));
+    }
+}

@@ -1,0 +1,142 @@
+package io.outboxcdc.pipeline.connect.file;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+class ConnectorFileTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+    {"a": "hunter2",}            | trailing comma
+    {"a": "hunter2" /* x */,}    | comments
+    {"a": "hunter2"} # x         | comments
+    {"a": "hunter2", "a": "b"}   | duplicate key 'a'
+    {"a": 'hunter2'}             | single quotes
+    {"a": “hunter2”}             | typographic quote
+    {a: "hunter2"}               | key in double quotes
+    {"a": "hunter2\\.x"}         | backslash
+    {"a": "hunter2"              | file ends
+    {"a": "hunter2"} {}          | one connector per file
+    {"a": "hunter2" "b": 1}      | missing comma
+    """)
+    void eachSyntaxMistakeIsNamedWithItsLine(String text, String cause) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ConnectorFile.parse("\n" + text))
+                .withMessageContainingAll("line 2", cause)
+                .withMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void deepNestingIsRefused() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ConnectorFile.parse("[".repeat(5000)))
+                .withMessageContaining("nested");
+    }
+
+    @Test
+    void anUnquotedNumberKeepsItsDigits() {
+        assertThat(ConnectorFile.parse("{\"version\": 1.10}").settings()).containsEntry("version", "1.10");
+    }
+
+    @Test
+    void theSettingsAloneAreUnderstood() {
+        assertThat(ConnectorFile.parse("{\"tasks.max\": 1, \"slot.failover\": true}"))
+                .isEqualTo(new ConnectorFile(Optional.empty(), Map.of("tasks.max", "1", "slot.failover", "true")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"name\": \"orders\", \"config\": {\"tasks.max\": \"1\"}}",
+                "{\"config\": {\"tasks.max\": \"1\", \"name\": \"orders\"}}",
+                "{\"name\": \"orders\", \"tasks.max\": \"1\"}"
+            })
+    void aNameIsFoundWhereverConnectTakesIt(String json) {
+        assertThat(ConnectorFile.parse(json))
+                .isEqualTo(new ConnectorFile(Optional.of("orders"), Map.of("tasks.max", "1")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"database.password\": hunter2}",
+                "{\"database.password\": \"hunter2\", \"database.password\": \"hunter2\"}",
+                "{\"database.password\": {\"value\": \"hunter2\"}}",
+                "[\"hunter2\"]",
+                "\"hunter2\"",
+                ""
+            })
+    void anInvalidFileIsRefusedWithoutQuotingIt(String text) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ConnectorFile.parse(text))
+                .satisfies(
+                        refusal -> assertThat(refusal.getMessage()).isNotEmpty().doesNotContain("hunter2"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"outbox-connector", "outbox-connector-at-least-once", "outbox-connector-table-free"})
+    void strimziAndPropertiesGiveTheSettingsOfTheJsonFile(String name) throws IOException {
+        Path folder = Path.of("..", "connector-configs");
+        ConnectorFile json = ConnectorFile.parse(Files.readString(folder.resolve(name + ".json")));
+        Properties properties = new Properties();
+        properties.putAll(json.settings());
+        StringWriter text = new StringWriter();
+        properties.store(text, "a comment");
+
+        assertThat(ConnectorFile.parse(text.toString())).isEqualTo(json);
+        assertThat(ConnectorFile.parse(Files.readString(folder.resolve("strimzi/connectors/" + name + ".yml"))))
+                .isEqualTo(new ConnectorFile(Optional.of("outbox"), json.settings()));
+    }
+
+    @Test
+    void aManifestMayHaveOtherResourcesAndSeveralConnectors() {
+        String connector = "{kind: KafkaConnector, metadata: {name: %s}, spec: {class: C, config: {v: 1.10}}}";
+        String manifest = "---\nkind: Secret\n---\n" + connector.formatted("a") + "\n---\nkind: List\nitems: ["
+                + connector.formatted("b") + "]\n---\n";
+        Map<String, String> settings = Map.of("connector.class", "C", "v", "1.10");
+
+        assertThat(ConnectorFile.parseAll(manifest))
+                .isEqualTo(new ConnectorFile.Contents(
+                        List.of(
+                                new ConnectorFile(Optional.of("a"), settings),
+                                new ConnectorFile(Optional.of("b"), settings)),
+                        true));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ConnectorFile.parse(manifest))
+                .withMessageContaining("2 connectors");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        a: 1;b: hunter2: x   | line 2
+        a: hunter2;a: b      | duplicate key
+        a=hunter2;a=b        | duplicate key
+        a="hunter2"          | quotes
+            name=;a=hunter2      | name is empty
+            ```;a: hunter2       | code fence
+            a: &x hunter2;b: *x  | aliases
+        a: {{ hunter2 }}     | template
+        kind: KafkaConnect   | KafkaConnector
+        kind: KafkaConnector | spec.config
+        """)
+    void mistakesInYamlAndPropertiesAreNamed(String lines, String cause) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ConnectorFile.parse(lines.replace(';', '\n')))
+                .withMessageContaining(cause)
+                .withMessageNotContaining("hunter2");
+    }
+}
