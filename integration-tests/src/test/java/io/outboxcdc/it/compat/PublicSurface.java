@@ -12,6 +12,10 @@ import io.outboxcdc.relay.serve.RelayMetric;
 import io.outboxcdc.router.OutboxRouter;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import org.apache.commons.io.FileUtils;
+import org.apache.commons.io.filefilter.IOFileFilter;
+import org.apache.commons.io.filefilter.NotFileFilter;
+import org.apache.commons.io.filefilter.RegexFileFilter;
+import org.apache.commons.io.filefilter.SuffixFileFilter;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.metrics.PluginMetrics;
 import org.junit.platform.commons.support.ReflectionSupport;
@@ -30,21 +34,14 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The names that users' programs, scripts and dashboards depend on, read from the code on the class path. */
+/** The names that users' programs, scripts and dashboards can depend on, read from the code. */
 final class PublicSurface {
 
     private final SortedSet<String> lines = new TreeSet<>();
     private final JavaClasses libraries = ArchConfiguration.withThreadLocalScope(configuration -> {
         // Only the list of types is needed, and resolving their dependencies takes seconds.
         configuration.setResolveMissingDependenciesFromClassPath(false);
-        return new ClassFileImporter()
-                .importPackages(
-                        "io.outboxcdc.admin",
-                        "io.outboxcdc.service",
-                        "io.outboxcdc.sql",
-                        "io.outboxcdc.client",
-                        "io.outboxcdc.router",
-                        "io.outboxcdc.stack");
+        return new ClassFileImporter().importPackages("io.outboxcdc.sql", "io.outboxcdc.client", "io.outboxcdc.router");
     });
 
     private PublicSurface() {}
@@ -56,7 +53,7 @@ final class PublicSurface {
         surface.addRouter();
         surface.addServices();
         surface.add("offset", Stream.of(OffsetKey.values()).map(each -> each.key + " " + each.type));
-        surface.addFindingCodes(home);
+        surface.addCodes(home);
         for (String module : List.of("outbox-spring-boot-starter", "outbox-spring-boot-test")) {
             surface.add("javap", JavapSignatures.of(home.resolve(module + "/target/classes")));
         }
@@ -83,6 +80,7 @@ final class PublicSurface {
 
     private void addCommand(CommandLine command) {
         String name = command.getCommandSpec().qualifiedName();
+        add("command", Stream.of(name));
         command.getCommandSpec()
                 .options()
                 .forEach(option -> add(
@@ -127,20 +125,12 @@ final class PublicSurface {
         add("metric relay", Stream.of(RelayMetric.values()).map(RelayMetric::queryName));
     }
 
-    /** Codes are string literals, in the sources that use the checks' package. */
-    private void addFindingCodes(Path home) throws IOException {
-        try (Stream<Path> top = Files.list(home);
-                Stream<Path> core = Files.list(home.resolve("core"))) {
-            for (Path sources : Stream.concat(top, core)
-                    .map(module -> module.resolve("src/main/java"))
-                    .filter(Files::isDirectory)
-                    .toList()) {
-                for (File source : FileUtils.listFiles(sources.toFile(), new String[] {"java"}, true)) {
-                    if (Files.readString(source.toPath()).contains("io.outboxcdc.admin.check")) {
-                        addMatches("finding", source.toPath(), "\"([A-Z]+(?:_[A-Z0-9]+)+|KAFKA|DATABASE)\"");
-                    }
-                }
-            }
+    /** A code is a string literal, the start of one, or an enum constant. */
+    private void addCodes(Path home) throws IOException {
+        IOFileFilter mainFolders = new NotFileFilter(new RegexFileFilter("target|test|\\..*"));
+        for (File source : FileUtils.listFiles(home.toFile(), new SuffixFileFilter(".java"), mainFolders)) {
+            addMatches("code", source.toPath(), "\"\\[?([A-Z][A-Z0-9_]+)[\":\\]]");
+            addMatches("code", source.toPath(), "(?m)^ +([A-Z][A-Z0-9_]+)(?:[(,;]|$)");
         }
     }
 
