@@ -39,30 +39,13 @@ public final class Manual {
 
     /** The page of this path as HTML; empty when there is none. */
     static Optional<String> at(String path) {
-        Optional<String> replacement = MovedPages.replacement(path);
-        if (replacement.isPresent()) {
-            return replacement.map(Manual::redirect);
-        }
         if (!exists(path)) {
             return Optional.empty();
         }
         String name = fileName(path);
         String text = PageFile.text("manual" + name);
         String markdown = name.endsWith(MARKDOWN) ? text : asMarkdown(path, text);
-        return Optional.of(MovedPages.withFormerAnchors(name, html(path, markdown)));
-    }
-
-    /**
-     * Redirects with an HTML refresh, which keeps status 200 for clients that do not follow redirects, and discards the outdated
-     * fragment.
-     */
-    private static String redirect(String target) {
-        return """
-                <!doctype html>
-                <meta http-equiv="refresh" content="0; url=%1$s">
-                <title>Moved</title>
-                <p>This page has moved to <a href="%1$s">%1$s</a>.</p>
-                """.formatted(target);
+        return Optional.of(html(path, markdown));
     }
 
     private static String fileName(String path) {

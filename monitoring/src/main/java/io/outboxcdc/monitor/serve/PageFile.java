@@ -55,7 +55,7 @@ final class PageFile {
         }
     }
 
-    static Properties properties(String resource) {
+    private static Properties properties(String resource) {
         Properties properties = new Properties();
         try {
             properties.load(new StringReader(text(resource)));

@@ -47,9 +47,9 @@ class DocumentationLinksTest {
         assertThat(brokenPointers(HOME)).isEmpty();
     }
 
-    /** Installed releases keep printing these links, and their users open them in a checkout or in the monitor. */
+    /** Installations of the last release keep printing these links, and their users open them in a checkout or in the monitor. */
     @Test
-    void everyLinkThatAReleasePrintsResolvesInTheRepositoryAndInTheMonitor() throws IOException {
+    void everyLinkThatTheLastReleasePrintsResolvesInTheRepositoryAndInTheMonitor() throws IOException {
         List<String> printed =
                 Files.readAllLines(Path.of("src/test/resources/io/outboxcdc/monitor/serve/printed-links.txt"));
         List<String> broken = new ArrayList<>();
@@ -138,9 +138,9 @@ class DocumentationLinksTest {
         return found;
     }
 
-    /** Test fixtures and the redirect table name pages of earlier releases on purpose. */
+    /** Test fixtures name pages of earlier releases on purpose. */
     private static boolean isCurrentSource(Path entry) {
-        return !entry.getFileName().toString().matches("\\.(?!ci$).*|target|moved\\.properties")
+        return !entry.getFileName().toString().matches("\\.(?!ci$).*|target")
                 && !entry.endsWith("src/test/resources");
     }
 }
