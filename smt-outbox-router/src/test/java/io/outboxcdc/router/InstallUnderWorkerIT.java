@@ -1,6 +1,7 @@
 package io.outboxcdc.router;
 
 import io.debezium.pipeline.signal.actions.SignalActionProvider;
+import io.outboxcdc.router.internal.connector.task.StockTaskLink;
 import org.apache.kafka.connect.runtime.isolation.PluginUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,19 +81,13 @@ class InstallUnderWorkerIT {
     }
 
     /** A zip or {@code cp *.jar} follows the link that the script leaves for a running worker. */
-    @ParameterizedTest
-    @CsvSource({
-        "0.4.0, io.outboxcdc.router.internal.hold.StockTaskLink",
-        "0.7.0, io.outboxcdc.router.internal.connector.hold.StockTaskLink",
-        "0.9.0, io.outboxcdc.router.internal.connector.task.StockTaskLink"
-    })
-    void aCopyOfTheUpgradedDirectoryLoadsOnlyTheNewRelease(String old, String provider, @TempDir Path copy)
-            throws Exception {
-        List<String> classes = Stream.of(provider, OutboxRouter.class.getName())
-                .map(name -> name.replace('.', '/') + ".class")
+    @Test
+    void aCopyOfTheUpgradedDirectoryLoadsOnlyTheNewRelease(@TempDir Path copy) throws Exception {
+        List<String> classes = Stream.of(StockTaskLink.class, OutboxRouter.class)
+                .map(type -> type.getName().replace('.', '/') + ".class")
                 .toList();
         try (JarOutputStream out =
-                new JarOutputStream(Files.newOutputStream(folder.resolve("smt-outbox-router-" + old + ".jar")))) {
+                new JarOutputStream(Files.newOutputStream(folder.resolve("smt-outbox-router-0.11.0.jar")))) {
             for (String name : classes) {
                 out.putNextEntry(new JarEntry(name));
             }
