@@ -34,7 +34,7 @@ final class SlotRecreateCommand implements Callable<Integer> {
     private SlotArguments arguments = new SlotArguments();
 
     @Option(
-            names = {"--replay-since", "--send-again-since"},
+            names = "--replay-since",
             paramLabel = "TIME",
             description =
                     "Replay the events written since this time, in order: 2026-11-30T12:00:00Z, or 2h for two hours ago. Use the time"

@@ -150,7 +150,7 @@ class SlotCommandsIT extends OnSharedPipeline {
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
 
         CommandResult dryRun =
-                run("recreate", "outbox", "--send-again-since", "1h").expect(0, SOON);
+                run("recreate", "outbox", "--replay-since", "1h").expect(0, SOON);
         assertThat(dryRun.output())
                 .contains("recreate  replays the events written since", "only those that were written before")
                 .containsPattern("Replays \\d+ events, including those that Kafka has")
@@ -158,7 +158,7 @@ class SlotCommandsIT extends OnSharedPipeline {
         run(
                         "recreate",
                         "outbox",
-                        "--send-again-since",
+                        "--replay-since",
                         "1h",
                         "--accept-loss",
                         "--server",
@@ -181,11 +181,11 @@ class SlotCommandsIT extends OnSharedPipeline {
         String server = "--server=" + one("SELECT system_identifier FROM pg_control_system()");
         run("recreate", "outbox", "--accept-loss", server, "--confirm=outbox").expect(0, SOON);
 
-        assertThat(refusal("recreate", "outbox", "--send-again-since=0s", server, "--confirm=outbox"))
+        assertThat(refusal("recreate", "outbox", "--replay-since=0s", server, "--confirm=outbox"))
                 .contains("replay is pending", "--accept-loss");
 
         assertThat(one("SELECT owes_events FROM outbox_slot")).isEqualTo("t");
-        run("recreate", "outbox", "--send-again-since=1h", "--accept-loss", server, "--confirm=outbox")
+        run("recreate", "outbox", "--replay-since=1h", "--accept-loss", server, "--confirm=outbox")
                 .expect(0, SOON);
         connect().resume(OutboxPipeline.CONNECTOR);
         topics.await("outbox.event.owed", owed, SOON);
@@ -195,10 +195,10 @@ class SlotCommandsIT extends OnSharedPipeline {
     void openTransactionsAreAwaitedBeforeTheSlotIsReplacedAndAreReplayed() throws Exception {
         stopConnector();
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
-        assertThat(failure(WRONG_ARGUMENTS, "recreate", "outbox", "--send-again-since", "2999-01-01T00:00:00Z"))
+        assertThat(failure(WRONG_ARGUMENTS, "recreate", "outbox", "--replay-since", "2999-01-01T00:00:00Z"))
                 .contains("is in the future");
         CommandResult dryRun =
-                run("recreate", "outbox", "--send-again-since", "1s").expect(0, SOON);
+                run("recreate", "outbox", "--replay-since", "1s").expect(0, SOON);
         UUID open;
         try (Connection writer = pipeline.stack().postgres().connect();
                 Statement insert = writer.createStatement()) {
@@ -211,7 +211,7 @@ class SlotCommandsIT extends OnSharedPipeline {
             Outboxctl recreate = run(
                     "recreate",
                     "outbox",
-                    "--send-again-since",
+                    "--replay-since",
                     "0s",
                     "--accept-loss",
                     "--server",
@@ -238,7 +238,7 @@ class SlotCommandsIT extends OnSharedPipeline {
         outbox.execute("ALTER TABLE outbox ADD CONSTRAINT newer CHECK (aggregate_id <> 'forbidden') NOT VALID");
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
 
-        String[] recreate = {"recreate", "outbox", "--send-again-since", "1h"};
+        String[] recreate = {"recreate", "outbox", "--replay-since", "1h"};
         CommandResult dryRun = run(recreate).expect(0, SOON);
         assertThat(dryRun.output()).contains("Cannot replay 1 event,", illegal + ": ");
         List<String> confirmed = new ArrayList<>(List.of(recreate));

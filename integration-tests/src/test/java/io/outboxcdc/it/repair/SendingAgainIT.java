@@ -243,7 +243,7 @@ class SendingAgainIT extends OnSharedPipeline {
                 "slot",
                 "recreate",
                 "outbox",
-                "--send-again-since=" + since,
+                "--replay-since=" + since,
                 "--accept-loss",
                 "--confirm=outbox",
                 "--server=" + outbox.text("SELECT system_identifier FROM pg_control_system()"),
