@@ -47,11 +47,10 @@ record ListenerRules(TransactionRules transactions, boolean batchByDefault) {
             refuse(endpoint, Set.of(ContainerRules.NO_RETRY_TOPICS));
         }
         List<ListenerMethod> methods = ListenerMethod.of(endpoint);
-        boolean typed = methods.stream().anyMatch(ListenerMethod::isTyped);
         Set<String> problems = new LinkedHashSet<>();
         Set<String> warnings = new LinkedHashSet<>();
         checkEndpoint(endpoint, config, problems);
-        if (typed) {
+        if (methods.stream().anyMatch(ListenerMethod::isTyped)) {
             checkEventTypes(methods, problems);
         } else if (methods.size() > 1 && methods.stream().anyMatch(ListenerMethod::isDefault)) {
             problems.add("remove isDefault or annotate the payloads with @AggregateEvent, because Spring picks a"
@@ -60,8 +59,7 @@ record ListenerRules(TransactionRules transactions, boolean batchByDefault) {
         for (ListenerMethod method : methods) {
             checkMethod(method.method(), problems);
             checkBatch(method.payload(), batchByDefault && endpoint.getBatchListener() == null, problems);
-            // Released versions accepted untyped listeners with these settings, so they must still start.
-            transactions.check(method, typed ? problems : warnings, warnings);
+            transactions.check(method, problems, warnings);
         }
         refuse(endpoint, problems);
         if (!warnings.isEmpty()) {

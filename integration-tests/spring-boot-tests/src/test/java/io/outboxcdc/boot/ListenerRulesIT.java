@@ -54,22 +54,28 @@ class ListenerRulesIT {
             .withBean(ConsumerFactory.class, () -> new DefaultKafkaConsumerFactory<>(Map.of("group.id", "g")));
 
     @EnableKafka
-    static class Untyped {
+    static class OtherManager {
         @Transactional("secondTm")
         @KafkaListener(topics = "a", containerFactory = INBOX)
-        void other(String value) {}
+        void on(String value) {}
+    }
 
+    @EnableKafka
+    static class OwnTransaction {
         @jakarta.transaction.Transactional(jakarta.transaction.Transactional.TxType.REQUIRES_NEW)
         @KafkaListener(topics = "b", containerFactory = INBOX)
-        void separate(String value) {}
+        void on(String value) {}
+    }
 
+    @EnableKafka
+    static class Tuned {
         @Transactional(
                 isolation = Isolation.SERIALIZABLE,
                 timeout = 5,
                 readOnly = true,
                 noRollbackFor = IOException.class)
         @KafkaListener(topics = "c", containerFactory = INBOX)
-        void tuned(String value) {}
+        void on(String value) {}
     }
 
     @AggregateEvent
@@ -125,13 +131,17 @@ class ListenerRulesIT {
     }
 
     @Test
-    void anUntypedListenerStartsWithAWarningAboutItsTransaction(CapturedOutput log) {
-        starts(Untyped.class);
+    void anUntypedListenerOutsideTheTransactionOfTheClaimIsRefused() {
+        assertThat(failure(OtherManager.class))
+                .contains("OtherManager.on", "outbox.inbox.transaction-manager", "secondTm");
+        assertThat(failure(OwnTransaction.class)).contains("OwnTransaction.on", "REQUIRES_NEW");
+    }
 
-        assertThat(log)
-                .containsPattern("Untyped.other.*outbox.inbox.transaction-manager.*secondTm")
-                .containsPattern("Untyped.separate.*REQUIRES_NEW")
-                .containsPattern("Untyped.tuned.*isolation.*timeout.*readOnly.*noRollbackFor");
+    @Test
+    void transactionSettingsWithoutEffectGetAWarning(CapturedOutput log) {
+        starts(Tuned.class);
+
+        assertThat(log).containsPattern("Tuned.on.*isolation.*timeout.*readOnly.*noRollbackFor");
     }
 
     @Test
@@ -147,10 +157,9 @@ class ListenerRulesIT {
     }
 
     @Test
-    void thePrimaryManagerIsReportedIfTheInboxHasAnother(CapturedOutput log) {
-        starts(Sound.class, "outbox.inbox.transaction-manager=secondTm");
-
-        assertThat(log).containsPattern("Sound.on.*outbox.inbox.transaction-manager");
+    void thePrimaryManagerIsRefusedIfTheInboxHasAnother() {
+        assertThat(failure(Sound.class, "outbox.inbox.transaction-manager=secondTm"))
+                .contains("Sound.on", "outbox.inbox.transaction-manager");
     }
 
     @Test
