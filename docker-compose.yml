@@ -27,9 +27,9 @@ x-health: &health
   start_period: 5m
 
 x-passwords:
-  - &cdc-password ${OUTBOX_CDC_PASSWORD:-${OUTBOX_DB_PASSWORD:-}}
-  - &maintenance-password ${OUTBOX_UPKEEP_PASSWORD:-${OUTBOX_MAINTENANCE_PASSWORD:-}}
-  - &recovery-password ${OUTBOX_RECOVERY_PASSWORD:-${OUTBOX_UPKEEP_PASSWORD:-${OUTBOX_MAINTENANCE_PASSWORD:-}}}
+  - &cdc-password ${OUTBOX_DB_PASSWORD:-}
+  - &maintenance-password ${OUTBOX_MAINTENANCE_PASSWORD:-}
+  - &recovery-password ${OUTBOX_RECOVERY_PASSWORD:-${OUTBOX_MAINTENANCE_PASSWORD:-}}
 
 # Builds an official image with the stack's configuration files.
 x-configured: &configured
@@ -100,6 +100,9 @@ services:
       OUTBOX_MAINTENANCE_PASSWORD: *maintenance-password
       OUTBOX_RECOVERY_PASSWORD: *recovery-password
       SHOP_PASSWORD: ${SHOP_PASSWORD}
+      # The script refuses these.
+      OUTBOX_CDC_PASSWORD: ${OUTBOX_CDC_PASSWORD:+set}
+      OUTBOX_UPKEEP_PASSWORD: ${OUTBOX_UPKEEP_PASSWORD:+set}
     volumes: ["postgres-socket:/var/run/postgresql"]
     tmpfs: [/var/lib/postgresql]
     entrypoint: [bash]
@@ -212,7 +215,6 @@ services:
       MONITOR_TOKEN: ${MONITOR_TOKEN:-}
       OUTBOX_MONITOR_PASSWORD: ${OUTBOX_MONITOR_PASSWORD}
       OUTBOX_MAINTENANCE_PASSWORD: *maintenance-password
-      OUTBOX_UPKEEP_PASSWORD: *maintenance-password
       # The rest is for "docker compose exec monitor outboxctl ...", whose login can run the repair that an alert names.
       <<: *addresses
       PGUSER: outbox_recovery

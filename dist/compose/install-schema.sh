@@ -12,6 +12,16 @@ slot_is_lost() {
                     WHERE slot.slot_name IS NULL OR slot.wal_status = 'lost'")" ]
 }
 
+# Ignoring the variable would replace its password with the demo's.
+refuse_renamed() {
+  if [ -n "${!1:-}" ]; then
+    echo "$1 is no longer read. Move its value to $2, remove it from .env and your environment, and run 'docker compose up -d' again." >&2
+    exit 1
+  fi
+}
+
+refuse_renamed OUTBOX_CDC_PASSWORD OUTBOX_DB_PASSWORD
+refuse_renamed OUTBOX_UPKEEP_PASSWORD OUTBOX_MAINTENANCE_PASSWORD
 until pg_isready -q; do sleep 1; done
 sql -f /compose/wal-limit.sql
 if slot_is_lost; then
