@@ -136,7 +136,7 @@
     <it.excluded.groups>benchmark | docker | ((ci | faults | full) &amp; !smoke)</it.excluded.groups>
     <!-- The profile ci excludes the slow tests. .ci/rest runs them, with the settings that the profile full gives Failsafe. -->
     <it.slow.groups>((docker | faults | full) &amp; !ci &amp; !smoke)</it.slow.groups>
-    <it.rest.groups>(${it.slow.groups} | more-variants) &amp; !benchmark</it.rest.groups>
+    <it.rest.groups>${it.slow.groups} &amp; !benchmark</it.rest.groups>
     <!-- Tests provoke errors on purpose. Their logs go to target/*-reports/*-output.txt. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- A test that takes longer fails with a dump of its threads. The long profiles raise it. -->

@@ -13,7 +13,6 @@
   <description>Whole-pipeline tests: SQL in, Kafka records out.</description>
 
   <properties>
-    <it.all.releases>false</it.all.releases>
     <it.real.timers>false</it.real.timers>
     <it.forks>2</it.forks>
     <failsafe.runOrder>alphabetical</failsafe.runOrder>
@@ -360,7 +359,6 @@
           </environmentVariables>
           <systemPropertyVariables>
             <debezium.version>${debezium.version}</debezium.version>
-            <it.all.releases>${it.all.releases}</it.all.releases>
             <it.real.timers>${it.real.timers}</it.real.timers>
             <maven.repository>${settings.localRepository}</maven.repository>
             <outbox.home>${project.basedir}/..</outbox.home>
@@ -404,7 +402,6 @@
     <profile>
       <id>full</id>
       <properties>
-        <it.all.releases>true</it.all.releases>
         <it.real.timers>true</it.real.timers>
       </properties>
     </profile>

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
 
@@ -100,10 +101,12 @@ class InstallUnderWorkerIT {
             }
         }
 
-        try (URLClassLoader worker = startWorker(copy)) {
-            assertThat(classes)
-                    .allSatisfy(name ->
-                            assertThat(worker.getResource(name)).asString().contains(ROUTER + "!"));
+        try (URLClassLoader worker = startWorker(copy);
+                JarFile current = new JarFile(release("current").toFile())) {
+            for (String name : classes) {
+                assertThat(worker.getResourceAsStream(name))
+                        .hasSameContentAs(current.getInputStream(current.getEntry(name)));
+            }
         }
     }
 

@@ -4,7 +4,6 @@ import io.outboxcdc.it.fixture.BackgroundAudit;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
-import io.outboxcdc.it.fixture.ReleasedBuild;
 import io.outboxcdc.it.fixture.SequencedEvents;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestKafka;
@@ -23,7 +22,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -114,12 +112,9 @@ class RecoveryBenchmarkIT {
             }
         }
         snapshot(size);
-        time(size, "verify --full", () -> run(TestHome.path(), "verify", "--full"));
+        time(size, "verify --full", () -> run("verify", "--full"));
         if (!Boolean.getBoolean("recovery.skip.replay")) {
-            time(
-                    size,
-                    "replay",
-                    () -> run(TestHome.path(), "replay", "--since=1h", "--rate=100000", "--name=benchmark", "--yes"));
+            time(size, "replay", () -> run("replay", "--since=1h", "--rate=100000", "--name=benchmark", "--yes"));
         }
     }
 
@@ -132,7 +127,7 @@ class RecoveryBenchmarkIT {
             outbox.execute("SELECT pg_drop_replication_slot('outbox')");
             resumeUntilFailed();
             events.keepWriting(WRITES_PER_SECOND);
-            time(size, "slot recover --yes", () -> run(TestHome.path(), "slot", "recover", "--yes"));
+            time(size, "slot recover --yes", () -> run("slot", "recover", "--yes"));
             events.assertAllArriveOnce();
         }
         snapshot(size);
@@ -140,21 +135,12 @@ class RecoveryBenchmarkIT {
 
     @Test
     void reinsertion() throws Exception {
-        reinsert(TestHome.path(), "reinsertion");
-    }
-
-    @Test
-    void releasedReinsertion() throws Exception {
-        reinsert(ReleasedBuild.V0_5_0.home(), "reinsertion by 0.5.0");
-    }
-
-    private static void reinsert(Path build, String label) throws Exception {
         int size = Integer.getInteger("recovery.reinserted", 200_000);
         try (SequencedEvents events = events(TOPIC)) {
             try (BackgroundAudit audit = new BackgroundAudit(stack, stack.postgres())) {
                 writeOutage(events, audit, size);
             }
-            // A usable slot is kept, so both releases reinsert the rows.
+            // A usable slot is kept, so the rows are reinserted.
             outbox.execute("SELECT pg_drop_replication_slot('outbox')");
             outbox.execute("SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
             outbox.execute("CHECKPOINT");
@@ -163,10 +149,10 @@ class RecoveryBenchmarkIT {
             events.keepWriting(WRITES_PER_SECOND);
             long start = walBesideWriter();
             Outboxctl watch = Outboxctl.startScript(
-                    build.resolve("outboxctl"), TestStacks.environment(stack), "slot", "recover", "--watch");
+                    TestHome.path().resolve("outboxctl"), TestStacks.environment(stack), "slot", "recover", "--watch");
             try {
-                time(size, label, () -> events.awaitArrived(backlog, LONG));
-                report(size, "WAL of " + label + ", MB", (walBesideWriter() - start) / 1048576.0);
+                time(size, "reinsertion", () -> events.awaitArrived(backlog, LONG));
+                report(size, "WAL of reinsertion, MB", (walBesideWriter() - start) / 1048576.0);
                 events.assertAllArriveOnce();
             } finally {
                 watch.signal("KILL");
@@ -238,8 +224,8 @@ class RecoveryBenchmarkIT {
         return new SequencedEvents(stack, stack.postgres(), topic, AGGREGATES, 240);
     }
 
-    private static void run(Path build, String... command) throws Exception {
-        Outboxctl.startScript(build.resolve("outboxctl"), TestStacks.environment(stack), command)
+    private static void run(String... command) throws Exception {
+        Outboxctl.startScript(TestHome.path().resolve("outboxctl"), TestStacks.environment(stack), command)
                 .expect(0, LONG);
     }
 

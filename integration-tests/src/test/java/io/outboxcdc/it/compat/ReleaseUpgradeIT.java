@@ -1,36 +1,28 @@
 package io.outboxcdc.it.compat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.outboxcdc.client.inbox.Inbox;
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.MonitorProcess;
 import io.outboxcdc.it.fixture.NumberedLoad;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
-import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RelayProcess;
 import io.outboxcdc.it.fixture.RelayStack;
-import io.outboxcdc.it.fixture.ReleasedBuild;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.StackReset;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestMonitors;
-import io.outboxcdc.it.fixture.TestStacks;
-import io.outboxcdc.it.fixture.Topics;
-import io.outboxcdc.it.fixture.VerifyRun;
-import io.outboxcdc.sql.SqlScripts;
-import io.outboxcdc.stack.LocalStack;
-import io.outboxcdc.stack.StartupProgress;
+import io.outboxcdc.it.fixture.TestWebhook;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,24 +31,21 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A pipeline that a release installed and ran is upgraded one component at a time, in the order of the tests. */
+/** The last release's pipeline, with a dead letter and the aggregate that it holds, is upgraded in the order of the tests. */
 @Tag("ci")
-@Tag("more-variants")
 @RequiresProgram({"git", "tar", "mvn"})
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@ParameterizedClass
-@MethodSource("releases")
 class ReleaseUpgradeIT {
 
-    private static final String TOPIC = "outbox.event.order";
-    private static final String CONNECTOR_FILE = "connector-configs/outbox-connector.json";
+    private static final Path CURRENT = TestHome.path();
+    private static final String ORDERS = "outbox.event.order";
+    private static final String LETTERS = "outbox.dead-letter";
     private static final String SQL_OBJECTS = """
             SELECT string_agg(name, E'\\n') FROM (
                 SELECT format('%s.%s %s', table_name, column_name, data_type) FROM information_schema.columns
@@ -64,285 +53,240 @@ class ReleaseUpgradeIT {
                 UNION SELECT format('%s(%s) %s', proname, pg_get_function_identity_arguments(oid), pg_get_function_result(oid))
                 FROM pg_proc WHERE pronamespace = 'public'::regnamespace
                 UNION SELECT 'publication ' || pubname FROM pg_publication) objects(name)""";
-    private static final List<UUID> events = new ArrayList<>();
 
-    @TempDir
-    static Path folders;
+    /** The dead letter, and the later events of its aggregate. */
+    private static final List<UUID> held = new ArrayList<>();
 
-    @Parameter
-    ReleasedBuild release;
-
-    private static Path folder;
-    private static Path released;
-    private static LocalStack stack;
+    private static ReleasedPipeline pipeline;
     private static OutboxTable outbox;
-    private static Topics topics;
     private static List<String> releasedObjects;
+    private static UUID delivered;
 
-    static List<ReleasedBuild> releases() {
-        return ReleasedBuild.selectedFrom(ReleasedBuild.V0_1_0);
-    }
-
-    @BeforeParameterizedClassInvocation
-    static void runTheRelease(ReleasedBuild release) throws Exception {
-        released = release.home();
-        folder = Files.createDirectory(folders.resolve(release.name()));
-        events.clear();
-        stack = LocalStack.start(
-                TestHome.options()
-                        .withWorkerSettings(
-                                Map.of("plugin.path", installPlugin(released).toString())),
-                StartupProgress.SILENT);
-        outbox = new OutboxTable(stack.postgres());
-        topics = new Topics(stack);
-        applySql(released);
+    @BeforeAll
+    static void runTheRelease(@TempDir Path folder) throws Exception {
+        pipeline = new ReleasedPipeline(folder);
+        outbox = pipeline.outbox;
+        pipeline.install();
         releasedObjects = outbox.text(SQL_OBJECTS).lines().toList();
-        outbox.execute("ALTER ROLE outbox_cdc PASSWORD '" + stack.cdcPassword() + "'");
-        outbox.execute("ALTER ROLE outbox_monitor PASSWORD '" + VerifyRun.PASSWORD + "'");
-        outbox.execute("INSERT INTO inbox (consumer, message_id) VALUES ('billing', 'handled')");
-        stack.connect().put("outbox", Files.readString(released.resolve(CONNECTOR_FILE)));
-        outbox.insertUnchecked(OutboxRow.of("no topic!"));
-        assertEachEventArrivesOnce();
+        outbox.execute("""
+                INSERT INTO inbox_message (consumer, message_id, lane, topic, record_partition, record_offset, record_time,
+                                           header_names, header_values, state, attempts)
+                VALUES ('billing', 'm1', gen_random_uuid(), 'orders', 0, 0, now(), '{}', '{}', 'parked', 1)""");
+        held.add(outbox.insertUnchecked(OutboxRow.of("order").headers("[]")));
+        holdAnotherEvent();
+        delivered = pipeline.assertDelivers();
     }
 
-    @AfterParameterizedClassInvocation
+    @AfterAll
     static void stop() {
-        if (stack != null) {
-            topics.close();
-            stack.close();
+        if (pipeline != null) {
+            pipeline.close();
         }
     }
 
-    @Test
+    @ParameterizedTest
     @Order(1)
-    void theMonitorContinuesFromItsStateFile() throws Exception {
-        Path state = folder.resolve("monitor.state");
-        Path configuration = Files.write(
-                folder.resolve("monitor.properties"),
-                List.of(
-                        "sample.interval=200ms",
-                        "http.port=0",
-                        "state.file=" + state,
-                        "databases=shop",
-                        "database.shop.jdbc.url=" + TestStacks.jdbcUrl(stack.postgres()),
-                        "database.shop.password=" + VerifyRun.PASSWORD,
-                        "database.shop.slots=outbox",
-                        "database.shop.slot.outbox.connector=main/outbox",
-                        "connect.clusters=main",
-                        "connect.main.url=" + stack.connectUrl(),
-                        "connect.main.kafka.bootstrap.servers=" + stack.bootstrapServers(),
-                        "alert.OutboxSlotInactive.for=1s"));
-        stack.connect().stop("outbox");
-        long since;
-        List<String> keys;
-        try (MonitorProcess monitor = MonitorProcess.start(released, configuration, folder.resolve("old.log"))) {
-            since = await().atMost(SOON).until(() -> inactiveSince(monitor), time -> time > 0);
-            await().atMost(SOON).untilAsserted(() -> assertThat(state).content().contains("SLOT_INACTIVE"));
-            keys = JsonKeys.of(TestMonitors.json(monitor.url(), "api/status"));
-            monitor.stop();
-        }
-
-        try (MonitorProcess monitor = MonitorProcess.start(configuration, folder.resolve("new.log"))) {
-            assertThat(await().atMost(SOON).until(() -> inactiveSince(monitor), time -> time > 0))
-                    .as(monitor.log())
-                    .isEqualTo(since);
-            assertThat(JsonKeys.of(TestMonitors.json(monitor.url(), "api/status")))
-                    .containsAll(keys);
-        }
+    @ValueSource(
+            strings = {
+                "status --output=json",
+                "doctor --output=json",
+                "verify --json=-",
+                "find EVENT --output=json",
+                "find LETTER --output=json",
+                "holds list --output=json",
+                "deadletters list --output=json",
+                "deadletters show LETTER --payload --output=json",
+                "deadletters redrive --all --set-null headers --dry-run --output=json",
+                "replay --aggregate-type=invoice --dry-run --output=json",
+                "inbox list --output=json"
+            })
+    void onTheReleasedSchemaACommandKeepsItsJsonKeysAndExitCode(String template) throws Exception {
+        assertSameContract(template.replace("EVENT", delivered.toString())
+                .replace("LETTER", held.get(0).toString()));
     }
 
     @Test
     @Order(2)
-    void thePluginResumesFromTheStoredOffsetAndConfiguration() throws Exception {
-        // Only a running connector has a stored task configuration.
-        stack.connect().resume("outbox");
-        assertEachEventArrivesOnce();
-        String releasedVersion = routerVersion();
-        stack.connectProcess().stop();
-        events.add(outbox.insert(OutboxRow.of("order")));
+    void theDocumentedUpgradeUnderLoadKeepsTheHoldAndItsIncident() throws Exception {
+        try (TestWebhook webhook = new TestWebhook();
+                NumberedLoad load = new NumberedLoad(pipeline.stack.postgres(), "load")) {
+            String incident;
+            List<String> statusKeys;
+            try (MonitorProcess monitor = pipeline.startMonitor(pipeline.release, webhook.url())) {
+                incident = await().atMost(SOON)
+                        .until(() -> incidentsOfTheHold(webhook), ids -> !ids.isEmpty())
+                        .get(0);
+                statusKeys = JsonKeys.of(TestMonitors.json(monitor.url(), "api/status"));
+                upgradeTheSchema(load);
+                upgradeThePlugin(load);
+                awaitAudit();
+                monitor.stop();
+            }
 
-        installPlugin(TestHome.path());
-        stack.connectProcess().start();
+            try (MonitorProcess monitor = pipeline.startMonitor(CURRENT, webhook.url())) {
+                load.awaitProgress();
+                load.assertDelivered(pipeline.topics);
+                awaitAudit();
+                assertThat(JsonKeys.of(TestMonitors.json(monitor.url(), "api/status")))
+                        .containsAll(statusKeys);
+                assertThat(pipeline.run(CURRENT, "doctor").expect(0).output()).doesNotContain("SCHEMA_VERSION");
+                assertThat(statuses(webhook, incident)).containsOnly("firing");
 
-        assertThat(routerVersion()).isNotEqualTo(releasedVersion);
+                assertRedriveReleasesTheHold();
 
-        assertEachEventArrivesOnce();
-        VerifyRun verify = VerifyRun.of(stack, folder);
-        assertThat(verify.count("lost")).isZero();
-        assertThat(verify.count("dead_lettered")).isEqualTo(1);
-
-        Outboxctl.startWith(
-                        Map.of(
-                                "JDBC_URL",
-                                stack.postgres().jdbcUrl(),
-                                "KAFKA_BOOTSTRAP_SERVERS",
-                                stack.bootstrapServers()),
-                        "deadletters redrive --all --set aggregate_type=repaired --yes".split(" "))
-                .expect(0, SOON);
-        assertThat(VerifyRun.of(stack, folder).count("dead_lettered")).isZero();
+                monitor.awaitUntil(() -> statuses(webhook, incident).contains("resolved"));
+                assertThat(incidentsOfTheHold(webhook)).containsOnly(incident);
+                assertThat(webhook.received().toString())
+                        .doesNotContain("OutboxEventsMissing", "OutboxEventsDuplicated");
+            }
+        }
     }
 
     @Test
     @Order(3)
-    void theScriptsKeepEveryRow() throws Exception {
-        List<String> tables = outbox.text(
-                        "SELECT string_agg(tablename, E'\\n') FROM pg_tables WHERE schemaname = 'public' AND tablename <> 'outbox_schema_version'")
-                .lines()
-                .toList();
-        outbox.execute("CREATE SCHEMA saved");
-        for (String table : tables) {
-            outbox.execute("CREATE TABLE saved.%1$s AS TABLE public.%1$s".formatted(table));
-        }
+    void theReleasedPluginTakesTheTaskBack() throws Exception {
+        pipeline.run(CURRENT, "deploy " + CURRENT.resolve("connector-configs/outbox-connector.json"))
+                .expect(0);
+        pipeline.assertDelivers();
+        Path log = pipeline.stack.connectProcess().log();
+        int logged = Files.readString(log).length();
 
-        try (NumberedLoad load = new NumberedLoad(stack.postgres(), "load")) {
+        try (NumberedLoad load = new NumberedLoad(pipeline.stack.postgres(), "return")) {
+            pipeline.runInstallerWithTheReleasesJar();
             load.awaitProgress();
-            Outboxctl.start("schema", "apply", "--jdbc-url", stack.postgres().jdbcUrl())
-                    .expect(0, SOON);
-            load.awaitProgress();
-            load.assertDelivered(topics);
+            pipeline.restartWorker();
+            pipeline.assertDelivers();
+            load.assertDelivered(pipeline.topics);
         }
 
-        // The running task advances its delivered position, and retention refreshes its view of the catalog.
-        assertThat(tables)
-                .allSatisfy(
-                        table -> assertThat(outbox.text("""
-                SELECT count(*) FROM saved.%1$s s
-                WHERE NOT EXISTS (SELECT FROM public.%1$s p WHERE to_jsonb(p) @> to_jsonb(s) - '{delivered_lsn, delivered_at, receipt, columns_lsn, column_versions}'::text[])""".formatted(table))).isEqualTo("0"));
-        assertThat(outbox.text(SQL_OBJECTS).lines()).containsAll(releasedObjects);
-        try (Connection connection = stack.postgres().connect()) {
-            connection.setAutoCommit(false);
-            assertThat(Inbox.of("billing").claimAll(connection, List.of("handled", "new")))
-                    .containsExactly("new");
-        }
-        assertEachEventArrivesOnce();
-        // From 0.3.0 on, retention already knows which rows dead letters need.
-        if (release.compareTo(ReleasedBuild.V0_3_0) < 0) {
-            assertOneCheckOfKafkaReleasesEarlierRows();
-        }
-    }
-
-    @Test
-    @Order(4)
-    void theShippedConfigurationReplacesTheReleasedOne() throws Exception {
-        Outboxctl.start(
-                        "deploy",
-                        TestHome.path().resolve(CONNECTOR_FILE).toString(),
-                        "--connect-url",
-                        stack.connectUrl().toString(),
-                        "--jdbc-url",
-                        stack.postgres().jdbcUrl())
-                .expect(0, SOON);
-        assertEachEventArrivesOnce();
-    }
-
-    @Test
-    @Order(5)
-    void theReleasedPluginTakesTheTaskBackAsInARollingUpgrade() throws Exception {
-        stack.connect().stop("outbox");
-        stack.connect().put("outbox", Files.readString(released.resolve(CONNECTOR_FILE)));
-        stack.connect().resume("outbox");
-        assertEachEventArrivesOnce();
-        stack.connectProcess().stop();
-        int logged = Files.readString(stack.connectProcess().log()).length();
-
-        installPlugin(released);
-        stack.connectProcess().start();
-
-        assertEachEventArrivesOnce();
+        assertThat(pipeline.routerVersion()).isEqualTo("0.11.0");
         // The released connector would replace a configuration on which its task has failed.
-        assertThat(Files.readString(stack.connectProcess().log()).substring(logged))
+        assertThat(Files.readString(log).substring(logged))
                 .doesNotContain("ClassNotFoundException", "Unable to find class");
     }
 
     @Test
-    @Order(6)
-    void theRelayRecoversABatchFromItsNote() throws Exception {
-        stack.connect().delete("outbox");
+    @Order(4)
+    void theReleasedCommandRecoversASlotOnTheNewSchema() throws Exception {
+        pipeline.stack.connect().stop("outbox");
         await().atMost(SOON).until(outbox::slotIsFree);
-        RelayStack.letRelayLogIn(stack.postgres());
-        RelayStack.letRelayPublish(stack.postgres());
-        UUID unmarked = outbox.insert(OutboxRow.of("order"));
-        events.add(unmarked);
-        try (Connection blocker = stack.postgres().connect();
+        pipeline.writeInvoice();
+        outbox.execute("SELECT pg_drop_replication_slot('outbox')");
+
+        assertSameContract("slot recover --dry-run --output=json");
+        pipeline.run(pipeline.release, "slot recover --yes").expect(0);
+
+        pipeline.assertDelivers();
+    }
+
+    @Test
+    @Order(5)
+    void theRelayRecoversTheReleasedRelaysBatchFromItsNote() throws Exception {
+        pipeline.stack.connect().delete("outbox");
+        await().atMost(SOON).until(outbox::slotIsFree);
+        RelayStack.letRelayLogIn(pipeline.stack.postgres());
+        RelayStack.letRelayPublish(pipeline.stack.postgres());
+        UUID unmarked = pipeline.writeInvoice();
+        try (Connection blocker = pipeline.stack.postgres().connect();
                 Statement statement = blocker.createStatement()) {
             // The lock holds the relay between its commit in Kafka and its commit in the database.
             blocker.setAutoCommit(false);
             statement.execute("SELECT FROM outbox WHERE published_at IS NULL FOR UPDATE");
-            try (RelayProcess relay = relay(released, "old-relay")) {
-                topics.await(TOPIC, unmarked, SOON, relay::log);
+            try (RelayProcess relay = pipeline.startRelay(pipeline.release, "old-relay")) {
+                pipeline.topics.await(ReleasedPipeline.INVOICES, unmarked, SOON, relay::log);
             }
             outbox.execute(
                     "SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity WHERE usename = 'outbox_relay'");
         }
 
-        try (RelayProcess relay = relay(TestHome.path(), "new-relay")) {
+        try (RelayProcess relay = pipeline.startRelay(CURRENT, "new-relay")) {
             relay.awaitMetric("outbox_relay_recovered_total", 1);
-            assertEachEventArrivesOnce();
+            pipeline.assertDelivers();
         }
     }
 
     @Test
-    @Order(7)
+    @Order(6)
     void aNewInstallationHasEveryReleasedSqlObject() throws Exception {
-        StackReset.removeConnectors(stack.connect());
-        StackReset.apply(stack);
+        StackReset.removeConnectors(pipeline.stack.connect());
+        StackReset.apply(pipeline.stack);
 
-        applySql(TestHome.path());
+        pipeline.applySql(CURRENT);
 
         assertThat(outbox.text(SQL_OBJECTS).lines()).containsAll(releasedObjects);
     }
 
-    private static void assertOneCheckOfKafkaReleasesEarlierRows() throws Exception {
-        String waiting = "SELECT count(altered_lsn) FROM outbox_retention_mark";
-        await().atMost(SOON)
-                .until(() -> outbox.text(waiting + " WHERE outbox_slots_behind(altered_lsn) IS NULL"), "1"::equals);
+    private static void upgradeTheSchema(NumberedLoad load) throws Exception {
+        load.awaitProgress();
+        pipeline.run(CURRENT, "schema status").expect(3);
+        pipeline.run(CURRENT, "schema apply").expect(0);
+        pipeline.run(CURRENT, "schema status").expect(0);
 
-        Outboxctl.startWith(TestStacks.environment(stack), "maintain").expect(0, SOON);
-        assertThat(outbox.text(waiting)).isEqualTo("0");
+        assertThat(outbox.text(SQL_OBJECTS).lines()).containsAll(releasedObjects);
+        pipeline.assertDelivers();
+        holdAnotherEvent();
     }
 
-    private static void assertEachEventArrivesOnce() throws SQLException {
-        UUID last = outbox.insert(OutboxRow.of("order"));
-        events.add(last);
-        topics.await(TOPIC, last, SOON);
-        assertThat(topics.idsOf(TOPIC)).isEqualTo(events);
+    private static void upgradeThePlugin(NumberedLoad load) throws Exception {
+        pipeline.runInstaller();
+        // A new task makes Debezium reopen the jar that the worker has loaded.
+        pipeline.run(CURRENT, "restart").expect(0);
+        pipeline.assertDelivers();
+        assertThat(pipeline.routerVersion()).isEqualTo("0.11.0");
+
+        load.awaitProgress();
+        pipeline.restartWorker();
+        pipeline.assertDelivers();
+        assertThat(pipeline.routerVersion()).isEqualTo(TestHome.productVersion());
+        holdAnotherEvent();
     }
 
-    private static Path installPlugin(Path home) throws Exception {
-        Path plugins = Files.createDirectories(folder.resolve("plugins"));
-        ReleasedBuild.installPlugin(home, plugins);
-        return plugins;
+    private static void holdAnotherEvent() throws SQLException {
+        held.add(outbox.insert(OutboxRow.of("order")));
+        await().atMost(SOON).until(() -> outbox.number("SELECT count(*) FROM outbox_waiting") == held.size());
     }
 
-    private static void applySql(Path home) throws SQLException {
-        try (Connection connection = stack.postgres().connect()) {
-            SqlScripts.inFolder(home.resolve("sql"))
-                    .with("outbox.polling", "on")
-                    .with("outbox.table_free", "on")
-                    .applyTo(connection);
-        }
+    private static void assertRedriveReleasesTheHold() throws Exception {
+        assertThat(pipeline.topics.idsOf(ORDERS)).isEmpty();
+
+        pipeline.run(CURRENT, "deadletters redrive --all --set-null headers --yes")
+                .expect(0);
+
+        pipeline.topics.await(ORDERS, held.get(held.size() - 1), SOON);
+        assertThat(pipeline.topics.idsOf(ORDERS)).isEqualTo(held);
+        assertThat(pipeline.topics.idsOf(LETTERS)).containsExactly(held.get(0));
     }
 
-    private static RelayProcess relay(Path home, String name) throws Exception {
-        return RelayProcess.startFrom(
-                        home, folder, name, TestStacks.jdbcUrl(stack.postgres()), stack.bootstrapServers())
-                .awaitReady();
+    private static void awaitAudit() throws SQLException {
+        String audited = "SELECT max(before_xid) > %s FROM outbox_audit_mark"
+                .formatted(outbox.text("SELECT pg_current_xact_id()"));
+        await().atMost(SOON).until(() -> outbox.text(audited), "t"::equals);
     }
 
-    private static long inactiveSince(MonitorProcess monitor) throws Exception {
-        for (JsonNode alert : TestMonitors.json(monitor.url(), "api/detail").path("alerts")) {
-            if (alert.path("name").asText().equals("OutboxSlotInactive")) {
-                return alert.path("since").asLong();
-            }
-        }
-        return 0;
+    private static List<String> incidentsOfTheHold(TestWebhook webhook) {
+        return webhook.received().stream()
+                .filter(body -> body.path("alerts").findValuesAsText("name").contains("OutboxAggregatesHeld"))
+                .map(body -> body.at("/incident/id").asText())
+                .toList();
     }
 
-    private static String routerVersion() {
-        return stack.connect().plugins().stream()
-                .filter(plugin -> plugin.className().endsWith(".OutboxRouter"))
-                .findFirst()
-                .orElseThrow()
-                .version();
+    private static List<String> statuses(TestWebhook webhook, String id) {
+        return webhook.received().stream()
+                .map(body -> body.path("incident"))
+                .filter(incident -> incident.path("id").asText().equals(id))
+                .map(incident -> incident.path("status").asText())
+                .toList();
+    }
+
+    private static void assertSameContract(String line) throws Exception {
+        CommandResult released = pipeline.run(pipeline.release, line);
+        assertThat(released.exitCode()).as(released.everything()).isNotIn(1, 2);
+        List<String> keys = JsonKeys.of(released.json());
+
+        JsonNode current =
+                pipeline.run(CURRENT, line).expect(released.exitCode()).json();
+
+        assertThat(keys).isNotEmpty();
+        assertThat(JsonKeys.of(current)).containsAll(keys);
     }
 }

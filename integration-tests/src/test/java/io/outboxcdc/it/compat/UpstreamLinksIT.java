@@ -4,9 +4,11 @@ import io.outboxcdc.it.fixture.ReleasedBuild;
 import io.outboxcdc.it.fixture.Releases;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.TestHome;
+import net.bytebuddy.ByteBuddy;
 import net.bytebuddy.jar.asm.ClassReader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -41,17 +43,22 @@ class UpstreamLinksIT {
     @ParameterizedTest
     @MethodSource("io.outboxcdc.it.fixture.Releases#debeziumMinors")
     void everyLinkedOrOverriddenMemberExists(String version) throws Exception {
-        assertThat(problems(TestHome.path(), version)).isEmpty();
+        assertThat(problems(ReleasedBuild.routerJar(TestHome.path()), version)).isEmpty();
     }
 
     @Test
-    void theMissingMethodOfAnEarlierReleaseIsFound() throws Exception {
-        assertThat(problems(ReleasedBuild.V0_7_0.home(), "3.3.2.Final"))
-                .anyMatch(problem -> problem.contains("getStreamingSource"));
+    void aMethodThatOnlyALaterDebeziumHasIsFound(@TempDir Path folder) throws Exception {
+        Path jar = new ByteBuddy()
+                .redefine(NeedsLaterDebezium.class)
+                .make()
+                .toJar(folder.resolve("probe.jar").toFile())
+                .toPath();
+
+        assertThat(problems(jar, "3.3.2.Final")).singleElement().asString().contains("getStreamingSource");
+        assertThat(problems(jar, System.getProperty("debezium.version"))).isEmpty();
     }
 
-    private static List<String> problems(Path build, String version) throws Exception {
-        Path jar = ReleasedBuild.routerJar(build);
+    private static List<String> problems(Path jar, String version) throws Exception {
         List<String> problems = new ArrayList<>();
         try (URLClassLoader newest = loader(jar, System.getProperty("debezium.version"));
                 URLClassLoader tested = loader(jar, version);

@@ -8,6 +8,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -37,7 +39,7 @@ class ComposeChangesIT {
     @BeforeAll
     static void upgradeTheVolumesOfARelease() throws Exception {
         stack = new ComposeStack();
-        String release = "cd '" + ReleasedBuild.V0_8_0.home() + "'\n";
+        String release = "cd '" + ReleasedBuild.V0_11_0.home() + "'\n";
         stack.run(release + "docker compose build; docker compose up -d connector monitor");
         assertAllEventsArriveOnce();
         stack.run(release + "docker compose stop connect");
@@ -59,34 +61,43 @@ class ComposeChangesIT {
         assertThat(stack.run("docker compose exec -T monitor outboxctl verify")).contains("Clean:");
     }
 
-    /** The deprecated variables set the passwords of the connector, maintenance and recovery here. */
+    @Test
+    void theReleasesSecondMaintenanceLoginIsDisabled() throws Exception {
+        assertThat(stack.sql("SELECT rolcanlogin FROM pg_roles WHERE rolname = 'outbox_upkeep_job'"))
+                .isEqualTo("f");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OUTBOX_CDC_PASSWORD, OUTBOX_DB_PASSWORD", "OUTBOX_UPKEEP_PASSWORD, OUTBOX_MAINTENANCE_PASSWORD"})
+    void aRenamedVariableIsRefusedBeforeAPasswordChanges(String former, String current) throws Exception {
+        String passwords = "SELECT rolpassword FROM pg_authid ORDER BY rolname";
+        String before = stack.sql(passwords);
+
+        assertThat(stack.run("export %s=my-secret; %s || docker compose logs schema".formatted(former, UP)))
+                .contains(former, current)
+                .doesNotContain("my-secret");
+        assertThat(stack.sql(passwords)).isEqualTo(before);
+
+        stack.run(UP);
+        assertAllEventsArriveOnce();
+    }
+
     @Test
     void everyLoginTakesItsNewPassword() throws Exception {
         String odd = "a:b\\c \"d\" #$e é";
         stack.run("""
                 cat >>.env <<'END'
                 POSTGRES_PASSWORD='%1$s1'
-                OUTBOX_CDC_PASSWORD='%1$s2'
+                OUTBOX_DB_PASSWORD='%1$s2'
                 OUTBOX_MONITOR_PASSWORD='%1$s3'
-                OUTBOX_UPKEEP_PASSWORD='%1$s4'
+                OUTBOX_MAINTENANCE_PASSWORD='%1$s4'
                 SHOP_PASSWORD='%1$s5'
                 END
                 """.formatted(odd) + UP);
         shopPassword = odd + 5;
 
         Map<String, Integer> suffixes = Map.of(
-                "postgres",
-                1,
-                "outbox_cdc",
-                2,
-                "outbox_monitor",
-                3,
-                "outbox_maintenance",
-                4,
-                "outbox_upkeep_job",
-                4,
-                "outbox_recovery",
-                4);
+                "postgres", 1, "outbox_cdc", 2, "outbox_monitor", 3, "outbox_maintenance", 4, "outbox_recovery", 4);
         for (Map.Entry<String, Integer> role : suffixes.entrySet()) {
             try (Connection connection =
                     stack.login(role.getKey(), odd + role.getValue()).connect()) {

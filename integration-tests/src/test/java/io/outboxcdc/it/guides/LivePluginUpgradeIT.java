@@ -10,7 +10,6 @@ import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.pipeline.connect.TaskFailure;
-import io.outboxcdc.stack.ConnectorPlugin;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.Tag;
@@ -30,9 +29,9 @@ import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Upgrades the plugin and goes back under a running worker, whose plugin directory also serves a stock connector. */
+/** Replaces the plugin's jar under a running worker, whose plugin directory also serves a stock connector. */
 @Tag("full")
-@RequiresProgram({"git", "tar", "mvn"})
+@RequiresProgram("tar")
 class LivePluginUpgradeIT {
     private static final String PAGE = "docs/how-to/install-the-plugin.md";
     private static final String OWN_TOPIC = "outbox.event.invoice";
@@ -48,8 +47,12 @@ class LivePluginUpgradeIT {
 
     @Test
     void bothConnectorsDeliverAcrossDatabaseRestartsAndOnlyADeletedJarFailsTheTask() throws Exception {
-        Path release = ReleasedBuild.V0_8_0.home();
-        ReleasedBuild.installPlugin(release, plugins);
+        ReleasedBuild.installPlugin(TestHome.path(), plugins);
+        Path folder = plugins.resolve("debezium-connector-postgres");
+        // The installer tells releases apart by their file names.
+        Path former = Files.move(
+                folder.resolve(ReleasedBuild.routerJar(TestHome.path()).getFileName()),
+                folder.resolve("smt-outbox-router-0.11.0.jar"));
         // As /opt/kafka often is. The worker then knows the new jar by two paths, one of them from the former jar's
         // link.
         Path linked = Files.createSymbolicLink(home.resolve("plugins"), plugins);
@@ -62,27 +65,12 @@ class LivePluginUpgradeIT {
             await().atMost(SOON).until(() -> new OutboxTable(stack.postgres()).slotIsRead("debezium"));
             deliverOneEach(stock, topics);
 
-            run(DocumentedBlocks.of(PAGE, "sh").get(0).replaceFirst("mvn .*\n", ""), Map.of());
-            TestStacks.restartDatabaseCleanly(stack);
-            deliverOneEach(stock, topics);
-            assertThat(routerVersions(stack)).containsExactly("0.8.0");
-
-            restartWorker(stack);
-            deliverOneEach(stock, topics);
-            assertThat(routerVersions(stack)).containsExactly(TestHome.productVersion());
-
-            Path earlier = release.resolve("smt-outbox-router/target/smt-outbox-router-0.8.0.jar");
-            run(
-                    "cd smt-outbox-router/target\n"
-                            + DocumentedBlocks.in(PAGE, "Upgrade the plugin", "sh")
-                                    .get(0),
-                    Map.of("EARLIER_JAR", earlier.toString()));
+            install();
             TestStacks.restartDatabaseCleanly(stack);
             deliverOneEach(stock, topics);
             assertThat(stack.connectProcess().log()).content().doesNotContain("ServiceConfigurationError");
 
-            Files.delete(plugins.resolve(
-                    "debezium-connector-postgres/smt-outbox-router-" + TestHome.projectVersion() + ".jar"));
+            Files.delete(former);
             TestStacks.restartDatabaseCleanly(stack);
             TaskFailure failure = await().atMost(SOON)
                     .until(() -> failure(stack), Optional::isPresent)
@@ -92,14 +80,14 @@ class LivePluginUpgradeIT {
 
             restartWorker(stack);
             deliverOneEach(stock, topics);
-            assertThat(routerVersions(stack)).containsExactly("0.8.0");
             assertThat(topics.idsOf(OWN_TOPIC)).isEqualTo(ownEvents);
             assertThat(topics.idsOf(StockConnector.TOPIC).stream().distinct()).isEqualTo(stockEvents);
         }
     }
 
-    private void run(String script, Map<String, String> variables) throws Exception {
-        Shell.run(script.replace("/opt/kafka/plugins", "'" + plugins + "'"), variables);
+    private void install() throws Exception {
+        String script = DocumentedBlocks.of(PAGE, "sh").get(0).replaceFirst("mvn .*\n", "");
+        Shell.run(script.replace("/opt/kafka/plugins", "'" + plugins + "'"), Map.of());
     }
 
     private void deliverOneEach(StockConnector stock, Topics topics) throws SQLException {
@@ -120,13 +108,6 @@ class LivePluginUpgradeIT {
         stack.connectProcess().start();
         // Connect reports the former state until the new task has started.
         await().atMost(SOON).until(() -> failure(stack).isEmpty());
-    }
-
-    private static List<String> routerVersions(LocalStack stack) {
-        return stack.connect().plugins().stream()
-                .filter(plugin -> plugin.className().endsWith(".OutboxRouter"))
-                .map(ConnectorPlugin::version)
-                .toList();
     }
 
     private static Optional<TaskFailure> failure(LocalStack stack) {

@@ -16,66 +16,64 @@ import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** An installation from the pages and programs of 0.10.0 keeps working with its own files after an upgrade. */
+/** An installation from the pages and programs of 0.11.0 keeps working with its own files after an upgrade. */
 @Tag("full")
 @RequiresProgram({"curl", "tar", "git", "mvn"})
 class ReleasedPagesIT extends SharedServers {
 
     private static final String README = "README.md";
-    private static final String HOW_TO = "docs/how-to/";
-    private static final String SECOND = HOW_TO + "minimal-pipeline.md";
-    private static final String THIRD = HOW_TO + "install-the-router.md";
+    private static final String PRODUCTION = "docs/how-to/go-to-production.md";
+    private static final String MONITOR_FILE = "connector-configs/minimal/slot-monitor.properties";
 
     private Path release;
 
     @Test
     void theReleasesFilesAndCommandsWorkWithTheCurrentPrograms() throws Exception {
-        release = ReleasedBuild.V0_10_0.home();
+        release = ReleasedBuild.V0_11_0.home();
         startServers(Map.of());
         String installPlugin = block(README, "install-plugin.sh").replaceFirst("mvn .*", "");
-        String deploy = block(THIRD, "outboxctl deploy");
+        String deploy = block(PRODUCTION, "outboxctl deploy");
+        String[] services = block(PRODUCTION, "./slot-monitor").split(" > \\w+\\.log 2>&1 &\n", -1);
         installTheRelease(installPlugin, deploy);
+        restartMonitor(services[0]);
 
         use(TestHome.path());
-        terminal.type(installPlugin);
         terminal.type("./outboxctl schema apply");
+        terminal.type(installPlugin);
         restartWorker();
 
         assertThat(terminal.type(deploy)).endsWith(DELIVERS);
-        restartMonitor(block(THIRD, "./slot-monitor"));
-        keep(terminal.service(block(THIRD, "slot recover --watch"))).awaitOutput("outbox STREAMING");
+        Files.delete(folder.resolve(MONITOR_FILE));
+        Files.copy(release.resolve(MONITOR_FILE), folder.resolve(MONITOR_FILE));
+        restartMonitor(services[0]);
+        keep(terminal.service(services[1])).awaitOutput("outbox STREAMING");
         awaitMetric("outbox_slot_upkeep_rounds_total.*outcome=\"done\".*} [1-9].*");
-        assertThat(terminal.type(block(THIRD, "outboxctl doctor"))).contains("Errors: 0");
+        assertThat(terminal.type(block(PRODUCTION, "outboxctl doctor")))
+                .contains("Errors: 0")
+                .doesNotContain("SCHEMA_VERSION");
         assertEveryEventArrivesInOrder();
-
-        // The upgrade notes' correction of the monitor's file.
-        terminal.type("sed -i 's/^database.outbox.slots=.*/&,*/' production/slot-monitor.properties");
-        restartMonitor(block(THIRD, "./slot-monitor"));
-        awaitMetric("outbox_slot_discovered\\{.*slot=\"" + IDLE_SLOT + "\".*} 1.*");
     }
 
-    /** The worker gets the settings of all three pages before its first start, which saves two restarts. */
+    /** The worker and the connector get the settings of both pages at once, which saves a restart. */
     private void installTheRelease(String installPlugin, String deploy) throws Exception {
         use(release);
         terminal.type(installPlugin);
         terminal.type(block(README, "schema apply"));
         startWriting();
-        server.execute(blocks(SECOND, "sql").get(0).lines().findFirst().orElseThrow());
-        server.execute("SELECT pg_reload_conf()");
-        terminal.typeKafkaTools(block(SECOND, "kafka-topics.sh"));
-        terminal.type(block(SECOND, "database.password"));
-        terminal.configureWorker(blocks(SECOND, "properties").get(0));
-        terminal.type(block(THIRD, "outboxctl init"));
-        terminal.type(block(THIRD, "connect-worker.properties"));
+        terminal.type(block(PRODUCTION, "database.password"));
+        terminal.configureWorker(blocks(PRODUCTION, "properties").get(0));
         restartWorker();
 
-        Map<String, String> first =
+        Map<String, String> connector =
                 ConnectorVariant.settings(blocks(README, "json").get(0));
-        first.put("database.port", String.valueOf(stack.postgres().port()));
-        Files.writeString(folder.resolve(CONNECTOR_FILE), ConnectorVariant.json(first));
-        assertThat(terminal.type(block(README, "outboxctl deploy"))).endsWith(DELIVERS);
+        connector.put("database.port", String.valueOf(stack.postgres().port()));
+        for (String lines : blocks(PRODUCTION, "json")) {
+            connector.putAll(ConnectorVariant.settings(
+                    "{" + terminal.asTyped(lines).strip().replaceFirst(",$", "") + "}"));
+        }
+        Files.writeString(folder.resolve(CONNECTOR_FILE), ConnectorVariant.json(connector));
         assertThat(terminal.type(deploy)).endsWith(DELIVERS);
-        restartMonitor(block(THIRD, "./slot-monitor"));
+        terminal.type(block(PRODUCTION, "schema apply"));
     }
 
     private String block(String page, String command) throws IOException {

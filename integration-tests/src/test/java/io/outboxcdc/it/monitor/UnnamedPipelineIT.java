@@ -3,17 +3,13 @@ package io.outboxcdc.it.monitor;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.PgBouncer;
-import io.outboxcdc.it.fixture.ReleasedBuild;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.SharedPipeline;
 import io.outboxcdc.it.fixture.StackReset;
-import io.outboxcdc.it.fixture.TestHome;
-import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.sql.fixture.BaseBackup;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestServer;
 import io.outboxcdc.stack.LocalStack;
-import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +17,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -45,17 +40,6 @@ class UnnamedPipelineIT {
     void isRecoveredAfterARestoreAndAFailover(boolean debeziumsClass) throws Exception {
         try (SharedPipeline pipeline = SharedPipeline.startWithoutConnector()) {
             restoreAndFailOver(pipeline.stack(), debeziumsClass ? ConnectorVariant.debeziumsClass(RETRYING) : RETRYING);
-        }
-    }
-
-    @Test
-    @RequiresProgram({"git", "tar", "mvn"})
-    void isRecoveredWithAPluginThatDoesNotNameItsServer() throws Exception {
-        Path plugins = Files.createDirectory(folder.resolve("plugins"));
-        ReleasedBuild.installPlugin(ReleasedBuild.V0_9_0.home(), plugins);
-        try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(
-                TestHome.options().withProxy().withWorkerSettings(Map.of("plugin.path", plugins.toString())))) {
-            restoreAndFailOver(pipeline.stack(), RETRYING);
         }
     }
 

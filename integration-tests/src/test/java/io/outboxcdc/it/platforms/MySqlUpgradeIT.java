@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -20,31 +20,16 @@ import static io.outboxcdc.it.platforms.MySqlPipeline.LETTERS;
 import static io.outboxcdc.it.platforms.MySqlPipeline.insert;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The table, offset and schema history of earlier releases work with the current router and Debezium. */
+/** The table, offset and schema history of the last release work with the current router and Debezium. */
 @Tag("full")
 @RequiresProgram({"mariadbd", "mariadb"})
 class MySqlUpgradeIT {
 
     @ParameterizedTest
-    @CsvSource({
-        "MARIADB, V0_4_0, 3.7.1.Final",
-        "MYSQL, V0_4_0, 3.7.1.Final",
-        "MARIADB, V0_5_0, 3.8.0.Final",
-        "MYSQL, V0_5_0, 3.8.0.Final",
-        "MARIADB, V0_6_0, 3.8.0.Final",
-        "MYSQL, V0_6_0, 3.8.0.Final",
-        "MARIADB, V0_7_0, 3.8.0.Final",
-        "MYSQL, V0_7_0, 3.8.0.Final",
-        "MARIADB, V0_8_0, 3.8.0.Final",
-        "MYSQL, V0_8_0, 3.8.0.Final",
-        "MARIADB, V0_9_0, 3.8.0.Final",
-        "MYSQL, V0_9_0, 3.8.0.Final",
-        "MARIADB, V0_10_0, 3.8.0.Final",
-        "MYSQL, V0_10_0, 3.8.0.Final"
-    })
-    void theConnectorResumesAtTheReleasesOffset(
-            Flavor flavor, ReleasedBuild release, String debezium, @TempDir Path folder) throws Exception {
-        assertResumes(flavor, release.home(), debezium, System.getProperty("debezium.version"), folder);
+    @EnumSource(Flavor.class)
+    void theConnectorResumesAtTheReleasesOffset(Flavor flavor, @TempDir Path folder) throws Exception {
+        assertResumes(
+                flavor, ReleasedBuild.V0_11_0.home(), "3.8.0.Final", System.getProperty("debezium.version"), folder);
     }
 
     private static void assertResumes(

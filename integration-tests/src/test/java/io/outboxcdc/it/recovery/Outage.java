@@ -81,11 +81,11 @@ final class Outage implements AutoCloseable {
         awaitGate();
     }
 
-    void closeGate() throws SQLException {
+    private void closeGate() throws SQLException {
         database.execute(GATE);
     }
 
-    void awaitGate() {
+    private void awaitGate() {
         await().atMost(RepairPipeline.SOON).until(() -> {
             pipeline.assertNoTaskFailed();
             return connect.offsets(pipeline.name).orElse("").contains("\"outbox_list_published\":" + BEFORE_GATE);

@@ -149,8 +149,7 @@ class SlotCommandsIT extends OnSharedPipeline {
         one("SELECT pg_drop_replication_slot('outbox')::text");
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
 
-        CommandResult dryRun =
-                run("recreate", "outbox", "--replay-since", "1h").expect(0, SOON);
+        CommandResult dryRun = run("recreate", "outbox", "--replay-since", "1h").expect(0, SOON);
         assertThat(dryRun.output())
                 .contains("recreate  replays the events written since", "only those that were written before")
                 .containsPattern("Replays \\d+ events, including those that Kafka has")
@@ -197,8 +196,7 @@ class SlotCommandsIT extends OnSharedPipeline {
         connect().deleteOffsets(OutboxPipeline.CONNECTOR);
         assertThat(failure(WRONG_ARGUMENTS, "recreate", "outbox", "--replay-since", "2999-01-01T00:00:00Z"))
                 .contains("is in the future");
-        CommandResult dryRun =
-                run("recreate", "outbox", "--replay-since", "1s").expect(0, SOON);
+        CommandResult dryRun = run("recreate", "outbox", "--replay-since", "1s").expect(0, SOON);
         UUID open;
         try (Connection writer = pipeline.stack().postgres().connect();
                 Statement insert = writer.createStatement()) {

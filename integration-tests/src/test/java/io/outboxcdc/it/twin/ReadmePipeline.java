@@ -4,10 +4,8 @@ import io.outboxcdc.it.faults.WorkerInstallation;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
-import io.outboxcdc.it.fixture.ReleasedBuild;
 import io.outboxcdc.it.fixture.Releases;
 import io.outboxcdc.it.fixture.SharedPipeline;
-import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
@@ -16,7 +14,6 @@ import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.StackOptions;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Map;
@@ -59,18 +56,9 @@ final class ReadmePipeline implements AutoCloseable {
         TestKafka.of(stack).createTopic(TOPIC, Map.of());
     }
 
-    /** Takes effect at the worker's next start. {@code -Dtwin.release=V0_7_0} tests that release's jar instead of this build's. */
+    /** Takes effect at the worker's next start. */
     void install(String debezium) throws IOException, InterruptedException {
         Releases.install(installation, Releases.CURRENT, debezium);
-        String release = System.getProperty("twin.release");
-        if (release != null) {
-            Path jar = installation
-                    .home()
-                    .resolve("demo/local-stack/target/runtime/plugins/debezium-connector-postgres")
-                    .resolve("smt-outbox-router-" + TestHome.projectVersion() + ".jar");
-            Files.delete(jar);
-            Files.copy(ReleasedBuild.routerJar(ReleasedBuild.valueOf(release).home()), jar);
-        }
     }
 
     /** The README's file with this database's address and password. */

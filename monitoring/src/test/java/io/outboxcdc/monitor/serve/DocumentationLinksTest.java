@@ -140,7 +140,6 @@ class DocumentationLinksTest {
 
     /** Test fixtures name pages of earlier releases on purpose. */
     private static boolean isCurrentSource(Path entry) {
-        return !entry.getFileName().toString().matches("\\.(?!ci$).*|target")
-                && !entry.endsWith("src/test/resources");
+        return !entry.getFileName().toString().matches("\\.(?!ci$).*|target") && !entry.endsWith("src/test/resources");
     }
 }

@@ -6,7 +6,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
@@ -20,7 +19,7 @@ import java.util.zip.ZipFile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The documented installation, into a Maven repository without earlier releases, serves the example of every release. */
+/** The documented installation, into a Maven repository without earlier releases, serves the current example and that of 0.11.0. */
 @Tag("full")
 class ReleasedExamplesIT {
 
@@ -71,25 +70,12 @@ class ReleasedExamplesIT {
         assertPasses(example, "cp -R \"$SOURCE\"/examples/spring-boot-orders/{pom.xml,src} .; mvn verify");
     }
 
-    /** The coordinates of 0.2.0 and 0.3.0 are relocated. From 0.4.0 on, a build names the release that it wants. */
-    @ParameterizedTest(name = "{0}")
-    @CsvSource({
-        "0.2.0, baea5e3, true",
-        "0.3.0, ffb5f338, true",
-        "0.4.0, 270e62cf, false",
-        "0.5.0, 5f797192, false",
-        "0.6.0, fe8872cf, false",
-        "0.7.0, 69b8b611, false",
-        "0.8.0, 22ede6f4, false",
-        "0.9.0, 2cc44844, false",
-        "0.10.0, d569bcbf, false"
-    })
-    void aReleasedExamplePassesItsTestsUnchanged(
-            String release, String commit, boolean relocated, @TempDir Path example) throws Exception {
+    @Test
+    void theExampleOfTheLastReleasePassesItsTestsUnchanged(@TempDir Path example) throws Exception {
         assertPasses(
                 example,
-                "git -C \"$SOURCE\" archive " + commit + ":examples/spring-boot-orders | tar -x; mvn verify"
-                        + (relocated ? "" : " -Doutbox.version=" + VERSION));
+                "git -C \"$SOURCE\" archive 98388d74:examples/spring-boot-orders | tar -x; mvn verify -Doutbox.version="
+                        + VERSION);
     }
 
     private static void assertPasses(Path example, String build) throws Exception {

@@ -4,16 +4,15 @@ import io.outboxcdc.it.fixture.ReleasedBuild;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.TestHome;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 import java.nio.file.Path;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The files, tables and offset that earlier releases wrote for Debezium Server work with the current router. */
+/** The files, tables and offset that the last release wrote for Debezium Server work with the current router. */
 @Tag("full")
 @RequiresProgram(value = "rabbitmq-server", installedInCi = false)
 @EnabledIfSystemProperty(named = ServerPipeline.HOME, matches = ".+", disabledReason = "Missing: Debezium Server.")
@@ -22,12 +21,11 @@ class ServerUpgradeIT {
     private static final String EVERY_THIRD_INVALID =
             "CASE WHEN n % 3 = 0 THEN jsonb_build_object(repeat('x', 300), 'x') END";
 
-    @ParameterizedTest
-    @EnumSource(names = {"V0_4_0", "V0_5_0", "V0_6_0", "V0_7_0", "V0_8_0", "V0_9_0", "V0_10_0"})
-    void theEngineResumesAtTheReleasesOffset(ReleasedBuild release, @TempDir Path folder) throws Exception {
+    @Test
+    void theEngineResumesAtTheReleasesOffset(@TempDir Path folder) throws Exception {
         try (ServerPipeline pipeline =
                 new ServerPipeline(folder, new RabbitBroker(folder), "-XX:TieredStopAtLevel=1")) {
-            pipeline.install(release.home());
+            pipeline.install(ReleasedBuild.V0_11_0.home());
             pipeline.write(1, 3, EVERY_THIRD_INVALID);
             pipeline.deliver();
 
