@@ -1,6 +1,7 @@
 package io.outboxcdc.delivery.verify;
 
 import io.outboxcdc.delivery.verify.OutboxDatabase.RowsRead;
+import io.outboxcdc.pipeline.Poll;
 import io.outboxcdc.pipeline.operation.ProgressLog;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
@@ -28,31 +29,34 @@ public enum DeliveryState {
     /** The relay has not marked all compared rows as published yet. */
     RELAYING;
 
-    private static final long POLL_MILLIS = 200;
+    private static final Duration PAUSE = Duration.ofMillis(200);
 
     /** Waits until the state is final, or the timeout. */
     static DeliveryState await(
             Connection connection, List<String> slots, RowsRead rows, Duration atMost, ProgressLog progress)
             throws SQLException, InterruptedException {
-        long end = System.nanoTime() + atMost.toNanos();
-        while (true) {
-            DeliveryState state = read(connection, slots, rows.position());
-            // A slot that remains beside a relay holds rows from before the handover.
-            if ((state == MISSING || state == ELSEWHERE) && rows.published().isPresent()) {
-                state = Sql.isTrue(connection, rows.published().get()) ? RELAYED : RELAYING;
-            }
-            if (state == MISSING) {
-                requireOfThisDatabase(connection, slots);
-            }
-            if ((state != BEHIND && state != RELAYING) || System.nanoTime() > end) {
-                return state;
-            }
-            progress.say(
-                    state == RELAYING
-                            ? "waiting for the relay"
-                            : "waiting for slot " + String.join(", ", slots) + " to confirm " + rows.position());
-            Thread.sleep(POLL_MILLIS);
+        return Poll.until(
+                () -> readAndReport(connection, slots, rows, progress),
+                state -> state != BEHIND && state != RELAYING,
+                atMost,
+                PAUSE);
+    }
+
+    private static DeliveryState readAndReport(
+            Connection connection, List<String> slots, RowsRead rows, ProgressLog progress) throws SQLException {
+        DeliveryState state = read(connection, slots, rows.position());
+        // A slot that remains beside a relay holds rows from before the handover.
+        if ((state == MISSING || state == ELSEWHERE) && rows.published().isPresent()) {
+            state = Sql.isTrue(connection, rows.published().get()) ? RELAYED : RELAYING;
         }
+        if (state == MISSING) {
+            requireOfThisDatabase(connection, slots);
+        } else if (state == RELAYING) {
+            progress.say("waiting for the relay");
+        } else if (state == BEHIND) {
+            progress.say("waiting for slot " + String.join(", ", slots) + " to confirm " + rows.position());
+        }
+        return state;
     }
 
     /** Slot names are server-wide, and another database's slot has seen none of these rows. */

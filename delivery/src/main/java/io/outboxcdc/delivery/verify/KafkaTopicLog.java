@@ -3,6 +3,7 @@ package io.outboxcdc.delivery.verify;
 import io.outboxcdc.delivery.topic.ContentDigest;
 import io.outboxcdc.delivery.topic.EventTopics;
 import io.outboxcdc.delivery.topic.TopicLog;
+import io.outboxcdc.pipeline.Poll;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
 import io.outboxcdc.pipeline.kafka.TopicScanner;
 import io.outboxcdc.pipeline.kafka.TopicScanner.Range;
@@ -38,7 +39,7 @@ import java.util.stream.Collectors;
 public final class KafkaTopicLog implements TopicLog {
 
     private static final Duration TRANSACTION_WAIT = Duration.ofSeconds(20);
-    private static final long POLL_MILLIS = 200;
+    private static final Duration PAUSE = Duration.ofMillis(200);
 
     private final TopicScanner kafka;
     private final Duration transactionWait;
@@ -163,20 +164,20 @@ public final class KafkaTopicLog implements TopicLog {
         List<TopicPartition> waitedFor =
                 partitions.stream().filter(each -> awaited.test(each.topic())).toList();
         Map<TopicPartition, Long> written = written(waitedFor);
-        long end = System.nanoTime() + transactionWait.toNanos();
-        while (true) {
-            Map<TopicPartition, Long> readable =
-                    kafka.partitionRanges(waitedFor).stream().collect(Collectors.toMap(Range::partition, Range::end));
-            Set<TopicPartition> open = written.entrySet().stream()
-                    .filter(each -> readable.getOrDefault(each.getKey(), Long.MAX_VALUE) < each.getValue())
-                    .map(Map.Entry::getKey)
-                    .collect(Collectors.toSet());
-            if (open.isEmpty() || System.nanoTime() > end) {
-                return open;
-            }
+        return Poll.until(() -> stillHidden(waitedFor, written), Set::isEmpty, transactionWait, PAUSE);
+    }
+
+    private Set<TopicPartition> stillHidden(List<TopicPartition> waitedFor, Map<TopicPartition, Long> written) {
+        Map<TopicPartition, Long> readable =
+                kafka.partitionRanges(waitedFor).stream().collect(Collectors.toMap(Range::partition, Range::end));
+        Set<TopicPartition> open = written.entrySet().stream()
+                .filter(each -> readable.getOrDefault(each.getKey(), Long.MAX_VALUE) < each.getValue())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+        if (!open.isEmpty()) {
             progress.say("waiting for open transactions in " + open);
-            Thread.sleep(POLL_MILLIS);
         }
+        return open;
     }
 
     Map<TopicPartition, Long> beginnings() {

@@ -1,5 +1,6 @@
 package io.outboxcdc.operations.recovery;
 
+import io.outboxcdc.pipeline.Poll;
 import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 
@@ -18,7 +19,7 @@ final class OpenTransactions {
 
     private static final Duration SOON = Duration.ofSeconds(1);
     private static final Duration LIMIT = Duration.ofMinutes(5);
-    private static final long POLL_MILLIS = 100;
+    private static final Duration PAUSE = Duration.ofMillis(100);
 
     private static final String OPEN = """
             SELECT l.transactionid::text, coalesce('prepared transaction ' || quote_literal(p.gid), 'process ' || l.pid)
@@ -57,20 +58,27 @@ final class OpenTransactions {
 
     private static Optional<String> await(Connection connection, Map<String, String> open, Consumer<String> progress)
             throws SQLException, InterruptedException {
-        long begin = System.nanoTime();
-        boolean notified = false;
-        while (!open.isEmpty() && System.nanoTime() - begin < LIMIT.toNanos()) {
-            if (!notified && System.nanoTime() - begin > SOON.toNanos()) {
-                progress.accept("Waiting for open transactions to end: " + names(open) + ".");
-                notified = true;
-            }
-            Thread.sleep(POLL_MILLIS);
-            open.keySet().retainAll(read(connection, OPEN).keySet());
+        if (open.isEmpty() || endWithin(SOON, connection, open)) {
+            return Optional.empty();
         }
-        return open.isEmpty()
+        progress.accept("Waiting for open transactions to end: " + names(open) + ".");
+        return endWithin(LIMIT, connection, open)
                 ? Optional.empty()
                 : Optional.of("a new slot must wait for transactions that have been open for over " + LIMIT.toMinutes()
                         + " minutes: " + names(open) + ". Retry when they have ended.");
+    }
+
+    /** Removes the transactions that end from {@code open}, and returns whether all did. */
+    private static boolean endWithin(Duration limit, Connection connection, Map<String, String> open)
+            throws SQLException, InterruptedException {
+        return Poll.until(
+                () -> {
+                    open.keySet().retainAll(read(connection, OPEN).keySet());
+                    return open.isEmpty();
+                },
+                ended -> ended,
+                limit,
+                PAUSE);
     }
 
     private static String names(Map<String, String> open) {

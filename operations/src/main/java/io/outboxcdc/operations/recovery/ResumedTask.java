@@ -3,6 +3,7 @@ package io.outboxcdc.operations.recovery;
 import io.outboxcdc.operations.recovery.RecoveryFacts.ConnectorStatus;
 import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.operations.slot.SlotPreconditions;
+import io.outboxcdc.pipeline.Poll;
 import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.sql.internal.task.ListPosition;
@@ -11,13 +12,20 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Follows the task that a recovery has resumed. */
 public final class ResumedTask {
     private static final Duration TASK_START = Duration.ofSeconds(70);
-    private static final long POLL_MILLIS = 250;
+    private static final Duration PAUSE = Duration.ofMillis(250);
     /** Reading an offset makes the worker open Kafka clients, which slows down its task. */
-    private static final int POLLS_PER_OFFSET = 12;
+    private static final Duration OFFSET_INTERVAL = Duration.ofSeconds(3);
+
+    private enum Start {
+        PENDING,
+        READING,
+        STOPPED_AGAIN
+    }
 
     private final RecoveryPlanner planner;
     private final SlotConnector connector;
@@ -33,23 +41,21 @@ public final class ResumedTask {
 
     /** Returns whether the task has started to read the slot, and fails with the cause if the task fails. */
     public boolean awaitStart() throws SQLException, InterruptedException {
-        long deadline = System.nanoTime() + TASK_START.toNanos();
-        boolean resumed = false;
-        while (System.nanoTime() < deadline) {
-            SlotConnector.Status status = connector.status();
-            // A resume is asynchronous, so the first readings may still show our own stop.
-            if (!status.mayBeStopped()) {
-                resumed = true;
-            } else if (resumed && status.state() == ConnectorStatus.STOPPED) {
-                return false;
-            }
-            requireNotFailed(status);
-            if (status.taskRuns() && database.hasReader()) {
-                return true;
-            }
-            Thread.sleep(POLL_MILLIS);
+        AtomicBoolean resumed = new AtomicBoolean();
+        return Poll.until(() -> readStart(resumed), start -> start != Start.PENDING, TASK_START, PAUSE)
+                == Start.READING;
+    }
+
+    private Start readStart(AtomicBoolean resumed) throws SQLException {
+        SlotConnector.Status status = connector.status();
+        // A resume is asynchronous, so the first readings may still show our own stop.
+        if (!status.mayBeStopped()) {
+            resumed.set(true);
+        } else if (resumed.get() && status.state() == ConnectorStatus.STOPPED) {
+            return Start.STOPPED_AGAIN;
         }
-        return false;
+        requireNotFailed(status);
+        return status.taskRuns() && database.hasReader() ? Start.READING : Start.PENDING;
     }
 
     /** What to do if something else has stopped the connector again. Call it after {@link #awaitStart}. */
@@ -85,9 +91,7 @@ public final class ResumedTask {
             }
 
             planner.progress().say(describe(position));
-            for (int poll = 0; poll < POLLS_PER_OFFSET && hasUnfinishedList(); poll++) {
-                Thread.sleep(POLL_MILLIS);
-            }
+            Poll.until(this::hasUnfinishedList, unfinished -> !unfinished, OFFSET_INTERVAL, PAUSE);
         }
     }
 

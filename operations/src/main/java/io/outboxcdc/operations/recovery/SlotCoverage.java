@@ -3,6 +3,7 @@ package io.outboxcdc.operations.recovery;
 import io.outboxcdc.operations.recovery.selection.MissingEvents;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.slot.RecoverySession;
+import io.outboxcdc.pipeline.Poll;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 
@@ -20,7 +21,7 @@ enum SlotCoverage {
     IN_USE;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final long POLL_MILLIS = 20;
+    private static final Duration PAUSE = Duration.ofMillis(20);
     private static final String ACTIVE = "SELECT active FROM pg_replication_slots WHERE slot_name = ?";
 
     /** Reads an idle slot to its end, without moving it. */
@@ -37,10 +38,7 @@ enum SlotCoverage {
                 Sql.endTransaction(connection);
             }
             // The server takes a moment to notice that the stream has ended.
-            long deadline = System.nanoTime() + TIMEOUT.toNanos();
-            while (Sql.isTrue(control, ACTIVE, slot) && System.nanoTime() < deadline) {
-                Thread.sleep(POLL_MILLIS);
-            }
+            Poll.until(() -> Sql.isTrue(control, ACTIVE, slot), active -> !active, TIMEOUT, PAUSE);
             return complete ? COMPLETE : INCOMPLETE;
         }
     }

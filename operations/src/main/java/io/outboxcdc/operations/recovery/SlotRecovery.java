@@ -9,6 +9,7 @@ import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.operations.slot.SlotOperation;
 import io.outboxcdc.operations.slot.SlotPreconditions;
+import io.outboxcdc.pipeline.Poll;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.connect.ConnectRestException;
 import io.outboxcdc.pipeline.connect.WorkerAnswer.Demand;
@@ -40,7 +41,7 @@ public final class SlotRecovery {
     private static final Duration SLOT_RELEASE = Duration.ofSeconds(70);
 
     private static final Duration SLOT_CREATION = Duration.ofMinutes(15);
-    private static final long POLL_MILLIS = 250;
+    private static final Duration PAUSE = Duration.ofMillis(250);
     private static final String DUPLICATE_OBJECT = "42710";
 
     private final RecoveryPlanner planner;
@@ -278,16 +279,11 @@ public final class SlotRecovery {
     private void stopConnector() throws SQLException, InterruptedException {
         progress.accept("Stopping connector " + connector.name() + ".");
         connector.client().stop(connector.name());
-        long deadline = System.nanoTime() + SLOT_RELEASE.toNanos();
-        while (true) {
-            List<String> problems = SlotPreconditions.unlessIdle(slot, database.read(Optional.of(connector.read())));
-            if (problems.isEmpty()) {
-                return;
-            }
-            if (System.nanoTime() > deadline) {
-                SlotChange.refuse(slot, problems);
-            }
-            Thread.sleep(POLL_MILLIS);
-        }
+        List<String> problems = Poll.until(
+                () -> SlotPreconditions.unlessIdle(slot, database.read(Optional.of(connector.read()))),
+                List::isEmpty,
+                SLOT_RELEASE,
+                PAUSE);
+        SlotChange.refuse(slot, problems);
     }
 }

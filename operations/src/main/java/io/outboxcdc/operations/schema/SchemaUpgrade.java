@@ -4,7 +4,6 @@ import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
 import io.outboxcdc.sql.SqlScriptException;
 import io.outboxcdc.sql.SqlScripts;
-import io.outboxcdc.sql.internal.Backoff;
 import io.outboxcdc.sql.internal.Poolers;
 import org.postgresql.util.PSQLException;
 import org.postgresql.util.PSQLState;
@@ -31,8 +30,6 @@ public record SchemaUpgrade(Connection connection, Duration patience, Consumer<S
     /** Every installer takes this lock for each script. */
     private static final AdvisoryLock LOCK = new AdvisoryLock("outbox installation");
 
-    private static final Backoff BACKOFF = new Backoff(200, 3_000);
-
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
     private static final Pattern SET_ADVICE =
@@ -43,16 +40,12 @@ public record SchemaUpgrade(Connection connection, Duration patience, Consumer<S
      * through one, installers take turns script by script.
      */
     public void lock() throws SQLException, InterruptedException {
-        if (Poolers.adapt(connection)) {
+        if (Poolers.adapt(connection) || LOCK.tryAcquire(connection)) {
             return;
         }
-        long start = System.nanoTime();
-        for (int attempt = 1; !LOCK.tryAcquire(connection); attempt++) {
-            if (Duration.ofNanos(System.nanoTime() - start).compareTo(patience) >= 0) {
-                throw blocked("Another installation is running");
-            }
-            progress.accept("  Another installation is running; retrying.");
-            Thread.sleep(BACKOFF.jitteredMillis(attempt));
+        progress.accept("  Another installation is running; retrying.");
+        if (!LOCK.tryAcquire(connection, patience)) {
+            throw blocked("Another installation is running");
         }
     }
 

@@ -1,5 +1,7 @@
 package io.outboxcdc.pipeline.postgres;
 
+import io.outboxcdc.pipeline.Poll;
+
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -39,13 +41,14 @@ public record AdvisoryLock(String name) {
 
     /** Locks until the session ends. Waits briefly, because the session of a killed run can linger. */
     public void acquire(Connection connection) throws SQLException, InterruptedException {
-        long deadline = System.nanoTime() + Duration.ofSeconds(15).toNanos();
-        while (!tryAcquire(connection)) {
-            if (System.nanoTime() > deadline) {
-                throw new SQLException("Another " + name + " is running. Wait for it to finish.");
-            }
-            Thread.sleep(200);
+        if (!tryAcquire(connection, Duration.ofSeconds(15))) {
+            throw new SQLException("Another " + name + " is running. Wait for it to finish.");
         }
+    }
+
+    /** Returns whether the lock became free in time. */
+    public boolean tryAcquire(Connection connection, Duration atMost) throws SQLException, InterruptedException {
+        return Poll.until(() -> tryAcquire(connection), acquired -> acquired, atMost, Duration.ofMillis(200));
     }
 
     public boolean tryAcquire(Connection connection) throws SQLException {
