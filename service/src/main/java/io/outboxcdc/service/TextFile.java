@@ -1,5 +1,8 @@
 package io.outboxcdc.service;
 
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -11,7 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** Reads configuration text as editors and shells save it: UTF-8 or UTF-16, with or without a byte order mark. */
+/** Reads configuration text as editors and shells save it: UTF-8, or UTF-16 with a byte order mark. */
 public final class TextFile {
     private static final int LIMIT_MB = 16;
 
@@ -34,7 +37,17 @@ public final class TextFile {
         if (bytes.length > LIMIT_MB << 20) {
             throw new IOException("it is larger than the limit of " + LIMIT_MB + " MB");
         }
-        Charset charset = charset(bytes);
+        return decode(bytes);
+    }
+
+    private static String decode(byte[] bytes) throws IOException {
+        Charset charset;
+        try (BOMInputStream in = BOMInputStream.builder()
+                .setByteArray(bytes)
+                .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+                .get()) {
+            charset = in.hasBOM() ? Charset.forName(in.getBOMCharsetName()) : StandardCharsets.UTF_8;
+        }
         CharBuffer decoded = CharBuffer.allocate(bytes.length);
         boolean malformed = charset.newDecoder()
                 .decode(ByteBuffer.wrap(bytes), decoded, true)
@@ -47,21 +60,5 @@ public final class TextFile {
         }
         // Concatenated files have a mark at the start of each part.
         return text.replaceAll("(?m)^\uFEFF+", "");
-    }
-
-    /**
-     * Detects the encoding. Without a byte order mark, UTF-16 is recognized by the zero byte of the first character, which is
-     * ASCII in any configuration.
-     */
-    private static Charset charset(byte[] bytes) {
-        if (bytes.length < 2) {
-            return StandardCharsets.UTF_8;
-        }
-        if (bytes[0] == 0 || (bytes[0] == (byte) 0xFE && bytes[1] == (byte) 0xFF)) {
-            return StandardCharsets.UTF_16BE;
-        }
-        return bytes[1] == 0 || (bytes[0] == (byte) 0xFF && bytes[1] == (byte) 0xFE)
-                ? StandardCharsets.UTF_16LE
-                : StandardCharsets.UTF_8;
     }
 }

@@ -3,6 +3,7 @@ package io.outboxcdc.service;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
@@ -39,8 +40,8 @@ class ConfigurationFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE", "x-UTF-16LE-BOM"})
-    void utf16IsRead(String charset) throws Exception {
+    @ValueSource(strings = {"UTF-16", "x-UTF-16LE-BOM"})
+    void utf16WithAByteOrderMarkIsRead(String charset) throws Exception {
         assertThat(read("name=Zürich\r\n".getBytes(charset)).entries()).containsExactly(Map.entry("name", "Zürich"));
     }
 
@@ -49,11 +50,13 @@ class ConfigurationFileTest {
         assertThatThrownBy(() -> read(new byte[17 << 20])).hasMessageContaining("16 MB");
     }
 
-    @Test
-    void aWrongEncodingIsReported() {
-        assertThatThrownBy(() -> read("name=Zürich\n".getBytes(StandardCharsets.ISO_8859_1)))
+    @ParameterizedTest
+    @CsvSource({"ISO-8859-1, line 2", "UTF-16LE, line 1", "UTF-16BE, line 1", "X-UTF-32LE-BOM, line 1"})
+    void anotherEncodingIsRefusedWithItsLine(String charset, String line) {
+        assertThatThrownBy(() -> read("one=1\nname=Zürich\n".getBytes(charset)))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("save it as UTF-8");
+                .hasMessageContainingAll(line, "save it as UTF-8")
+                .hasMessageNotContaining("rich");
     }
 
     private ConfigurationFile read(byte[] content) throws IOException, ConfigurationException {
