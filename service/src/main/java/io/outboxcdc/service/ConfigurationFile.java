@@ -1,10 +1,8 @@
 package io.outboxcdc.service;
 
 import io.outboxcdc.service.internal.Excerpt;
-import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
@@ -13,10 +11,8 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -53,38 +49,20 @@ public final class ConfigurationFile {
      * @throws ConfigurationException if the file is unreadable or malformed
      */
     public static ConfigurationFile read(Path file, Map<String, String> environment) throws ConfigurationException {
-        OnceEach found = new OnceEach();
+        PropertiesText found;
         try {
-            found.load(new StringReader(TextFile.read(file)));
+            found = PropertiesText.parse(TextFile.read(file));
         } catch (IOException | IllegalArgumentException e) {
             throw unreadable(file, "it cannot be read: " + e.getMessage());
         }
-        Map<String, String> raw = new HashMap<>();
-        found.stringPropertyNames().forEach(key -> raw.put(key, found.getProperty(key)));
-        ConfigurationFile read = of(file.toString(), raw, environment);
-        found.repeated.forEach(key -> read.problems.add(Excerpt.of(key) + " is set more than once; keep one entry"));
+        ConfigurationFile read = of(file.toString(), found.entries(), environment);
+        found.duplicateKeys()
+                .forEach(key -> read.problems.add(Excerpt.of(key) + " is set more than once; keep one entry"));
         return read;
     }
 
     private static ConfigurationException unreadable(Path file, String why) {
         return new ConfigurationException("The configuration " + file, List.of(why));
-    }
-
-    /** Detects duplicate keys, of which the JDK would silently keep the last. */
-    private static final class OnceEach extends Properties {
-
-        private static final long serialVersionUID = 1;
-
-        private final Set<String> repeated = new TreeSet<>();
-
-        @Override
-        public synchronized @Nullable Object put(Object key, Object value) {
-            Object before = super.put(key, value);
-            if (before != null) {
-                repeated.add(key.toString());
-            }
-            return before;
-        }
     }
 
     /** Like {@link #read}, for entries that are already in memory. */
