@@ -21,23 +21,32 @@ class ConnectorFileTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-    {"a": "hunter2",}            | trailing comma
-    {"a": "hunter2" /* x */,}    | comments
-    {"a": "hunter2"} # x         | comments
-    {"a": "hunter2", "a": "b"}   | duplicate key 'a'
-    {"a": 'hunter2'}             | single quotes
-    {"a": “hunter2”}             | typographic quote
-    {a: "hunter2"}               | key in double quotes
-    {"a": "hunter2\\.x"}         | backslash
-    {"a": "hunter2"              | file ends
-    {"a": "hunter2"} {}          | one connector per file
-    {"a": "hunter2" "b": 1}      | missing comma
+    {"a": "hunter2",}            | 17 | Unexpected character ('}'
+    {"a": "hunter2" /* x */,}    | 17 | (non-standard) comment
+    {"a": "hunter2"} # x         | 18 | Unexpected character ('#'
+    {"a": "hunter2", "a": "b"}   | 21 | Duplicate field 'a'
+    {"a": 'hunter2'}             | 7  | Unexpected character (''
+    {"a": “hunter2”}             | 7  | Unexpected character ('“'
+    {a: "hunter2"}               | 2  | double-quote to start field name
+    {"a": "hunter2\\.x"}         | 16 | character escape
+    {"a": "hunter2"              | 16 | end-of-input
+    {"a": "hunter2"} {}          | 18 | Trailing token
+    {"a": "hunter2" "b": 1}      | 17 | expecting comma
+    {"a": hunter2}               | 7  | lacks its double quotes
     """)
-    void eachSyntaxMistakeIsNamedWithItsLine(String text, String cause) {
+    void eachSyntaxMistakeIsNamedWithItsPosition(String text, int column, String cause) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ConnectorFile.parse("\n" + text))
-                .withMessageContainingAll("line 2", cause)
+                .withMessageContainingAll("line 2, column " + column + ":", cause)
                 .withMessageNotContaining("hunter2");
+    }
+
+    @Test
+    void aPasswordThatLooksLikeAHugeNumberIsNotQuoted() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ConnectorFile.parse("{\"a\": 1e99999999999}"))
+                .withMessageContaining("double quotes")
+                .withMessageNotContaining("9999");
     }
 
     @Test
