@@ -1,41 +1,51 @@
 package io.outboxcdc.pipeline.connect.file;
 
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
+import org.yaml.snakeyaml.DumperOptions;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.DuplicateKeyException;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.parser.ParserException;
+import org.yaml.snakeyaml.representer.Representer;
+import org.yaml.snakeyaml.resolver.Resolver;
 
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Map;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /** Reads Strimzi's {@code KafkaConnector} resources, or plain settings, from YAML. Errors quote no value. */
 final class ConnectorYaml {
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     private ConnectorYaml() {}
 
     static List<JsonNode> documents(String text) {
-        List<JsonNode> documents = new ArrayList<>();
-        try (YAMLParser parser = new YAMLFactory().createParser(text)) {
-            while (parser.nextToken() != null) {
-                documents.add(node(parser));
-            }
-        } catch (IOException e) {
-            Matcher lines = Pattern.compile("(?s).* in 'reader', (line \\d+, column \\d+)")
-                    .matcher(String.valueOf(e.getMessage()));
+        try {
+            return StreamSupport.stream(yaml().loadAll(text).spliterator(), false)
+                    .filter(Map.class::isInstance)
+                    .<JsonNode>map(JSON::valueToTree)
+                    .toList();
+        } catch (DuplicateKeyException e) {
+            throw invalid(e.getProblemMark(), e.getProblem() + "; keep one");
+        } catch (MarkedYAMLException e) {
+            // SnakeYAML's other messages can quote a password, such as one that begins with * or !.
+            throw invalid(
+                    e.getProblemMark(),
+                    "use plain spaces instead of tabs or non-breaking ones, and put templates and values with special characters in single quotes");
+        } catch (YAMLException | NumberFormatException e) {
             throw new IllegalArgumentException(
-                    lines.lookingAt()
-                            ? "invalid YAML at " + lines.group(1)
-                                    + ": use plain spaces instead of tabs or non-breaking ones, and put values with special characters in single quotes"
-                            : "the YAML is too large, is nested too deeply, or has a control character or an unquoted template");
+                    "the YAML is too large, is nested too deeply, or has a control character, a wrong tag or escape, or an alias of a list or mapping");
         }
-        return documents.stream().filter(JsonNode::isObject).toList();
     }
 
     /** The connectors of a manifest in the form of Connect's REST API. Other resources are skipped. */
@@ -56,37 +66,45 @@ final class ConnectorYaml {
         return Stream.of(config.set("name", resource.path("metadata").get("name")));
     }
 
-    /** Converts a YAML node to JSON. Jackson's own YAML parser would turn an alias into its name, and 1.10 into 1.1. */
-    private static JsonNode node(YAMLParser parser) throws IOException {
-        if (parser.isCurrentAlias()) {
-            throw invalid(parser, "aliases are not supported; write the value out");
-        }
-        if (parser.currentToken() == JsonToken.START_ARRAY) {
-            ArrayNode array = JsonNodeFactory.instance.arrayNode();
-            while (parser.nextToken() != JsonToken.END_ARRAY) {
-                array.add(node(parser));
-            }
-            return array;
-        }
-        if (parser.currentToken() == JsonToken.START_OBJECT) {
-            ObjectNode object = JsonNodeFactory.instance.objectNode();
-            while (parser.nextToken() != JsonToken.END_OBJECT) {
-                String key = parser.currentName();
-                if (object.has(key)) {
-                    throw invalid(parser, "duplicate key '" + key + "'; keep one");
-                }
-                parser.nextToken();
-                object.set(key, node(parser));
-            }
-            return object;
-        }
-        return parser.currentToken() == JsonToken.VALUE_NULL
-                ? JsonNodeFactory.instance.nullNode()
-                : JsonNodeFactory.instance.textNode(parser.getText());
+    private static Yaml yaml() {
+        LoaderOptions options = new LoaderOptions();
+        options.setAllowDuplicateKeys(false);
+        // Such an alias can contain itself, or expand exponentially.
+        options.setMaxAliasesForCollections(0);
+        options.setWrappedToRootException(true);
+        DumperOptions unused = new DumperOptions();
+        return new Yaml(new TextKeys(options), new Representer(unused), unused, options, new TextOrNull());
     }
 
-    private static IllegalArgumentException invalid(YAMLParser parser, String mistake) {
+    private static IllegalArgumentException invalid(Mark at, String mistake) {
         return new IllegalArgumentException(
-                "invalid YAML at line " + parser.currentTokenLocation().getLineNr() + ": " + mistake);
+                "invalid YAML at line " + (at.getLine() + 1) + ", column " + (at.getColumn() + 1) + ": " + mistake);
+    }
+
+    /** Settings are text, so 1.10 must not become 1.1, nor {@code no} become {@code false}. */
+    private static final class TextOrNull extends Resolver {
+        @Override
+        protected void addImplicitResolvers() {
+            addImplicitResolver(Tag.NULL, NULL, "~nN\0");
+            addImplicitResolver(Tag.NULL, EMPTY, null);
+        }
+    }
+
+    /** Refuses an unrendered template such as {@code {{ name }}}, which YAML reads as a mapping whose key is a mapping. */
+    private static final class TextKeys extends SafeConstructor {
+        TextKeys(LoaderOptions options) {
+            super(options);
+        }
+
+        @Override
+        protected void constructMapping2ndStep(MappingNode node, Map<Object, Object> mapping) {
+            for (NodeTuple entry : node.getValue()) {
+                if (!entry.getKeyNode().getTag().equals(Tag.STR)) {
+                    throw new ParserException(
+                            null, null, "a key is not text", entry.getKeyNode().getStartMark());
+                }
+            }
+            super.constructMapping2ndStep(node, mapping);
+        }
     }
 }

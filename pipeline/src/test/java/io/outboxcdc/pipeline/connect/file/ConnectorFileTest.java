@@ -112,6 +112,30 @@ class ConnectorFileTest {
     }
 
     @Test
+    void yamlValuesStayTextAndANullSetsNothing() {
+        String yaml = "a: 1.10\nb: no\nc: 010\nd: 2026-01-05\ne: 'null'\nf: ''\ng: null\nh: ~\ni:\nj: &x 1\nk: *x";
+
+        assertThat(ConnectorFile.parse(yaml).settings())
+                .isEqualTo(Map.of(
+                        "a",
+                        "1.10",
+                        "b",
+                        "no",
+                        "c",
+                        "010",
+                        "d",
+                        "2026-01-05",
+                        "e",
+                        "null",
+                        "f",
+                        "",
+                        "j",
+                        "1",
+                        "k",
+                        "1"));
+    }
+
+    @Test
     void aManifestMayHaveOtherResourcesAndSeveralConnectors() {
         String connector = "{kind: KafkaConnector, metadata: {name: %s}, spec: {class: C, config: {v: 1.10}}}";
         String manifest = "---\nkind: Secret\n---\n" + connector.formatted("a") + "\n---\nkind: List\nitems: ["
@@ -137,7 +161,12 @@ class ConnectorFileTest {
         a="hunter2"          | quotes
             name=;a=hunter2      | name is empty
             ```;a: hunter2       | code fence
-            a: &x hunter2;b: *x  | aliases
+        a: &x [hunter2, *x]  | alias
+        a: 1;b: *hunter2     | line 2, column 4
+        a: 1;b: !hunter2     | line 2, column 4
+        a: !!int hunter2     | tag
+        a: 1;b: "hunter2\\q" | line 2
+        config: {{ hunter2 }} | template
         a: {{ hunter2 }}     | template
         kind: KafkaConnect   | KafkaConnector
         kind: KafkaConnector | spec.config
