@@ -5,7 +5,7 @@ import io.outboxcdc.cli.console.TerminalText;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.pipeline.connect.ConnectRestException;
 import io.outboxcdc.pipeline.operation.OperationException;
-import io.outboxcdc.service.PostgresUrl;
+import io.outboxcdc.service.ArgumentErrors;
 import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.ParameterException;
@@ -13,16 +13,9 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 import java.io.PrintWriter;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Reports an exception on standard error, and chooses the exit code. */
 record ErrorReport(Interruption interruption) implements IExecutionExceptionHandler {
-
-    /** Matches the start of the part of an argument that can contain a password. */
-    private static final Pattern ADDRESS = Pattern.compile("(?i)://|password=");
 
     @Override
     public int handleExecutionException(Exception failure, CommandLine command, ParseResult parsed) throws Exception {
@@ -51,7 +44,7 @@ record ErrorReport(Interruption interruption) implements IExecutionExceptionHand
     static int explain(ParameterException wrong, String[] arguments) {
         CommandLine command = wrong.getCommandLine();
         PrintWriter err = TerminalText.escaping(command.getErr());
-        err.println(command.getCommandName() + ": " + withoutPasswords(wrong, arguments));
+        err.println(command.getCommandName() + ": " + ArgumentErrors.withoutPasswords(wrong, arguments));
         UnmatchedArgumentException.printSuggestions(wrong, err);
         if (command.getParent() != null && !command.getSubcommands().isEmpty()) {
             err.println("Run one of:");
@@ -62,25 +55,5 @@ record ErrorReport(Interruption interruption) implements IExecutionExceptionHand
         err.println("See: " + command.getCommandSpec().qualifiedName() + " --help");
         err.flush();
         return command.getCommandSpec().exitCodeOnInvalidInput();
-    }
-
-    /**
-     * Removes passwords from an error message. picocli quotes an unmatched argument, which can be a URL with a password after a
-     * misspelled option.
-     */
-    private static String withoutPasswords(ParameterException wrong, String[] arguments) {
-        List<String> quoted = new ArrayList<>(List.of(arguments));
-        if (wrong instanceof UnmatchedArgumentException unmatched) {
-            // The unmatched arguments include those read from an @file.
-            quoted.addAll(unmatched.getUnmatched());
-        }
-        String told = String.valueOf(wrong.getMessage());
-        for (String argument : quoted) {
-            Matcher address = ADDRESS.matcher(argument);
-            if (address.find() && (argument.contains("@") || PostgresUrl.hasPassword(argument))) {
-                told = told.replace(argument.substring(address.start()), address.group() + "...");
-            }
-        }
-        return told;
     }
 }

@@ -8,107 +8,107 @@ import io.outboxcdc.monitor.discovery.SlotDiscovery;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.service.Endpoint;
+import io.outboxcdc.service.Launcher;
 import io.outboxcdc.service.Program;
-import io.outboxcdc.service.internal.Flag;
-import io.outboxcdc.service.internal.FlagValues;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
 /** Starts the monitor from its configuration file. */
-public final class Main {
-
-    private static final Flag ONCE = Flag.withoutValue("--once", "prints the slots and exits");
-    private static final Flag TEST_ALERT =
-            Flag.withoutValue("--test-alert", "sends a test notification, prints the answer and exits");
-    private static final Flag JSON = Flag.withoutValue("--json", "makes --once print JSON");
-    private static final Flag OUTPUT = new Flag("--output", "text|json", "the format of --once", Main::requireFormat);
-
-    static final List<Flag> FLAGS = List.of(
-            OptionFlags.WAL_VOLUME,
-            OptionFlags.PORT,
-            OptionFlags.WEBHOOK_URL,
-            OptionFlags.INCIDENTS,
-            TEST_ALERT,
-            Flag.CHECK,
-            ONCE,
-            JSON,
-            OUTPUT);
+@Command(
+        name = "slot-monitor",
+        footer = {
+            "Exit codes of --once: 0 healthy, 1 could not check, 2 invalid arguments, 3 degraded or failing, 4 unknown.",
+            "With only --jdbc-url, every replication slot of the server is watched. The user needs pg_monitor."
+        })
+public final class Main implements Program {
 
     private static final String RUNS_AT = "The slot monitor runs at ";
 
-    private static final String FOOTER = """
+    @Mixin
+    private final OptionFlags options = new OptionFlags();
 
-        Exit codes of --once: 0 healthy, 1 could not check, 2 invalid arguments, 3 degraded or failing, 4 unknown.
-        With only --jdbc-url, every replication slot of the server is watched. The user needs pg_monitor.""";
+    @Option(
+            names = "--test-alert",
+            arity = "0",
+            description = "Sends a test notification, prints the answer and exits.")
+    private boolean testAlert;
 
-    private Main() {}
+    @Option(names = "--check", arity = "0", description = "Validates the configuration and exits.")
+    private boolean check;
+
+    @Option(names = "--once", arity = "0", description = "Prints the slots and exits.")
+    private boolean once;
+
+    @Option(names = "--json", arity = "0", description = "Makes --once print JSON.")
+    private boolean json;
+
+    @Option(names = "--output", paramLabel = "text|json", description = "The format of --once.")
+    private @Nullable String output;
+
+    Main() {}
 
     /** Takes a configuration file or connection flags, and runs until it is stopped. */
-    public static void main(String[] arguments) throws InterruptedException {
-        Program.runWithFlags(
-                "slot-monitor", FOOTER, arguments, List.of(Endpoint.values()), FLAGS, Main::checker, Main::starter);
+    public static void main(String[] arguments) {
+        Launcher.launch(new Main(), arguments);
     }
 
-    private static Program.Check checker(FlagValues flags) {
-        requireCompatible(flags);
-        return file -> {
-            OptionFlags.apply(flags, file);
-            new StateFile(ConfigurationReader.read(file, AlertRule.names()).stateFile()).requireFolder();
-        };
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(Endpoint.values());
     }
 
-    private static Program.Start starter(FlagValues flags) {
-        requireCompatible(flags);
-        return file -> start(flags, file);
+    @Override
+    public void validateFlags() {
+        options.validate();
+        if (output != null && !output.matches("(?i)text|json")) {
+            throw new IllegalArgumentException("--output: use text or json");
+        }
+        if (testAlert && (once || check)) {
+            throw new IllegalArgumentException("--test-alert cannot be combined with --once or --check.");
+        }
+        if (!once && (json || output != null)) {
+            throw new IllegalArgumentException("--json and --output need --once.");
+        }
     }
 
+    @Override
     @SuppressWarnings("SystemOut") // the command's result
-    private static Program.Running start(FlagValues flags, ConfigurationFile file)
-            throws ConfigurationException, IOException {
-        OptionFlags.apply(flags, file);
+    public int run(ConfigurationFile file) throws ConfigurationException, IOException, InterruptedException {
+        options.apply(file);
         boolean namesSlots = ConfigurationReader.namesSlots(file);
         boolean namesConnector = ConfigurationReader.namesConnector(file);
         Configuration given = ConfigurationReader.read(file, AlertRule.names());
-        if (flags.has(TEST_ALERT)) {
-            System.exit(ReceiverCheck.run(given.alerts(), System.out, System.err));
+        if (check) {
+            new StateFile(given.stateFile()).requireFolder();
+            System.out.println("The configuration is valid.");
+            return ExitCode.OK;
+        }
+        if (testAlert) {
+            return ReceiverCheck.run(given.alerts(), System.out, System.err);
         }
         Optional<SlotDiscovery> discovery =
                 namesSlots ? Optional.empty() : SlotDiscovery.of(given, namesConnector, file.environment());
-        if (flags.has(ONCE)) {
-            boolean json = flags.has(JSON) || flags.value(OUTPUT).orElse("").equalsIgnoreCase("json");
+        if (once) {
             discovery.ifPresent(SlotDiscovery::searchNow);
-            System.exit(SingleCheck.run(
+            return SingleCheck.run(
                     discovery.map(SlotDiscovery::configuration).orElse(given),
                     discovery.map(SlotDiscovery::notices).orElse(List.of()),
-                    json,
+                    json || "json".equalsIgnoreCase(output),
                     System.out,
-                    System.err));
+                    System.err);
         }
         if (discovery.isPresent()) {
             DiscoveringMonitor monitor = DiscoveringMonitor.start(discovery.get());
-            return new Program.Running(RUNS_AT + monitor.url(), monitor::close);
+            return Launcher.serve(RUNS_AT + monitor.url(), monitor::close);
         }
         SlotMonitor monitor = SlotMonitor.start(given);
-        return new Program.Running(RUNS_AT + monitor.url(), monitor::close);
-    }
-
-    @SuppressWarnings("SystemOut") // before there is a log
-    private static void requireCompatible(FlagValues flags) {
-        if (flags.has(TEST_ALERT) && (flags.has(ONCE) || flags.has(Flag.CHECK))) {
-            System.err.println("--test-alert cannot be combined with --once or --check.");
-            System.exit(Flag.USAGE_EXIT_CODE);
-        }
-        if (!flags.has(ONCE) && (flags.has(JSON) || flags.has(OUTPUT))) {
-            System.err.println("--json and --output need --once.");
-            System.exit(Flag.USAGE_EXIT_CODE);
-        }
-    }
-
-    private static void requireFormat(String format) {
-        if (!format.matches("(?i)text|json")) {
-            throw new IllegalArgumentException("use text or json");
-        }
+        return Launcher.serve(RUNS_AT + monitor.url(), monitor::close);
     }
 }

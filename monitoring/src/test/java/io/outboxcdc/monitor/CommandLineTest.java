@@ -5,23 +5,29 @@ import io.outboxcdc.monitor.config.ConfigurationReader;
 import io.outboxcdc.monitor.config.OptionFlags;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
-import io.outboxcdc.service.ParsedArguments;
+import io.outboxcdc.service.Endpoint;
+import io.outboxcdc.service.Launcher;
+import io.outboxcdc.service.Program;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class CommandLineTest {
@@ -73,13 +79,23 @@ class CommandLineTest {
         "--webhook-url=ftp://hooks/hush, --webhook-url",
         "--webhook-url=http://me:hush@hooks, --webhook-url",
         "--output=yaml, --output",
-        "--once=false, --once"
+        "--once=false, --once",
+        "--webhook_url=http://hooks/hush, --webhook-url",
+        "--port --webhook-url=http://hooks/hush, --port",
+        "--json, --once",
+        "--output=json, --once",
+        "--test-alert --once, --test-alert",
+        "--test-alert --check, --test-alert"
     })
-    void anInvalidArgumentNamesItsFlagAndNoSecret(String argument, String flag) {
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> read(URL, argument))
-                .withMessageContaining(flag)
-                .withMessageNotContaining("hush");
+    void anInvalidArgumentNamesItsFlagAndNoSecret(String arguments, String flag) {
+        StringWriter err = new StringWriter();
+
+        int exitCode = Launcher.commandLine(new Main(), Map.of())
+                .setErr(new PrintWriter(err))
+                .execute((URL + " " + arguments).split(" "));
+
+        assertThat(exitCode).isEqualTo(2);
+        assertThat(err.toString()).contains(flag).doesNotContain("hush");
     }
 
     @Test
@@ -122,8 +138,29 @@ class CommandLineTest {
     }
 
     private static Configuration read(String... arguments) throws ConfigurationException {
-        ParsedArguments parsed = ParsedArguments.of(Main.FLAGS, arguments);
-        OptionFlags.apply(parsed.flags(), parsed.file());
-        return ConfigurationReader.read(parsed.file(), Set.of());
+        Recorder recorder = new Recorder();
+        assertThat(Launcher.commandLine(recorder, Map.of()).execute(arguments)).isZero();
+        return ConfigurationReader.read(recorder.files.get(0), Set.of());
+    }
+
+    /** Keeps the configuration with which the monitor would start. */
+    @Command
+    private static final class Recorder implements Program {
+        @Mixin
+        private final OptionFlags options = new OptionFlags();
+
+        private final List<ConfigurationFile> files = new ArrayList<>();
+
+        @Override
+        public List<Endpoint> endpoints() {
+            return new Main().endpoints();
+        }
+
+        @Override
+        public int run(ConfigurationFile file) {
+            options.apply(file);
+            files.add(file);
+            return 0;
+        }
     }
 }

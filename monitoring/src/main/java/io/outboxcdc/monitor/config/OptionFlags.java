@@ -3,36 +3,69 @@ package io.outboxcdc.monitor.config;
 import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.service.HttpUrl;
 import io.outboxcdc.service.Values;
-import io.outboxcdc.service.internal.Flag;
-import io.outboxcdc.service.internal.FlagValues;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The flags that override an option of the file. */
 public final class OptionFlags {
 
-    public static final Flag WAL_VOLUME = new Flag(
-            "--wal-volume",
-            "SIZE",
-            "the disk's free space plus the size of pg_wal, such as 100GB",
-            OptionFlags::requireVolume);
-    public static final Flag PORT =
-            new Flag("--port", "NUMBER", "the port of the page and metrics; 8090 by default", Values::port);
-    public static final Flag WEBHOOK_URL = new Flag(
-            "--webhook-url",
-            "URL",
-            "a webhook that receives alerts as JSON",
-            url -> HttpUrl.parse(url, ConfigurationReader.NO_LOGIN));
+    private static final String WAL_VOLUME = "--wal-volume";
+    private static final String PORT = "--port";
+    private static final String WEBHOOK_URL = "--webhook-url";
 
-    public static final Flag INCIDENTS = Flag.withoutValue("--incidents", "notifies per incident instead of per alert");
+    @CommandLine.Option(
+            names = WAL_VOLUME,
+            paramLabel = "SIZE",
+            description = "The disk's free space plus the size of pg_wal, such as 100GB.")
+    private @Nullable String walVolume;
 
-    private OptionFlags() {}
+    @CommandLine.Option(
+            names = PORT,
+            paramLabel = "NUMBER",
+            description = "The port of the page and metrics; 8090 by default.")
+    private @Nullable String port;
 
-    public static void apply(FlagValues flags, ConfigurationFile file) {
-        flags.value(PORT).ifPresent(port -> file.override(Option.HTTP_PORT.key(), port));
-        flags.value(WEBHOOK_URL).ifPresent(url -> file.override(Option.ALERT_WEBHOOK.key(), url));
-        flags.value(WAL_VOLUME).ifPresent(size -> setVolume(file, size));
-        if (flags.has(INCIDENTS)) {
+    @CommandLine.Option(
+            names = WEBHOOK_URL,
+            paramLabel = "URL",
+            description = "A webhook that receives alerts as JSON.")
+    private @Nullable String webhookUrl;
+
+    @CommandLine.Option(names = "--incidents", arity = "0", description = "Notifies per incident instead of per alert.")
+    private boolean incidents;
+
+    /** Throws {@link IllegalArgumentException} with the name of an invalid flag. */
+    public void validate() {
+        validate(WAL_VOLUME, walVolume, OptionFlags::requireVolume);
+        validate(PORT, port, Values::port);
+        validate(WEBHOOK_URL, webhookUrl, url -> HttpUrl.parse(url, ConfigurationReader.NO_LOGIN));
+    }
+
+    private static void validate(String flag, @Nullable String value, Consumer<String> parser) {
+        if (value == null) {
+            return;
+        }
+        try {
+            parser.accept(value);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(flag + ": " + e.getMessage(), e);
+        }
+    }
+
+    public void apply(ConfigurationFile file) {
+        if (port != null) {
+            file.override(Option.HTTP_PORT.key(), port);
+        }
+        if (webhookUrl != null) {
+            file.override(Option.ALERT_WEBHOOK.key(), webhookUrl);
+        }
+        if (walVolume != null) {
+            setVolume(file, walVolume);
+        }
+        if (incidents) {
             file.override(Option.ALERT_INCIDENTS.key(), "on");
         }
     }
@@ -47,7 +80,7 @@ public final class OptionFlags {
         List<String> databases = Values.names(file.entries().getOrDefault(Option.DATABASES.key(), ""));
         if (databases.size() > 1) {
             file.problem("%s is ambiguous with %d databases; set %s for each in the file instead"
-                    .formatted(WAL_VOLUME.name(), databases.size(), Option.DATABASE_WAL_VOLUME.key()));
+                    .formatted(WAL_VOLUME, databases.size(), Option.DATABASE_WAL_VOLUME.key()));
             return;
         }
         String database = databases.isEmpty() ? ConnectionDefaults.NAME : databases.get(0);
