@@ -153,7 +153,7 @@
          Without nodelay, a stub HTTP server waits 40 ms in each response. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Dsun.net.httpserver.nodelay=true</argLine>
 
-    <!-- A library sets this to false to get the licence in its jar, a source jar, and a javadoc jar when it is installed or deployed. -->
+    <!-- A library sets this to false to get a source jar, and a javadoc jar when it is installed or deployed. -->
     <library.skip>true</library.skip>
     <!-- A library's module name. It is the name that Java derives from the jar's file name, which applications already require. -->
     <library.module/>
@@ -951,7 +951,6 @@
               <goal>copy-resources</goal>
             </goals>
             <configuration>
-              <skip>${library.skip}</skip>
               <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
               <resources>
                 <resource>

@@ -12,12 +12,6 @@
   <name>Outbox CDC: pipeline</name>
   <description>Reads a pipeline's state from PostgreSQL, Kafka Connect and Kafka, and checks it.</description>
 
-  <properties>
-    <library.skip>false</library.skip>
-    <library.module>outbox.admin</library.module>
-    <flatten.mode>ossrh</flatten.mode>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.outboxcdc</groupId>

@@ -12,12 +12,6 @@
   <name>Outbox CDC: service</name>
   <description>What the slot monitor and the polling relay have in common: one configuration file, and what they serve.</description>
 
-  <properties>
-    <library.skip>false</library.skip>
-    <library.module>outbox.service</library.module>
-    <flatten.mode>ossrh</flatten.mode>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>commons-io</groupId>

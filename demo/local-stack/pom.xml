@@ -14,9 +14,6 @@
   <description>Starts PostgreSQL, Kafka and Kafka Connect as child processes.</description>
 
   <properties>
-    <!-- Its installed POM keeps the parent, whose profiles choose the PostgreSQL binaries for the user's platform. -->
-    <library.skip>false</library.skip>
-    <library.module>local.stack</library.module>
     <sbom.skip>false</sbom.skip>
   </properties>
 

@@ -79,28 +79,6 @@ public record TableName(String schema, String table) {
         return new TableName(schema, table + "_" + suffix);
     }
 
-    /**
-     * Adapts SQL that was written for {@code public.outbox} to this outbox. Replaces {@code public.outbox} and {@code
-     * public.outbox_*}, as identifiers or at the start of a string literal, the format {@code 'public.%I'}, and the advisory
-     * lock key {@code 'outbox upkeep'}.
-     *
-     * @deprecated Also replaces matching text in values and column names. Build statements with {@link #sql}.
-     */
-    @Deprecated(since = "0.3.0")
-    public String rewriteOutbox(String sql) {
-        return replaceStandardNames(sql, false);
-    }
-
-    /**
-     * Like {@link #rewriteOutbox}, for {@code public.inbox} and {@code public.inbox_*}.
-     *
-     * @deprecated Also replaces matching text in values and column names. Build statements with {@link #sql}.
-     */
-    @Deprecated(since = "0.3.0")
-    public String rewriteInbox(String sql) {
-        return replaceStandardNames(sql, true);
-    }
-
     /** The name for messages and configuration files; {@link #parse} reads it back. Use {@link #sql} in statements. */
     @Override
     public String toString() {

@@ -36,10 +36,9 @@ class NamesTest {
     }
 
     @Test
-    @SuppressWarnings("deprecation")
     void rewritingEscapesForIdentifiersLiteralsAndFormats() {
         assertThat(new TableName("5%", "o'$1")
-                        .rewriteOutbox("public.outbox 'public.outbox_slot' 'public.%I' public.outboxes"))
+                        .replaceStandardNames("public.outbox 'public.outbox_slot' 'public.%I' public.outboxes", false))
                 .isEqualTo("\"5%\".\"o'$1\" '\"5%\".\"o''$1_slot\"' '\"5%%\".%I' public.outboxes");
     }
 

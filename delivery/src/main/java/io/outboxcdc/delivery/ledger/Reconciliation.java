@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.Consumer;
 
 /**
  * Compares a table's rows with consumed records by the rules of {@link Ledger}, in bounded memory.
@@ -49,13 +48,8 @@ public final class Reconciliation implements AutoCloseable {
      * @param createdAtMicros its creation time in epoch microseconds, for comparison with the {@link Settlement}
      * @param retained whether the row is within the topics' retention
      * @param sequence its position in its aggregate, or null to skip the order check
+     * @param label a number that {@link #judge} passes back, or {@link RowLabels#NONE}
      */
-    public void committed(
-            UUID id, Aggregate aggregate, long createdAtMicros, boolean retained, @Nullable Sequence sequence) {
-        committed(id, aggregate, createdAtMicros, retained, sequence, RowLabels.NONE);
-    }
-
-    /** Records a row with a label, a number that {@link #judgeLabelled} passes back. */
     public void committed(
             UUID id,
             Aggregate aggregate,
@@ -72,12 +66,8 @@ public final class Reconciliation implements AutoCloseable {
      *
      * @param retained as for {@link #committed}
      * @param sequence as for {@link #committed}
+     * @param label as for {@link #committed}
      */
-    public void neighbour(UUID id, Aggregate aggregate, boolean retained, @Nullable Sequence sequence) {
-        neighbour(id, aggregate, retained, sequence, RowLabels.NONE);
-    }
-
-    /** Records a row outside the selection with a label. */
     public void neighbour(UUID id, Aggregate aggregate, boolean retained, @Nullable Sequence sequence, int label) {
         rows.add(new CommittedEvent(id, keyOf(aggregate, sequence), 0, retained, sequence, false, label));
     }
@@ -95,14 +85,9 @@ public final class Reconciliation implements AutoCloseable {
     /**
      * Evaluates everything recorded so far. Can be called repeatedly.
      *
-     * @param findings receives the findings by id, followed by those about order
+     * @param labels receives the findings by id, followed by those about order
      */
-    public Tally judge(Settlement settlement, Consumer<Finding> findings) {
-        return judgeLabelled(settlement, (finding, label, createdAtMicros) -> findings.accept(finding));
-    }
-
-    /** Like {@link #judge}, for rows with labels. */
-    public Tally judgeLabelled(Settlement settlement, RowLabels labels) {
+    public Tally judge(Settlement settlement, RowLabels labels) {
         try (SpillingSort<Arrival> arrivals =
                 new SpillingSort<>(Codecs.ARRIVAL, SortOrder.ARRIVAL, folder, eventsInMemory)) {
             MergeJoin join = new MergeJoin(rows.sorted(), sightings.sorted(), replays.sorted(), labels);

@@ -39,7 +39,7 @@ record Evaluation(
     /** Returns the ledger's tally with the findings as they were reported. */
     Tally run(Reconciliation ledger) {
         Receiver receiver = new Receiver();
-        Tally tally = ledger.judgeLabelled(settlement, receiver);
+        Tally tally = ledger.judge(settlement, receiver);
         receiver.flush();
         return VerifyResult.withFindings(tally, receiver.found);
     }

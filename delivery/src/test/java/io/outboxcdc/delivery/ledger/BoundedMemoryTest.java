@@ -51,12 +51,13 @@ class BoundedMemoryTest {
             for (long i = 0; i < events; i++) {
                 // The last event of the busy aggregate has the lowest sequence, so that it is late.
                 Aggregate aggregate = new Aggregate("order", i % 2 == 0 ? "busy" : Long.toString(i % 1_000_003));
-                reconciliation.committed(id(i), aggregate, i, true, Sequence.of(i == events / 2 * 2 - 2 ? -1 : i));
+                reconciliation.committed(
+                        id(i), aggregate, i, true, Sequence.of(i == events / 2 * 2 - 2 ? -1 : i), RowLabels.NONE);
                 if (i % LOST_ONE_IN != 1) {
                     reconciliation.seen(new Sighting(id(i), new Position(0, i), false, false));
                 }
             }
-            Tally tally = reconciliation.judge(Settlement.FINAL, finding -> {});
+            Tally tally = reconciliation.judge(Settlement.FINAL, (finding, label, createdAt) -> {});
             System.out.printf(
                     "%d committed, %d lost, %d out of order%n",
                     tally.committed(), tally.count(Kind.LOST), tally.count(Kind.OUT_OF_ORDER));

@@ -48,7 +48,7 @@ class ReconciliationPropertyTest {
             records.forEach(reconciliation::seen);
             tally = reconciliation.judge(
                     settlement,
-                    finding -> found.computeIfAbsent(finding.kind(), kind -> new LinkedHashMap<>())
+                    (finding, label, createdAt) -> found.computeIfAbsent(finding.kind(), kind -> new LinkedHashMap<>())
                             .merge(finding.id(), finding.times(), Long::sum));
         }
 
@@ -77,11 +77,11 @@ class ReconciliationPropertyTest {
             }
             records.forEach(whole::seen);
             records.subList(0, records.size() / 2).forEach(parts::seen);
-            parts.judge(Settlement.FINAL, finding -> {});
+            parts.judge(Settlement.FINAL, (finding, label, createdAt) -> {});
             records.subList(records.size() / 2, records.size()).forEach(parts::seen);
 
-            assertThat(parts.judge(Settlement.FINAL, finding -> {}))
-                    .isEqualTo(whole.judge(Settlement.FINAL, finding -> {}));
+            assertThat(parts.judge(Settlement.FINAL, (finding, label, createdAt) -> {}))
+                    .isEqualTo(whole.judge(Settlement.FINAL, (finding, label, createdAt) -> {}));
         }
     }
 
@@ -137,9 +137,10 @@ class ReconciliationPropertyTest {
                             row.aggregate(),
                             0,
                             true,
-                            Sequence.of(row.sequence().major())));
+                            Sequence.of(row.sequence().major()),
+                            RowLabels.NONE));
             inOneLane.forEach(reconciliation::seen);
-            tally = reconciliation.judge(Settlement.FINAL, finding -> {});
+            tally = reconciliation.judge(Settlement.FINAL, (finding, label, createdAt) -> {});
         }
         assertThat(ledger.verdict())
                 .isEqualTo(new Verdict(
@@ -192,9 +193,10 @@ class ReconciliationPropertyTest {
 
     private static void note(Row row, Reconciliation reconciliation) {
         if (row.selected()) {
-            reconciliation.committed(row.id(), row.aggregate(), row.createdAt(), row.retained(), row.sequence());
+            reconciliation.committed(
+                    row.id(), row.aggregate(), row.createdAt(), row.retained(), row.sequence(), RowLabels.NONE);
         } else {
-            reconciliation.neighbour(row.id(), row.aggregate(), row.retained(), row.sequence());
+            reconciliation.neighbour(row.id(), row.aggregate(), row.retained(), row.sequence(), RowLabels.NONE);
         }
     }
 
@@ -203,7 +205,8 @@ class ReconciliationPropertyTest {
         try (Reconciliation reconciliation = new Reconciliation(FOLDER, 7)) {
             rows.forEach(row -> note(row, reconciliation));
             records.forEach(reconciliation::seen);
-            reconciliation.judge(Settlement.FINAL, finding -> found.add(Tuple.of(finding.kind(), finding.id())));
+            reconciliation.judge(
+                    Settlement.FINAL, (finding, label, createdAt) -> found.add(Tuple.of(finding.kind(), finding.id())));
         }
         return found;
     }

@@ -1,11 +1,16 @@
 package io.outboxcdc.stack;
 
+import io.outboxcdc.pipeline.check.Checks;
+import io.outboxcdc.pipeline.check.Facts;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.connect.file.ConnectorFile;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.Catalog;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.sql.SqlScriptException;
 import io.outboxcdc.sql.SqlScripts;
-import io.outboxcdc.stack.sql.Finding;
-import io.outboxcdc.stack.sql.OutboxPreflight;
-import io.outboxcdc.stack.sql.OutboxTarget;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,8 +19,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -27,15 +33,13 @@ import java.util.stream.Collectors;
  *
  * <p>As thread-safe as {@link LocalStack}, but start and close it from one thread.
  */
-@SuppressWarnings("deprecation") // The local stack runs exactly the configuration that OutboxPreflight assumes.
 public final class OutboxPipeline implements AutoCloseable {
 
     /** The connector's name in the worker's REST API. */
     public static final String CONNECTOR = "outbox";
 
     /** Together, these findings mean that the scripts were never applied, which is reported as one error. */
-    private static final Set<Finding.Code> NOTHING_APPLIED =
-            EnumSet.of(Finding.Code.TABLE_MISSING, Finding.Code.PUBLICATION_MISSING, Finding.Code.SLOT_MISSING);
+    private static final Set<String> NOTHING_APPLIED = Set.of("TABLE_MISSING", "PUBLICATION_MISSING", "SLOT_MISSING");
 
     /** SQLSTATE, see PostgreSQL's documentation, appendix A. */
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
@@ -103,7 +107,7 @@ public final class OutboxPipeline implements AutoCloseable {
         Instant begin = Instant.now();
         progress.starting("connector");
         new ConnectorStart(stack.connect(), CONNECTOR, DeliverySign.inSlot(stack.postgres(), SLOT))
-                .by(() -> stack.connect().put(CONNECTOR, configuration()), DEPLOYMENT);
+                .by(() -> stack.connect().put(CONNECTOR, configuration(options.home())), DEPLOYMENT);
         progress.ready("connector", Duration.between(begin, Instant.now()));
     }
 
@@ -118,8 +122,8 @@ public final class OutboxPipeline implements AutoCloseable {
         stack.close();
     }
 
-    private String configuration() {
-        Path file = options.home().resolve(CONNECTOR_FILE);
+    private static String configuration(Path home) {
+        Path file = home.resolve(CONNECTOR_FILE);
         try {
             return Files.readString(file);
         } catch (IOException e) {
@@ -144,8 +148,7 @@ public final class OutboxPipeline implements AutoCloseable {
             if (applySql) {
                 SqlScripts.inFolder(home.resolve(SQL_FOLDER)).applyTo(connection);
             }
-            List<Finding> findings =
-                    OutboxPreflight.check(connection, OutboxTarget.standard().withRole(connectorsRole));
+            List<Finding> findings = obstacles(connection, connectorsRole, home);
             if (!findings.isEmpty()) {
                 throw new StackException(describe(place, findings));
             }
@@ -157,6 +160,19 @@ public final class OutboxPipeline implements AutoCloseable {
         } catch (SQLException e) {
             throw new StackException("The database " + place + " cannot be prepared: " + e.getMessage(), e);
         }
+    }
+
+    /** The findings for which {@code outboxctl deploy} would refuse the connector on this database. */
+    private static List<Finding> obstacles(Connection connection, String connectorsRole, Path home)
+            throws SQLException {
+        Map<String, String> settings =
+                new HashMap<>(ConnectorFile.parse(configuration(home)).settings());
+        settings.put("database.user", connectorsRole);
+        Pipeline pipeline = Pipeline.of(settings);
+        Catalog catalog = new CatalogReader(connection).read(pipeline, new TableId("public", "outbox"));
+        return Checks.run(pipeline, Facts.none(CONNECTOR).with(catalog)).stream()
+                .filter(Finding::blocksDeployment)
+                .toList();
     }
 
     private static String describe(String place, List<Finding> findings) {

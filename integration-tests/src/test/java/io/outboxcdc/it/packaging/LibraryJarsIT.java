@@ -4,6 +4,7 @@ import io.outboxcdc.it.fixture.TestHome;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.lang.module.ModuleFinder;
@@ -19,21 +20,34 @@ class LibraryJarsIT {
     private static final String MODULE_NAME = "Automatic-Module-Name";
 
     @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "outbox-client",
+                "outbox-spring-boot-starter",
+                "outbox-spring-boot-test",
+                "smt-outbox-router",
+                "outbox-sql"
+            })
+    void aLibraryNamesItsModuleAfterItsArtifact(String library) throws IOException {
+        try (JarFile jar = new JarFile(jar(library, library).toFile())) {
+            assertThat(jar.getManifest().getMainAttributes().getValue(MODULE_NAME))
+                    .isEqualTo(library.replace('-', '.'));
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "outbox-client, outbox-client",
         "outbox-spring-boot-starter, outbox-spring-boot-starter",
         "outbox-spring-boot-test, outbox-spring-boot-test",
         "smt-outbox-router, smt-outbox-router",
-        "pipeline, outbox-pipeline",
         "outbox-sql, outbox-sql",
+        "pipeline, outbox-pipeline",
         "service, outbox-service",
         "demo/local-stack, local-stack"
     })
-    void aLibraryHasTheLicenceAndTheModuleNameThatJavaDerivedForEarlierReleases(String module, String artifact)
-            throws IOException {
+    void aJarHasTheLicence(String module, String artifact) throws IOException {
         try (JarFile jar = new JarFile(jar(module, artifact).toFile())) {
-            assertThat(jar.getManifest().getMainAttributes().getValue(MODULE_NAME))
-                    .isEqualTo(artifact.replace('-', '.'));
             assertThat(jar.getEntry("META-INF/NOTICE")).isNotNull();
             assertThat(jar.getInputStream(jar.getEntry("META-INF/LICENSE")))
                     .asString(UTF_8)
@@ -43,7 +57,7 @@ class LibraryJarsIT {
 
     @Test
     void aJarWithoutAModuleNameStillLoadsAsAModule() {
-        assertThat(ModuleFinder.of(jar("health", "outbox-health")).find("outbox.slot.health"))
+        assertThat(ModuleFinder.of(jar("health", "outbox-health")).find("outbox.health"))
                 .isPresent();
     }
 

@@ -156,13 +156,6 @@ public final class TopicScanner implements AutoCloseable {
         return ranges;
     }
 
-    /** Skips the records before the first one with this timestamp or a later one. */
-    public Range since(Range range, long millis) {
-        OffsetAndTimestamp first =
-                firstSince(List.of(range.partition()), millis).get(range.partition());
-        return range.from(first == null ? range.end() : first.offset());
-    }
-
     public void read(Range range, Batches<ConsumerRecord<byte[], byte[]>> batches) throws SQLException {
         read(List.of(range), batches);
     }

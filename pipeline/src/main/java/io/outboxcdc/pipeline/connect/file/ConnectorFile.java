@@ -1,8 +1,6 @@
 package io.outboxcdc.pipeline.connect.file;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import java.util.Collections;
 import java.util.List;
@@ -91,12 +89,5 @@ public record ConnectorFile(Optional<String> name, Map<String, String> settings)
             throw new IllegalArgumentException("the name is empty");
         }
         return new ConnectorFile(outside.or(() -> inside), Collections.unmodifiableMap(settings));
-    }
-
-    /** The settings as a flat JSON object, without the {@code name} and {@code config} wrapper. */
-    public static String json(Map<String, String> settings) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
-        settings.forEach(json::put);
-        return json.toString();
     }
 }

@@ -1,4 +1,4 @@
-package io.outboxcdc.stack.sql;
+package io.outboxcdc.it.documentation;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -17,8 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** The reference page and its notes would otherwise fall behind the files: each setting has a row with its value, and nothing else has. */
 class ConnectorSettingsPageTest {
-    private static final Path HOME =
-            Path.of(System.getProperty("basedir", ".")).resolve("../..").normalize();
+    private static final Path HOME = Path.of("..");
 
     private static final Path PAGE = HOME.resolve("docs/reference/connector-settings.md");
     private static final Path NOTES = HOME.resolve("docs/internals/shipped-settings.md");
