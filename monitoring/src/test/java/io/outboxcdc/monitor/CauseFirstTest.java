@@ -27,6 +27,7 @@ import io.outboxcdc.pipeline.postgres.slot.SynchronousCommits;
 import io.outboxcdc.pipeline.postgres.slot.SynchronousCommits.Sender;
 import io.outboxcdc.pipeline.postgres.slot.VacuumHorizon;
 import io.outboxcdc.pipeline.postgres.table.HeldCount;
+import io.outboxcdc.service.Request;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -257,7 +258,7 @@ class CauseFirstTest {
     private JsonNode page() throws IOException {
         return new ObjectMapper()
                 .readTree(new Pages(() -> view, () -> now, NOW, Duration.ofMinutes(5), false)
-                        .at("/api/detail", null)
+                        .at(new Request("/api/detail", Map.of(), null, ""))
                         .body());
     }
 

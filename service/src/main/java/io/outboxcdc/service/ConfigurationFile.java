@@ -1,7 +1,5 @@
 package io.outboxcdc.service;
 
-import io.outboxcdc.service.internal.Excerpt;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;

@@ -3,7 +3,6 @@ package io.outboxcdc.service;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -37,16 +36,9 @@ public final class ReadOnlyServer implements AutoCloseable {
         /**
          * Returns the response to a request.
          *
-         * @param path   the request's path
-         * @param accept the request's {@code Accept} header
          * @throws IOException when a page cannot be read; the client then gets no response
          */
-        Answer at(String path, @Nullable String accept) throws IOException;
-
-        /** The response of a site that needs more of the request. */
-        default Answer at(Request request) throws IOException {
-            return at(request.path(), request.accept());
-        }
+        Answer at(Request request) throws IOException;
     }
 
     private ReadOnlyServer(HttpServer server, Site site) {

@@ -24,7 +24,7 @@ class ReadOnlyServerTest {
     @Test
     void clientsThatSendHalfARequestDoNotKeepOthersOut() throws Exception {
         List<Socket> slow = new ArrayList<>();
-        try (ReadOnlyServer server = ReadOnlyServer.start("127.0.0.1", 0, (path, accept) -> Answer.notFound())) {
+        try (ReadOnlyServer server = ReadOnlyServer.start("127.0.0.1", 0, request -> Answer.notFound())) {
             for (int i = 0; i < SLOW; i++) {
                 slow.add(halfRequest(server.url()));
             }
@@ -48,7 +48,7 @@ class ReadOnlyServerTest {
     /** The JDK's server waits for ever for a client that does not read, unless it is told before the first one is made. */
     @Test
     void anUnreadResponseIsAbandoned() throws IOException {
-        try (ReadOnlyServer server = ReadOnlyServer.start("127.0.0.1", 0, (path, accept) -> Answer.notFound())) {
+        try (ReadOnlyServer server = ReadOnlyServer.start("127.0.0.1", 0, request -> Answer.notFound())) {
             assertThat(server.url()).isNotNull();
             assertThat(System.getProperty("sun.net.httpserver.maxRspTime")).isEqualTo("30");
         }

@@ -190,11 +190,7 @@ class ModuleArrowsTest {
                 .resideInAPackage("..internal..")
                 .should()
                 .resideInAnyPackage(
-                        "io.outboxcdc.sql..",
-                        "io.outboxcdc.client..",
-                        "io.outboxcdc.spring..",
-                        "io.outboxcdc.router..",
-                        "io.outboxcdc.service..")
+                        "io.outboxcdc.sql..", "io.outboxcdc.client..", "io.outboxcdc.spring..", "io.outboxcdc.router..")
                 .because("no other module has an API")
                 .check(OURS);
     }

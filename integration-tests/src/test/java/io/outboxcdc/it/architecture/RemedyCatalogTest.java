@@ -1,6 +1,7 @@
 package io.outboxcdc.it.architecture;
 
 import io.outboxcdc.health.alert.AlertRule;
+import io.outboxcdc.it.fixture.FindingSources;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,7 @@ class RemedyCatalogTest {
         for (String module : List.of("pipeline", "health", "delivery", "operations", "monitoring", "cli")) {
             for (File file : javaFiles(new File("..", module))) {
                 String source = file.getPath().contains("/src/main/") ? Files.readString(file.toPath()) : "";
-                if (source.contains("io.outboxcdc.pipeline.check")) {
+                if (FindingSources.canBuildFinding(source)) {
                     findings.addAll(matches(FINDING, source));
                     settings.addAll(matches(SETTING, source));
                 }

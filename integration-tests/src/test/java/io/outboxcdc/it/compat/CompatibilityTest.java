@@ -2,6 +2,7 @@ package io.outboxcdc.it.compat;
 
 import io.outboxcdc.monitor.serve.View;
 import io.outboxcdc.relay.serve.Counts;
+import io.outboxcdc.service.Request;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -41,8 +43,9 @@ class CompatibilityTest {
         var pages = new io.outboxcdc.monitor.serve.Pages(
                 () -> View.NONE, Instant::now, Instant.now(), Duration.ofHours(1), false);
 
-        assertThat(pages.at("/no-such-route", null).status()).isEqualTo(404);
-        assertThat(pages.at(route, null).status()).isNotEqualTo(404);
+        assertThat(pages.at(new Request("/no-such-route", Map.of(), null, "")).status())
+                .isEqualTo(404);
+        assertThat(pages.at(new Request(route, Map.of(), null, "")).status()).isNotEqualTo(404);
     }
 
     static List<String> theMonitorServes() throws IOException {
@@ -54,8 +57,9 @@ class CompatibilityTest {
     void theRelayServes(String route) throws IOException {
         var pages = new io.outboxcdc.relay.serve.Pages(new Counts(), () -> "");
 
-        assertThat(pages.at("/no-such-route", null).status()).isEqualTo(404);
-        assertThat(pages.at(route, null).status()).isNotEqualTo(404);
+        assertThat(pages.at(new Request("/no-such-route", Map.of(), null, "")).status())
+                .isEqualTo(404);
+        assertThat(pages.at(new Request(route, Map.of(), null, "")).status()).isNotEqualTo(404);
     }
 
     static List<String> theRelayServes() throws IOException {

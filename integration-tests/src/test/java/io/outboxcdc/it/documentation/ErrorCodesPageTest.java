@@ -1,5 +1,6 @@
 package io.outboxcdc.it.documentation;
 
+import io.outboxcdc.it.fixture.FindingSources;
 import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,7 +69,7 @@ class ErrorCodesPageTest {
 
     private static List<String> codesIn(String source) {
         Stream<Pattern> patterns =
-                source.contains("io.outboxcdc.pipeline.check") ? Stream.of(FINDING, MESSAGE) : Stream.of(MESSAGE);
+                FindingSources.canBuildFinding(source) ? Stream.of(FINDING, MESSAGE) : Stream.of(MESSAGE);
         return patterns.flatMap(pattern -> pattern.matcher(source).results())
                 .map(found -> found.group(1))
                 .toList();

@@ -12,7 +12,6 @@ import io.outboxcdc.service.Answer;
 import io.outboxcdc.service.Daemons;
 import io.outboxcdc.service.ReadOnlyServer;
 import io.outboxcdc.service.Request;
-import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -56,11 +55,6 @@ public final class Inspection implements ReadOnlyServer.Site, AutoCloseable {
     public Inspection(Configuration configuration, Pages pages) {
         this.configuration = configuration;
         this.pages = pages;
-    }
-
-    @Override
-    public Answer at(String path, @Nullable String accept) throws IOException {
-        return at(new Request(path, Map.of(), accept, ""));
     }
 
     @Override

@@ -5,13 +5,11 @@ import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.service.Answer;
 import io.outboxcdc.service.ReadOnlyServer;
 import io.outboxcdc.service.Request;
-import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -31,11 +29,6 @@ public record Pages(
     private static final String DETAIL = "/api/detail";
     private static final String JSON = "application/json";
     private static final String HTML = "text/html; charset=utf-8";
-
-    @Override
-    public Answer at(String path, @Nullable String accept) throws IOException {
-        return at(new Request(path, Map.of(), accept, ""));
-    }
 
     /** The detail has the charts of all pipelines, unless the parameter {@code pipeline} selects one. */
     @Override

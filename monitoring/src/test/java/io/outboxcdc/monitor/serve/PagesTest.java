@@ -12,6 +12,7 @@ import io.outboxcdc.health.state.SlotState;
 import io.outboxcdc.health.state.StateFinding;
 import io.outboxcdc.health.verdict.HealthReport;
 import io.outboxcdc.service.Answer;
+import io.outboxcdc.service.Request;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -43,17 +44,18 @@ class PagesTest {
         AtomicReference<Instant> now = new AtomicReference<>(start);
         Pages pages = new Pages(() -> View.NONE, now::get, start, Duration.ofMinutes(5), false);
 
-        assertThat(pages.at("/health/live", null).status()).isEqualTo(200);
+        assertThat(pages.at(new Request("/health/live", Map.of(), null, "")).status())
+                .isEqualTo(200);
 
         now.updateAndGet(time -> time.plusSeconds(300));
-        assertThat(pages.at("/health/live", null))
+        assertThat(pages.at(new Request("/health/live", Map.of(), null, "")))
                 .extracting(Answer::status, Answer::body)
                 .containsExactly(503, "no sample was taken for 5 min\n");
     }
 
     @Test
     void everyAlertHasItsSectionInTheRunbookThatTheMonitorShows() throws IOException {
-        Answer runbook = pages().at("/" + Manual.RUNBOOK, null);
+        Answer runbook = pages().at(new Request("/" + Manual.RUNBOOK, Map.of(), null, ""));
 
         assertThat(runbook.status()).isEqualTo(200);
         assertThat(AlertRule.values())
@@ -70,7 +72,7 @@ class PagesTest {
             if (!seen.add(page)) {
                 continue;
             }
-            Answer answer = pages().at(page.toString(), null);
+            Answer answer = pages().at(new Request(page.toString(), Map.of(), null, ""));
             assertThat(answer.status()).as(page.toString()).isEqualTo(200);
             LINK.matcher(answer.body())
                     .results()
@@ -106,7 +108,9 @@ class PagesTest {
     void nothingElseOfTheJarIsShown() throws IOException {
         for (String path : List.of(
                 "/docs/decisions/", "/docs/../index.html", "/docs/how-to/../../../Pages.class", "/docs/no.md")) {
-            assertThat(pages().at(path, null).status()).as(path).isEqualTo(404);
+            assertThat(pages().at(new Request(path, Map.of(), null, "")).status())
+                    .as(path)
+                    .isEqualTo(404);
         }
     }
 
@@ -118,7 +122,7 @@ class PagesTest {
         HealthSample healthSample = new HealthSample(NOW, Duration.ZERO, List.of(database), List.of(slot), List.of());
         View view = View.NONE.after(healthSample, List.of(), List.of(), HealthReport.NONE, Histories.NONE);
         return new Pages(() -> view, Instant::now, NOW, Duration.ofMinutes(5), false)
-                .at(path, null)
+                .at(new Request(path, Map.of(), null, ""))
                 .body();
     }
 

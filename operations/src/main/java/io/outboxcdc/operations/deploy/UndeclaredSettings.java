@@ -3,8 +3,8 @@ package io.outboxcdc.operations.deploy;
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.offset.Cadence;
 import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.service.Excerpt;
 import io.outboxcdc.service.NearestName;
-import io.outboxcdc.service.internal.Excerpt;
 import io.outboxcdc.sql.internal.task.RecoveryOption;
 import org.postgresql.PGProperty;
 

@@ -2,13 +2,13 @@ package io.outboxcdc.relay.serve;
 
 import io.outboxcdc.service.Answer;
 import io.outboxcdc.service.ReadOnlyServer;
+import io.outboxcdc.service.Request;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
-import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
 import java.util.function.Supplier;
@@ -21,14 +21,14 @@ import java.util.function.Supplier;
 public record Pages(Counts counts, Supplier<String> readinessProblem) implements ReadOnlyServer.Site {
 
     @Override
-    public Answer at(String path, @Nullable String accept) {
-        return switch (path) {
+    public Answer at(Request request) {
+        return switch (request.path()) {
             case "/metrics" ->
                 Answer.metrics(
                         new MetricSnapshots(Arrays.stream(RelayMetric.values())
                                 .map(this::snapshot)
                                 .toList()),
-                        accept);
+                        request.accept());
             case "/health/live" -> Answer.health("live", "");
             case "/health/ready" -> Answer.health("ready", readinessProblem.get());
             default -> Answer.notFound();

@@ -116,7 +116,11 @@ class DatabaseFindingsIT extends EachPostgresVersion {
 
         assertThat(codes(database, SHIPPED))
                 .containsExactly(
-                        "PUBLICATION_WITHOUT_INSERTS", "PUBLICATION_BEYOND_INSERTS", "PUBLICATION_AFTER_SLOT", "PUBLICATION_NOT_VIA_ROOT", "TABLE_WITHOUT_REPLICA_IDENTITY");
+                        "PUBLICATION_WITHOUT_INSERTS",
+                        "PUBLICATION_BEYOND_INSERTS",
+                        "PUBLICATION_AFTER_SLOT",
+                        "PUBLICATION_NOT_VIA_ROOT",
+                        "TABLE_WITHOUT_REPLICA_IDENTITY");
     }
 
     @Test
@@ -126,7 +130,8 @@ class DatabaseFindingsIT extends EachPostgresVersion {
         database.run("CREATE PUBLICATION everything FOR ALL TABLES" + settings);
         if (version.isAtLeast(15)) {
             database.run("CREATE PUBLICATION of_schema FOR TABLES IN SCHEMA public" + settings);
-            assertThat(codes(database, Map.of("publication.name", "of_schema"))).containsExactly("PUBLICATION_AFTER_SLOT");
+            assertThat(codes(database, Map.of("publication.name", "of_schema")))
+                    .containsExactly("PUBLICATION_AFTER_SLOT");
         }
 
         assertThat(codes(database, Map.of("publication.name", "everything"))).containsExactly("PUBLICATION_AFTER_SLOT");

@@ -1,4 +1,4 @@
-package io.outboxcdc.service.internal;
+package io.outboxcdc.service;
 
 /** Shortens a user's text for an error message. */
 public final class Excerpt {
