@@ -10,6 +10,9 @@ import io.debezium.spi.converter.CustomConverter;
 import io.debezium.spi.converter.RelationalColumn;
 import io.debezium.spi.schema.DataCollectionId;
 import io.outboxcdc.router.internal.binlog.BinlogGuard;
+import io.outboxcdc.router.internal.connector.delivery.OrderGuard;
+import io.outboxcdc.router.internal.upstream.DebeziumField;
+import io.outboxcdc.router.internal.upstream.QueueOwner;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.errors.ConnectException;
 
@@ -20,7 +23,8 @@ import java.util.Properties;
 /**
  * Restarts a MySQL or MariaDB task from its stored offset when the binlog client reconnects, as it does after a pause or an outage.
  * The client would resume at its own position. On MariaDB it takes a SAVEPOINT for a commit, and skips the rest of that transaction.
- * The guard also keeps the offset from passing an event that failed, and refuses a server whose binlog omits the outbox.
+ * The guard also keeps the offset from passing an event that failed, stops the producer at a failed write, and refuses a server
+ * whose binlog omits the outbox.
  *
  * <p>List this class in the connector's {@code converters}. It converts nothing, but Debezium then refuses to start without this jar
  * in its folder. As a provider of signal actions, it gets access to the task before streaming starts.
@@ -48,6 +52,9 @@ public final class BinlogReconnectGuard
                         value -> String.valueOf(value).strip().equals(getClass().getName()))) {
             try {
                 BinlogGuard.install(dispatcher, coordinator, config);
+                OrderGuard.install(
+                        QueueOwner.of(DebeziumField.QUEUE.of(dispatcher)),
+                        config.getConfig().asMap());
             } catch (SQLException e) {
                 // Debezium retries if the cause is an SQLException.
                 throw new ConnectException("BinlogReconnectGuard cannot query the server.", e);

@@ -4,6 +4,7 @@ import io.debezium.config.Configuration;
 import io.debezium.connector.postgresql.PostgresConnector;
 import io.outboxcdc.router.internal.connector.continuity.IdentityProbe;
 import io.outboxcdc.router.internal.connector.delivery.GuardOption;
+import io.outboxcdc.router.internal.connector.delivery.RequestsInFlight;
 import io.outboxcdc.router.internal.connector.hold.HoldOptions;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
@@ -50,6 +51,7 @@ public final class OutboxConnector extends PostgresConnector {
     protected Map<String, ConfigValue> validateAllFields(Configuration config) {
         Map<String, ConfigValue> values = new HashMap<>(super.validateAllFields(config));
         values.putAll(GuardOption.addTo(new ConfigDef()).validateAll(config.asMap()));
+        RequestsInFlight.validate(config.asMap()).ifPresent(refused -> values.put(refused.name(), refused));
         HoldOptions hold = new HoldOptions(config.asMap());
         if (!hold.problems().isEmpty()) {
             String option = hold.option().orElseThrow();

@@ -73,6 +73,17 @@ class OutboxConnectorTest {
                 .satisfies(option -> assertThat(option.errorMessages()).hasSize(errors));
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, true", "' 5 ', true", "six, false"})
+    void refusesSeveralRequestsInFlight(String value, boolean refused) {
+        String key = "producer.override.max.in.flight.requests.per.connection";
+
+        assertThat(connector.validate(Map.of(key, value)).configValues())
+                .filteredOn(option ->
+                        option.name().equals(key) && !option.errorMessages().isEmpty())
+                .hasSize(refused ? 1 : 0);
+    }
+
     @Test
     void aTaskWhoseContinuityCheckHasNotRunPublishesNothing() {
         assertThatThrownBy(new OutboxConnectorTask()::doPoll).hasMessageStartingWith("CONTINUITY_UNCHECKED:");

@@ -104,18 +104,6 @@ class PreflightTest {
                 .hasSize(needed ? 1 : 0);
     }
 
-    @Test
-    void aProducerThatMayReorderIsReportedUnlessItIsIdempotent() throws IOException {
-        Map<String, String> config = shipped();
-        config.remove("exactly.once.support");
-        config.put("producer.override.max.in.flight.requests.per.connection", "5");
-        config.remove("producer.override.enable.idempotence");
-        assertThat(findings(config)).singleElement().asString().contains("a retry changes the order");
-
-        config.put("producer.override.enable.idempotence", "true");
-        assertThat(findings(config)).isEmpty();
-    }
-
     @ParameterizedTest
     @CsvSource({"3.6.1.Final, true", "2.7.4.Final, true", "3.7.0.Final, false", "4.0.0.Final, false", "'', false"})
     void aDebeziumThatLosesRowsIsNamed(String version, boolean loses) throws IOException {

@@ -48,15 +48,11 @@ class DeliveryGuardIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void theTaskFailsIfItRequiresTheGuardAndIsReportedOtherwise(boolean exactlyOnce) throws Exception {
+    void theTaskFailsUnlessTheGuardIsWaivedAndIsThenReported(boolean exactlyOnce) throws Exception {
         Map<String, String> strict =
                 ConnectorVariant.shipped(exactlyOnce ? "outbox-connector.json" : "outbox-connector-at-least-once.json");
         Map<String, String> lenient = new HashMap<>(strict);
-        if (exactlyOnce) {
-            lenient.put(OPTION, "false");
-        } else {
-            strict.put(OPTION, "true");
-        }
+        lenient.put(OPTION, "false");
         SharedPipeline.stopIdle();
         WorkerInstallation installation = WorkerInstallation.in(folder.resolve("home"));
         installation.install(

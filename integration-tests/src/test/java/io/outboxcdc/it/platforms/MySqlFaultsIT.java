@@ -1,6 +1,9 @@
 package io.outboxcdc.it.platforms;
 
+import io.outboxcdc.it.fixture.FailedTask;
 import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.it.fixture.TestKafka;
+import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.platforms.MySqlPipeline.Message;
 import io.outboxcdc.it.platforms.MySqlServer.Flavor;
 import io.outboxcdc.stack.ConnectRest;
@@ -15,9 +18,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import static io.outboxcdc.it.platforms.MySqlPipeline.EVENTS;
 import static io.outboxcdc.it.platforms.MySqlPipeline.LETTERS;
@@ -25,7 +30,7 @@ import static io.outboxcdc.it.platforms.MySqlPipeline.insert;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Compares Kafka with the committed rows after crashes, a reconnect and a purged binlog. */
+/** Compares Kafka with the committed rows after crashes, a reconnect, a purged binlog and a refused write. */
 @Tag("full")
 @RequiresProgram({"mariadbd", "mariadb"})
 class MySqlFaultsIT {
@@ -43,6 +48,35 @@ class MySqlFaultsIT {
     @Test
     void mySqlLosesNothing() throws Exception {
         losesNothing(Flavor.MYSQL);
+    }
+
+    @Test
+    void anEventThatItsTopicRefusesKeepsItsPlaceOnceTheLimitIsRaised() throws Exception {
+        try (MySqlPipeline pipeline = new MySqlPipeline(Flavor.MARIADB, folder)) {
+            pipeline.start(JvmProfile.QUICK_START);
+            ConnectRest connect = pipeline.stack().connect();
+            pipeline.server.sql(insert(0, 1));
+            pipeline.deploy();
+            pipeline.awaitIds(EVENTS, 1);
+            TestKafka kafka = TestKafka.of(pipeline.stack());
+            kafka.configure(EVENTS, "max.message.bytes", "50000");
+
+            // Compression must not bring it below the limit.
+            String text = Stream.generate(() -> UUID.randomUUID().toString())
+                    .limit(3_000)
+                    .collect(Collectors.joining());
+            String large = insert(5, 6).replace("REPEAT('x', 228)", "'" + text + "'");
+            // The next event of its aggregate comes directly after it, and so is in the producer when Kafka refuses.
+            pipeline.server.sql(
+                    "BEGIN;" + insert(1, 5) + large + insert(55, 56) + insert(6, 55) + insert(56, 99) + "COMMIT;");
+            assertThat(FailedTask.awaitCause(connect, "outbox")).contains("RecordTooLargeException");
+            kafka.configure(EVENTS, "max.message.bytes", "1000000");
+            connect.restart("outbox");
+            await().atMost(TestStacks.SOON)
+                    .until(() -> connect.status("outbox").orElseThrow().isRunning());
+
+            assertThat(firstCopies(pipeline.awaitIds(EVENTS, 99))).isEqualTo(byAggregate(IntStream.range(0, 99)));
+        }
     }
 
     private void losesNothing(Flavor flavor) throws Exception {

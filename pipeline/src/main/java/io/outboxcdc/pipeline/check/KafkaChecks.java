@@ -25,7 +25,8 @@ final class KafkaChecks {
         if (pipeline.usesOutboxConnector() && !guarded.orElse(true)) {
             out.warn(
                     "DELIVERY_GUARD_UNAVAILABLE",
-                    "the task could not install its delivery guard, so it does not detect stalled topics or topic limits",
+                    "the task could not install its delivery guard, so events can overtake a failed write,"
+                            + " and it does not detect stalled topics or topic limits",
                     "Use Apache Kafka Connect 3.7 to 4.4. The worker's log has the cause.");
         }
         facts.kafka().ifPresent(kafka -> {

@@ -128,7 +128,8 @@ record SettingChecks(Pipeline pipeline, Findings out) {
         if (settings.plugin("connector.class").startsWith("Postgres")) {
             out.warn(
                     "connector.class",
-                    "PostgresConnector can duplicate or, rarely, skip events when it restarts amid overlapping transactions",
+                    "PostgresConnector can duplicate or, rarely, skip events when it restarts amid overlapping transactions,"
+                            + " and reorder them after a failed write",
                     "On Debezium 3.2 or later, use io.outboxcdc.router.OutboxConnector, which takes the same settings and offsets.");
         }
         if (pipeline.takesSnapshot()) {
@@ -177,14 +178,11 @@ record SettingChecks(Pipeline pipeline, Findings out) {
         }
     }
 
-    /** Checks that retries keep the order. Connect's producers are idempotent only on request or with exactly-once. */
+    /** A broker can reject one request and accept the next. Idempotence does not cover a partition's first write. */
     private void ordering(ConnectorSettings settings) {
         String key = "producer.override.max.in.flight.requests.per.connection";
-        String idempotence = "producer.override.enable.idempotence";
-        if (settings.number(key).orElse(1L) > 1
-                && !settings.flag(idempotence, false)
-                && !pipeline.requiresExactlyOnce()) {
-            out.warn(key, key + " is above 1: a retry changes the order of events", "Set " + idempotence + "=true.");
+        if (settings.number(key).orElse(1L) > 1) {
+            out.error(key, key + " is above 1: a retry can reorder events, even with idempotence", "Set it to 1.");
         }
     }
 }

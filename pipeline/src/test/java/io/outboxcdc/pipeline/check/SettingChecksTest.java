@@ -90,6 +90,26 @@ class SettingChecksTest {
                 .isEqualTo(leftOut ? List.of(setting) : List.of());
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "outbox-connector.json, 5, true",
+        "outbox-connector-at-least-once.json, 2, true",
+        "mysql/outbox-connector.json, 5, true",
+        "outbox-connector.json, 1, false"
+    })
+    void severalRequestsInFlightAreRefusedEvenWithIdempotence(String file, String requests, boolean refused)
+            throws IOException {
+        String key = "producer.override.max.in.flight.requests.per.connection";
+        Map<String, String> settings = Shipped.read(SHIPPED.resolve(file));
+        settings.put(key, requests);
+        settings.put("producer.override.enable.idempotence", "true");
+
+        assertThat(findings(settings))
+                .filteredOn(Finding::blocksDeployment)
+                .extracting(Finding::code)
+                .isEqualTo(refused ? List.of(key) : List.of());
+    }
+
     @Test
     void whileARouterReadsTwoOutboxesTheConnectorMayReadOne() throws IOException {
         Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector.json"));

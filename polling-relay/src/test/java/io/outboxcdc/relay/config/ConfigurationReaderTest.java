@@ -60,6 +60,7 @@ class ConfigurationReaderTest {
                         "jdbc.password", "${env:NOT_SET}",
                         "kafka.transactional.id", "mine",
                         "kafka.acks", "1",
+                        "kafka.max.in.flight.requests.per.connection", "5",
                         "router.tabel.field.event.key", "x")))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("jdbc.url: not a valid PostgreSQL URL")
@@ -70,6 +71,7 @@ class ConfigurationReaderTest {
                 .hasMessageContaining("names the environment variable NOT_SET, which is not set")
                 .hasMessageContaining("kafka.transactional.id is set by the relay")
                 .hasMessageContaining("kafka.acks is set by the relay")
+                .hasMessageContaining("kafka.max.in.flight.requests.per.connection is set by the relay")
                 .hasMessageContaining("table.field.event.key")
                 .hasMessageNotContaining("hush");
     }

@@ -14,6 +14,7 @@ public enum TaskCode {
     SHARD_CUTOVER_GAP("[Replay the former shard's events](scale-out.md)."),
     CONTINUITY_UNCHECKED(Remedy.SUPPORTED_VERSIONS),
     DELIVERY_GUARD_UNAVAILABLE(Remedy.SUPPORTED_VERSIONS),
+    REQUESTS_IN_FLIGHT("Set `producer.override.max.in.flight.requests.per.connection=1` in the connector."),
     HOLD_UNSUPPORTED("Correct the setting that the message names."),
     HOLD_TABLES_MISSING(Remedy.APPLY_HOLDS),
     HOLD_TABLES_UNUSABLE(Remedy.APPLY_HOLDS),

@@ -11,4 +11,11 @@ final class DeliveryException extends ConnectException {
     DeliveryException(TaskCode code, String message) {
         super(code.message(message));
     }
+
+    /** The error that fails the task after a failed send. It is never retriable, or Connect would send the record again. */
+    static ConnectException ofFailedSend(Throwable error) {
+        return error instanceof DeliveryException explained
+                ? explained
+                : new ConnectException("Cannot send a record to Kafka: " + error, error);
+    }
 }

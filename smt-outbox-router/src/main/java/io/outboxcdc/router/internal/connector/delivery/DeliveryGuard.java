@@ -14,8 +14,6 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 import org.apache.kafka.connect.source.SourceTaskContext;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.lang.reflect.InaccessibleObjectException;
 import java.util.Map;
@@ -27,7 +25,6 @@ import java.util.Optional;
  */
 public final class DeliveryGuard {
 
-    private static final Logger LOG = LoggerFactory.getLogger(DeliveryGuard.class);
     private static final OutageWait NEVER_RETRY = delay -> false;
 
     private final ProducerWatch watch;
@@ -45,10 +42,10 @@ public final class DeliveryGuard {
             Map<String, String> settings,
             RejectionHistory history,
             DisabledSafeguards disabled) {
-        boolean required = GuardOption.isRequired(settings);
         ProducerWatch watch = null;
         try {
             WorkerTaskAccess worker = WorkerTaskAccess.of(task, context);
+            RequestsInFlight.requireOne(worker.producerConfig());
             watch = new ProducerWatch(worker, settings);
             watch.start();
             // From here on, Connect closes the watch with the producer, even if the constructor below fails the task.
@@ -63,17 +60,7 @@ public final class DeliveryGuard {
             if (watch != null) {
                 watch.close();
             }
-            if (required) {
-                throw new DeliveryException(
-                        TaskCode.DELIVERY_GUARD_UNAVAILABLE,
-                        "Cannot access the task's producer in this runtime (" + e
-                                + "). Use Apache Kafka Connect 3.7 to 4.4. To run without stall detection instead, set the Kafka feature"
-                                + " transaction.version=1 and the connector option " + GuardOption.NAME + "=false.");
-            }
-            LOG.warn(
-                    "Cannot access the task's producer in this runtime ({}). Stalled topics and topic limits are not detected,"
-                            + " and exactly-once needs the Kafka feature transaction.version=1.",
-                    e.toString());
+            GuardOption.failUnlessWaived(settings, e);
             return Optional.empty();
         }
     }
@@ -125,7 +112,7 @@ public final class DeliveryGuard {
         disabled.add(safeguard, cause.toString());
     }
 
-    /** Throws if a write has stalled or was lost, or a conversion has failed. */
+    /** Throws if a write has failed, stalled or was lost, or a conversion has failed. */
     public void beforePoll() {
         watch.losses.ifPresent(LossDetector::throwIfLost);
         watch.producer.beforePoll();

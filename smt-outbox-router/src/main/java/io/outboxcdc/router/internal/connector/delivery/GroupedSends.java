@@ -4,7 +4,6 @@ import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -156,9 +155,7 @@ final class GroupedSends {
     private void throwIfFailed() {
         Throwable cause = failure;
         if (cause != null) {
-            throw cause instanceof DeliveryException explained
-                    ? explained
-                    : new ConnectException("Cannot send a record to Kafka: " + cause, cause);
+            throw DeliveryException.ofFailedSend(cause);
         }
     }
 }

@@ -6,6 +6,8 @@ import io.outboxcdc.sql.internal.task.RecoveryOption;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.Map;
@@ -16,6 +18,8 @@ public final class GuardOption {
 
     static final String NAME = "delivery.guard.required";
 
+    private static final Logger LOG = LoggerFactory.getLogger(GuardOption.class);
+
     private GuardOption() {}
 
     public static ConfigDef addTo(ConfigDef options) {
@@ -24,8 +28,9 @@ public final class GuardOption {
                         ConfigDef.Type.BOOLEAN,
                         null,
                         ConfigDef.Importance.LOW,
-                        "Whether the task fails if it cannot install its delivery guard, which prevents a commit race and detects"
-                                + " stalled topics. Defaults to true with exactly.once.support=required, and to false otherwise.")
+                        "Whether the task fails if it cannot install its delivery guard, which keeps the order after a failed write,"
+                                + " prevents a commit race and detects stalled topics. If unset, the task fails if it cannot"
+                                + " wrap its producer, and with exactly.once.support=required if any other part is missing.")
                 .define(
                         OutputLimits.MAX_REJECTIONS,
                         ConfigDef.Type.INT,
@@ -80,6 +85,25 @@ public final class GuardOption {
                 Objects.requireNonNull(addTo(new ConfigDef()).parse(settings).get(OutputLimits.MAX_REJECTIONS));
     }
 
+    static boolean toleratesErrors(Map<String, String> settings) {
+        return Objects.toString(settings.get("errors.tolerance"), "").strip().equalsIgnoreCase("all");
+    }
+
+    /** For a task that cannot wrap its producer. The order of events depends on that, so only an explicit setting lets it run. */
+    static void failUnlessWaived(Map<String, String> settings, Exception cause) {
+        String problem = "Cannot access the task's producer in this runtime (" + cause + ").";
+        String effects = "later events can overtake a failed write, stalled topics and topic limits are not detected,"
+                + " and exactly-once needs the Kafka feature transaction.version=1.";
+        if (!Boolean.FALSE.equals(addTo(new ConfigDef()).parse(settings).get(NAME))) {
+            throw new DeliveryException(
+                    TaskCode.DELIVERY_GUARD_UNAVAILABLE,
+                    "%s Use Apache Kafka Connect 3.7 to 4.4. With the connector option %s=false the task runs, but %s"
+                            .formatted(problem, NAME, effects));
+        }
+        LOG.warn("{} Therefore {}", problem, effects);
+    }
+
+    /** Whether the settings ask for every part of the guard. */
     public static boolean isRequired(Map<String, String> settings) {
         return addTo(new ConfigDef()).parse(settings).get(NAME) instanceof Boolean explicit
                 ? explicit

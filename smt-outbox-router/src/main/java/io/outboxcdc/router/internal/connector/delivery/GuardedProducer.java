@@ -10,15 +10,16 @@ import org.jspecify.annotations.Nullable;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Wraps the task's producer. It lets a transaction commit only after Kafka has acknowledged its records, counts pending writes for
- * the stall detector, and explains Kafka's errors. A record goes from {@link #send} to {@link GroupedSends}, which may collect
+ * Wraps the task's producer. It sends nothing after a {@link FailStop}, lets a transaction commit only after Kafka has acknowledged its
+ * records, counts pending writes for the stall detector, and explains Kafka's errors.
+ *
+ * <p>A record goes from {@link #send} to {@link GroupedSends}, which may collect
  * records to order them by partition. When they are <em>released</em>, {@link #dispatch} hands them to the real producer.
  *
  * <p>Connect sends and commits on the task's thread, and callbacks run on the producer's I/O thread. The watchdog's threads call
@@ -46,6 +47,7 @@ final class GuardedProducer {
             "toString");
 
     private final Producer<byte[], byte[]> producer;
+    private final FailStop failStop;
     private final PendingWrites pending = new PendingWrites();
     private final BatchLimit batchLimit;
     private final BrokerTurns turns = new BrokerTurns();
@@ -56,16 +58,17 @@ final class GuardedProducer {
     private final Optional<TransactionAcks> acks;
     private final AtomicLong sends = new AtomicLong();
     private volatile Runnable beforeCommit = () -> {};
-    private volatile @Nullable DeliveryException stall;
 
     /** {@code offsetsTopic} is present only with exactly-once, where this producer writes records and offsets in transactions. */
     GuardedProducer(
             Producer<byte[], byte[]> producer,
+            FailStop failStop,
             BatchLimit batchLimit,
             PartitionGrouping grouping,
             Optional<String> offsetsTopic,
             Optional<LossDetector> losses) {
         this.producer = producer;
+        this.failStop = failStop;
         this.batchLimit = batchLimit;
         this.offsetsTopic = offsetsTopic;
         this.losses = losses;
@@ -87,7 +90,7 @@ final class GuardedProducer {
                     try {
                         return invoke(method, arguments);
                     } catch (RuntimeException e) {
-                        throwIfStalled();
+                        failStop.throwIfStopped();
                         throw errors.explain(e);
                     }
                 });
@@ -102,7 +105,7 @@ final class GuardedProducer {
         try {
             grouped.release();
         } finally {
-            throwIfStalled();
+            failStop.throwIfStopped();
         }
         turns.awaitMarkers();
     }
@@ -119,16 +122,9 @@ final class GuardedProducer {
         grouped.releaseIfIdle();
     }
 
-    /** Fails the task for good. Closing the producer ends a blocked send or commit, and the stall replaces its error. */
+    /** Fails the task for good. */
     void fail(DeliveryException cause) {
-        stall = cause;
-        producer.close(Duration.ZERO);
-    }
-
-    private void throwIfStalled() {
-        if (stall != null) {
-            throw stall;
-        }
+        failStop.stop(cause);
     }
 
     @SuppressWarnings({"unchecked", "FutureReturnValueIgnored"}) // the proxy returns the future
@@ -179,6 +175,8 @@ final class GuardedProducer {
 
     /** Calls never overlap: {@link GroupedSends} locks, and offsets come only with transactions, where no timer releases. */
     private Future<RecordMetadata> dispatch(ProducerRecord<byte[], byte[]> record, Callback callback) {
+        failStop.throwIfStopped();
+        Callback watched = failStop.watch(callback);
         PendingWrites.Counter write = pending.start(record.topic());
         // Offset records are not tracked, because the next start detects a lost offset anyway.
         LossDetector detector = isOffset(record) ? null : losses.orElse(null);
@@ -189,11 +187,7 @@ final class GuardedProducer {
                 if (detector != null && error == null) {
                     detector.acknowledged(sequence, metadata);
                 }
-                // Suppress callbacks after a stall. With errors.tolerance=all, Connect would skip the records that
-                // fail() aborts.
-                if (stall == null) {
-                    callback.onCompletion(metadata, error == null ? null : errors.explain(record, error));
-                }
+                watched.onCompletion(metadata, error == null ? null : errors.explain(record, error));
             });
         } catch (RuntimeException e) {
             write.finish();
@@ -211,7 +205,7 @@ final class GuardedProducer {
         PendingWrites.Counter write = pending.start(offsetsTopic.orElseThrow());
         try {
             producer.flush();
-            throwIfStalled();
+            failStop.throwIfStopped();
             // Do not commit if Kafka has lost earlier records, which this transaction would overtake.
             losses.ifPresent(LossDetector::throwIfLost);
             acks.ifPresent(this::correctOffsets);

@@ -49,7 +49,7 @@ final class PartitionGrouping {
         if (producer.getClass(ProducerConfig.PARTITIONER_CLASS_CONFIG) != null
                 || producer.getBoolean(ProducerConfig.PARTITIONER_IGNORE_KEYS_CONFIG)
                 || !producer.getList(ProducerConfig.INTERCEPTOR_CLASSES_CONFIG).isEmpty()
-                || String.valueOf(connector.get("errors.tolerance")).strip().equalsIgnoreCase("all")) {
+                || GuardOption.toleratesErrors(connector)) {
             return never();
         }
         long batchBytes = Math.max(1, producer.getInt(ProducerConfig.BATCH_SIZE_CONFIG));

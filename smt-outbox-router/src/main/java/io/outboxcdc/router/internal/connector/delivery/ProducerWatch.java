@@ -60,7 +60,9 @@ final class ProducerWatch {
                 : Optional.empty();
         BatchLimit batchLimit = new BatchLimit(config.getInt(ProducerConfig.BATCH_SIZE_CONFIG), catalog);
         PartitionGrouping grouping = PartitionGrouping.of(config, settings, catalog, RUNNING::size);
-        producer = new GuardedProducer(original, batchLimit, grouping, offsetsTopic, losses);
+        FailStop failStop =
+                worker.needsFailStop(settings) ? FailStop.atFailedWrite(original) : FailStop.onRequest(original);
+        producer = new GuardedProducer(original, failStop, batchLimit, grouping, offsetsTopic, losses);
         DaemonThreads threads = new DaemonThreads(name);
         // Without transactions, the watchdog also sends records, which can block until its second thread sees a stall.
         watchdog = Executors.newScheduledThreadPool(offsetsTopic.isPresent() ? 1 : 2, threads);

@@ -84,6 +84,14 @@ record WorkerTaskAccess(Object worker, Object workerTask) {
         return (AbstractConfig) ConnectField.PRODUCER_CONFIG.of(producer());
     }
 
+    /**
+     * Whether the producer must stop at a failed write. A transaction fails as a whole, and closing its producer would leave it
+     * open for consumers to wait on. With {@code errors.tolerance=all}, the user has chosen to skip the record.
+     */
+    boolean needsFailStop(Map<String, String> settings) throws ReflectiveOperationException {
+        return transactionalOffsetsTopic().isEmpty() && !GuardOption.toleratesErrors(settings);
+    }
+
     /** The offsets topic, if the task's own producer writes the offsets, as it does with exactly-once; otherwise empty. */
     Optional<String> transactionalOffsetsTopic() throws ReflectiveOperationException {
         return producerConfig().getString(ProducerConfig.TRANSACTIONAL_ID_CONFIG) == null

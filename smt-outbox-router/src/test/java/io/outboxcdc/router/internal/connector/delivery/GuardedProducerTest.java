@@ -9,13 +9,16 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.junit.jupiter.api.Test;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,6 +30,7 @@ class GuardedProducerTest {
             new MockProducer<>(false, null, new ByteArraySerializer(), new ByteArraySerializer());
     private final GuardedProducer guarded = new GuardedProducer(
             kafka,
+            FailStop.atFailedWrite(kafka),
             new BatchLimit(16_384, TopicCatalog.UNKNOWN),
             PartitionGrouping.never(),
             Optional.empty(),
@@ -42,6 +46,35 @@ class GuardedProducerTest {
 
         assertThat(completions.get(0))
                 .hasMessageContainingAll("outbox.event.order", "e-17?", "RecordTooLargeException");
+    }
+
+    @Test
+    void aFailedWriteClosesTheProducerAndRemainsTheCause() {
+        TimeoutException timeout = new TimeoutException("delivery.timeout.ms");
+        assertThat(List.of(send(), send(), send())).noneMatch(Future::isDone);
+
+        answerOnAnotherThread(() -> kafka.errorNext(timeout));
+        assertThat(kafka.closed()).isTrue();
+        answerOnAnotherThread(kafka::completeNext);
+        answerOnAnotherThread(() -> kafka.errorNext(new KafkaException("closed forcefully")));
+
+        assertThat(completions).containsExactly(timeout, null);
+        // Connect would send the record again after a retriable error.
+        assertThatThrownBy(() -> send().get())
+                .isExactlyInstanceOf(ConnectException.class)
+                .hasCause(timeout);
+        assertThatThrownBy(guarded::beforePoll).hasCause(timeout);
+    }
+
+    @Test
+    void aFailureOnTheSendingThreadLetsEarlierRecordsComplete() {
+        assertThat(send()).isNotDone();
+
+        kafka.errorNext(new RecordTooLargeException("max.request.size"));
+
+        assertThat(kafka.closed()).isFalse();
+        assertThatThrownBy(() -> send().get()).hasMessageStartingWith("RECORD_TOO_LARGE_FOR_KAFKA");
+        assertThat(kafka.history()).hasSize(1);
     }
 
     @Test
@@ -69,6 +102,7 @@ class GuardedProducerTest {
         };
         Producer<byte[], byte[]> transactional = new GuardedProducer(
                         kafka,
+                        FailStop.onRequest(kafka),
                         new BatchLimit(16_384, catalog),
                         PartitionGrouping.never(),
                         Optional.of("offsets"),
@@ -87,6 +121,7 @@ class GuardedProducerTest {
     void aMethodThatTheGuardDoesNotKnowCannotOvertakeARecord() {
         Producer<byte[], byte[]> transactional = new GuardedProducer(
                         kafka,
+                        FailStop.onRequest(kafka),
                         new BatchLimit(16_384, TopicCatalog.UNKNOWN),
                         PartitionGrouping.never(),
                         Optional.of("offsets"),
@@ -99,6 +134,10 @@ class GuardedProducerTest {
                 .isNotDone();
 
         assertThat(earlier).isDone();
+    }
+
+    private static void answerOnAnotherThread(Runnable answer) {
+        CompletableFuture.runAsync(answer, task -> new Thread(task).start()).join();
     }
 
     private Future<RecordMetadata> send() {
