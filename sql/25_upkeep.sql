@@ -17,7 +17,7 @@
 --
 -- The functions run with the owner's privileges. Only members of outbox_owner can call them, except that
 -- outbox_cdc and outbox_monitor can call outbox_keep_events and outbox_keep_rows, and outbox_cdc can also call
--- outbox_letter_limit and outbox_release_rows.
+-- outbox_keep_only_copy, outbox_letter_limit and outbox_release_rows.
 --
 -- Functions that remove events set row_security = off, so that a policy causes an error instead of hiding rows.
 --
@@ -238,6 +238,34 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $rows$
     ON CONFLICT (event_id) DO UPDATE
     SET kept_at = excluded.kept_at, kept_for = array_remove(kept.kept_for, excluded.kept_for[1]) || excluded.kept_for
 $rows$;
+
+-- Protects the row of a dead letter that omits a value, and returns whether that row exists. If not, the WAL has the last
+-- whole copy of the event, and the connector must not confirm it. The connector's role cannot read the outbox itself.
+CREATE OR REPLACE FUNCTION public.outbox_keep_only_copy(event_id text) RETURNS boolean
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET row_security = off AS $copy$
+DECLARE
+    sources regclass[] := ARRAY['public.outbox'::regclass];
+    source regclass;
+    present boolean;
+BEGIN
+    IF (event_id ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$') IS NOT TRUE THEN
+        RETURN false;
+    END IF;
+    -- Maintenance can detach a partition before the connector has read its rows.
+    IF to_regclass('public.outbox_partition') IS NOT NULL THEN
+        sources := sources || ARRAY(SELECT to_regclass(format('public.%I', partition_name))
+            FROM public.outbox_partition WHERE dropped_at IS NULL ORDER BY range_to DESC);
+    END IF;
+    FOREACH source IN ARRAY array_remove(sources, NULL) LOOP
+        EXECUTE format('SELECT EXISTS (SELECT FROM %s WHERE id = $1)', source) INTO present USING event_id::uuid;
+        IF present THEN
+            PERFORM public.outbox_keep_rows(ARRAY[event_id]);
+            RETURN true;
+        END IF;
+    END LOOP;
+    RETURN false;
+END
+$copy$;
 
 -- Undoes outbox_keep_rows for one slot, whose connector has since delivered these events. Rows that others need stay protected.
 CREATE OR REPLACE FUNCTION public.outbox_release_rows(event_ids text[], slot text) RETURNS void
@@ -556,7 +584,7 @@ $delete$;
 
 CALL public.outbox_adopt(ARRAY['public.outbox_upkeep', 'public.outbox_retention_mark', 'public.outbox_kept_row',
     'public.outbox_large_row', 'public.outbox_letter_scan'], ARRAY['public.outbox_keep_rows(text[])', 'public.outbox_letter_limit(int)',
-    'public.outbox_release_rows(text[], text)',
+    'public.outbox_release_rows(text[], text)', 'public.outbox_keep_only_copy(text)',
     'public.outbox_kept_query()', 'public.outbox_kept_reason()', 'public.outbox_note_large_rows(regclass, tid[])',
     'public.outbox_look_at_columns()', 'public.outbox_altered_rows()', 'public.outbox_lacks_events(name)', 'public.outbox_audited()',
     'public.outbox_audits()', 'public.outbox_upkeep_begins()', 'public.outbox_try_read(text)', 'public.outbox_look_at_slots()',
@@ -569,7 +597,8 @@ REVOKE ALL ON FUNCTION public.outbox_keep_rows(text[]), public.outbox_kept_query
     public.outbox_note_large_rows(regclass, tid[]) FROM PUBLIC;
 REVOKE ALL ON FUNCTION public.outbox_letter_limit(int), public.outbox_look_at_columns(), public.outbox_altered_rows() FROM PUBLIC;
 REVOKE ALL ON FUNCTION public.outbox_audits(), public.outbox_lacks_events(name), public.outbox_audited() FROM PUBLIC;
-REVOKE ALL ON FUNCTION public.outbox_release_rows(text[], text) FROM PUBLIC;
+REVOKE ALL ON FUNCTION public.outbox_release_rows(text[], text), public.outbox_keep_only_copy(text) FROM PUBLIC;
+GRANT EXECUTE ON FUNCTION public.outbox_keep_only_copy(text) TO outbox_cdc;
 GRANT EXECUTE ON FUNCTION public.outbox_letter_limit(int), public.outbox_release_rows(text[], text) TO outbox_cdc;
 GRANT SELECT ON public.outbox_kept_row TO outbox_cdc;
 GRANT EXECUTE ON FUNCTION public.outbox_keep_rows(text[]) TO outbox_cdc, outbox_monitor;

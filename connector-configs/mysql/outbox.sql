@@ -39,7 +39,7 @@ CREATE TABLE IF NOT EXISTS outbox (
     created_at     DATETIME(6)  NOT NULL DEFAULT (UTC_TIMESTAMP(6)),
     UNIQUE KEY outbox_id (id),
     KEY outbox_created_at (created_at),
-    -- Below the router's max.record.bytes, because the dead letter of a larger event omits its payload.
+    -- Below the router's max.record.bytes, because a larger event fails the task.
     CONSTRAINT outbox_event_size CHECK (LENGTH(payload) + COALESCE(LENGTH(headers), 0) <= 990000)
 ) ENGINE = InnoDB DEFAULT CHARSET = utf8mb4 COLLATE = utf8mb4_bin//
 

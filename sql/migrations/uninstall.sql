@@ -33,7 +33,7 @@ DECLARE
         'public.outbox_keep_rows', 'public.outbox_letter_limit', 'public.outbox_kept_query', 'public.outbox_kept_reason',
         'public.outbox_release_rows', 'public.outbox_note_large_rows', 'public.outbox_slots_behind', 'public.outbox_look_at_columns',
         'public.outbox_altered_rows', 'public.outbox_delete_old', 'public.outbox_lacks_events', 'public.outbox_audited',
-        'public.outbox_audits', 'public.outbox_replay_count', 'public.outbox_show_partition',
+        'public.outbox_audits', 'public.outbox_keep_only_copy', 'public.outbox_replay_count', 'public.outbox_show_partition',
         'public.outbox_make_partitions', 'public.outbox_close_partition', 'public.outbox_detach_partition',
         'public.outbox_reduce_partition', 'public.outbox_drop_partitions', 'public.outbox_note_kept', 'public.outbox_maintain',
         'public.outbox_recovery_open', 'public.outbox_recovery_rows', 'public.outbox_recovery_end',

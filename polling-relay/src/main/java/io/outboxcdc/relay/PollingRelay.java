@@ -102,14 +102,14 @@ public final class PollingRelay implements AutoCloseable {
                     .orElseThrow(
                             () -> new ConfigurationException("The database " + configuration.database(), problems));
             Statements sql = new Statements(connection, layout.table());
+            if (!LetterRows.isInstalled(sql)) {
+                problems.add("The installed SQL is outdated, and cannot keep the rows of dead letters."
+                        + " Apply sql/65_polling.sql with outbox.polling=on.");
+            }
             HoldChecks.atStart(sql, layout, configuration.holdLimit().isPresent())
                     .ifPresent(problems::add);
             if (!problems.isEmpty()) {
                 throw new ConfigurationException("The database " + configuration.database(), problems);
-            }
-            if (!LetterRows.isInstalled(sql)) {
-                LOG.warn("The installed SQL is outdated, so retention also deletes the rows of unresolved dead letters."
-                        + " Apply sql/65_polling.sql with outbox.polling=on.");
             }
         }
         checkColumns(layout, configuration);

@@ -18,12 +18,14 @@ import io.outboxcdc.router.internal.smt.decode.DropRule;
 import io.outboxcdc.router.internal.smt.route.DeadLetterRecord;
 import io.outboxcdc.router.internal.smt.route.Router;
 import io.outboxcdc.router.internal.smt.route.Verdict;
+import io.outboxcdc.router.internal.smt.route.WholeCopyRule;
 import io.outboxcdc.router.internal.smt.validate.SettingsReader;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.metrics.Monitorable;
 import org.apache.kafka.common.metrics.PluginMetrics;
 import org.apache.kafka.connect.connector.ConnectRecord;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -92,6 +94,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
      * @return the event or dead letter, the same record if it is not from an outbox, or null to drop it
      * @throws DataException         if the table cannot be read as an outbox, or if a row is invalid and {@code
      *                               on.invalid.event} is {@code fail}
+     * @throws ConnectException      if no whole copy of an event would remain
      * @throws IllegalStateException if a row was updated and {@code table.op.invalid.behavior} is {@code fatal}
      */
     @Override
@@ -161,7 +164,8 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
                             + RouterOption.ON_INVALID.key + " to " + Choice.OnInvalidEvent.DEAD_LETTER.text() + "."));
         }
         DeadLetterRecord letter = bound.router.deadLetter(verdict);
-        if (!bound.task.admitDeadLetter(record, verdict, letter.complete())) {
+        new WholeCopyRule(bound.settings).enforce(verdict, letter, () -> bound.task.keepOnlyCopy(record, verdict));
+        if (!bound.task.admitDeadLetter(record, verdict)) {
             return null;
         }
         counts.deadLetter(verdict.reason());

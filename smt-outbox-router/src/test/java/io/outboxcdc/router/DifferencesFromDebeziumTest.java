@@ -143,8 +143,8 @@ class DifferencesFromDebeziumTest {
                 row().with("payload", "x".repeat(500)),
                 TOPIC,
                 "outbox.event.Order",
-                REASON,
-                "RECORD_TOO_LARGE");
+                TOPIC,
+                STOPS);
         differ(
                 "`timestamptz`, or a mode of `time.precision.mode` other than the default, as time column",
                 "table.field.event.timestamp=at",

@@ -278,8 +278,7 @@ class MessageEventTest {
                 "{" + PLAIN.replace("Order\"", "a/b\"") + ", \"payload\": " + large + "}",
                 large)) {
             assertThatThrownBy(() -> small.router.apply(OutboxMessage.of(json)))
-                    .isInstanceOf(DataException.class)
-                    .hasMessageContaining("logical message")
+                    .hasMessageStartingWith("DEAD_LETTER_INCOMPLETE:")
                     .hasMessageContaining("max.record.bytes")
                     .hasMessageNotContaining("xxx");
         }

@@ -203,7 +203,7 @@ class ReferencePagesTest {
 
                 The value is the row as a JSON object: text and JSON columns as strings, bytes as base64. If the record would exceed
                 `max.record.bytes` or the topic's limit, `payload` is `null` and `payload_omitted_bytes` holds its size. If necessary,
-                other columns are omitted in the same way, largest first. The outbox table still has the full row.
+                other columns are omitted in the same way, largest first.
 
                 The key is the event's key. If that is missing or exceeds a quarter of the size limit, the key is null, or random on
                 a compacted topic. The timestamp is the capture time.
@@ -218,6 +218,24 @@ class ReferencePagesTest {
                 | `outbox.source.lsn` | the WAL position, such as `0/16B3748` |
                 | `outbox.source.binlog` | on MySQL and MariaDB, `file:position:row`, except in a snapshot |
                 | `outbox.source.tx` | the transaction id or GTID |
+
+                ## Incomplete dead letters
+
+                A dead letter is incomplete if it omits a column, or if Debezium gave no value for a column whose type was dropped. The router sends
+                it only after PostgreSQL has found the row and recorded it as [kept](../how-to/keep-the-outbox-small.md#rows-that-dead-letters-need).
+                Otherwise the task fails with `DEAD_LETTER_INCOMPLETE`, and its offset stays before the event.
+
+                No row is kept for your own table, a deleted row, a logical message, MySQL, a connector that reads a standby, or a snapshot
+                under Debezium's connector class or Debezium Server.
+
+                | Cause | Action |
+                | --- | --- |
+                | The row is too large | Raise the [size limits](connector-settings.md#size-limits). For a row that is also invalid, include the dead-letter topic's |
+                | A type was dropped | Set the connector's `include.unknown.datatypes=true` |
+                | PostgreSQL refused to record the row | Run `outboxctl schema apply`, connect to the primary, and restart the task |
+
+                The task then resumes at that event. If the event may be lost, or you keep its row yourself, set the router's
+                `on.incomplete.dead.letter=send` instead. That does not apply to logical messages.
 
                 ## Errors after the router
 

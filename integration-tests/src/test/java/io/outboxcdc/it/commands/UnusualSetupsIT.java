@@ -200,19 +200,16 @@ class UnusualSetupsIT extends OnSharedPipeline {
         tolerant.deploy(connect());
         UUID first = UUID.randomUUID();
         UUID illegal = UUID.randomUUID();
-        UUID tooLarge = UUID.randomUUID();
         UUID last = UUID.randomUUID();
 
         insert(name, first, "'{}'");
         outbox.execute("INSERT INTO public.tolerant (id, aggregate_type, aggregate_id, payload) VALUES ('" + illegal
                 + "', 'a/b', '1', '{}')");
-        insert(name, tooLarge, "to_jsonb(repeat('x', 2000000))");
         insert(name, last, "'{}'");
 
         topics.await("outbox.event.tolerant", last, SOON);
         assertThat(topics.idsOf("outbox.event.tolerant")).containsExactly(first, last);
         assertThat(reason(illegal)).isEqualTo("TOPIC_ILLEGAL");
-        assertThat(reason(tooLarge)).isEqualTo("RECORD_TOO_LARGE");
         assertRunning(name);
     }
 

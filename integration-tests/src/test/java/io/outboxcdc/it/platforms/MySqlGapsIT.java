@@ -1,6 +1,8 @@
 package io.outboxcdc.it.platforms;
 
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.platforms.MySqlPipeline.Message;
 import io.outboxcdc.it.platforms.MySqlServer.Flavor;
 import io.outboxcdc.stack.ConnectRest;
@@ -51,6 +53,37 @@ class MySqlGapsIT {
             findsRowsFilteredWhileStopped();
             refusesFilters();
             refusesAReplicaThatLogsNoUpdates(flavor);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anOversizedEventArrivesInOrderOnceTheLimitsAreRaised(Flavor flavor, @TempDir Path folder) throws Exception {
+        try (MySqlPipeline started = new MySqlPipeline(flavor, folder)) {
+            pipeline = started;
+            pipeline.start(JvmProfile.QUICK_START);
+            connect = pipeline.stack().connect();
+            pipeline.server.sql("ALTER TABLE outbox DROP CONSTRAINT outbox_event_size");
+            pipeline.deploy();
+            assertAllDelivered();
+            pipeline.server.sql("""
+                    START TRANSACTION;
+                    INSERT INTO outbox (id, aggregate_type, aggregate_id, payload)
+                    VALUES ('large', 'Order', 'a', JSON_QUOTE(REPEAT('x', 1500000))), ('after', 'Order', 'a', '{}');
+                    DELETE FROM outbox;
+                    COMMIT""");
+            awaitFailure("DEAD_LETTER_INCOMPLETE:");
+
+            TestKafka.of(pipeline.stack()).configure(EVENTS, "max.message.bytes", "2000000");
+            pipeline.settings.put("producer.override.max.request.size", "2000000");
+            pipeline.settings.put("transforms.outbox.max.record.bytes", "1900000");
+            connect.put("outbox", ConnectorVariant.json(pipeline.settings));
+
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(pipeline.read(EVENTS))
+                            .filteredOn(event -> event.key().equals("a"))
+                            .extracting(Message::id)
+                            .containsExactly("large", "after"));
         }
     }
 

@@ -4,6 +4,7 @@ import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RelayProcess;
 import io.outboxcdc.it.fixture.RelayStack;
+import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
@@ -335,6 +337,24 @@ class RelayIT extends OnRelayStack {
                 .until(() -> stack.number(
                                 "SELECT count(*) FROM (SELECT owner FROM outbox_shard GROUP BY owner HAVING count(*) = 2) o")
                         == 2);
+    }
+
+    @Test
+    void sqlThatCannotKeepTheRowsOfDeadLettersIsRefusedUntilTheScriptIsApplied() throws Exception {
+        outbox.execute("ALTER TABLE outbox_shard DROP letter_batch");
+        UUID event = outbox.insert(OutboxRow.of("outdated"));
+        try {
+            RelayProcess relay = stack.relay("outdated", Map.of());
+            await().atMost(SOON).until(() -> !relay.isAlive());
+            assertThat(relay.log()).contains("65_polling.sql");
+        } finally {
+            outbox.execute("SET outbox.polling = on;"
+                    + Files.readString(TestHome.path().resolve("sql/65_polling.sql")));
+        }
+
+        stack.relay("upgraded", Map.of());
+
+        topics.await("outbox.event.outdated", event, SOON);
     }
 
     @Test

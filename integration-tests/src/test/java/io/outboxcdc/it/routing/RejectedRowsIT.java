@@ -46,16 +46,10 @@ class RejectedRowsIT extends OnSharedPipeline {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "true, aggregate_type, true, true",
-        "true, aggregate_type, false, false",
-        "true, payload, true, false",
-        "false, aggregate_type, true, true"
-    })
-    void aDroppedEnumDoesNotBlockLaterRows(boolean ourConnector, String column, boolean unknownTypes, boolean delivered)
-            throws Exception {
-        ConnectorVariant connector = create("enum_" + ourConnector + "_" + column + "_" + unknownTypes)
-                .with("include.unknown.datatypes", String.valueOf(unknownTypes));
+    @CsvSource({"true, aggregate_type, true", "true, payload, false", "false, aggregate_type, true"})
+    void aDroppedEnumDoesNotBlockLaterRows(boolean ourConnector, String column, boolean delivered) throws Exception {
+        ConnectorVariant connector =
+                create("enum_" + ourConnector + "_" + column).with("include.unknown.datatypes", "true");
         outbox.execute("ALTER TABLE " + name + " ALTER payload DROP DEFAULT");
         String migrate = "CREATE TYPE %1$s_%2$d AS ENUM ('Order', '{}');"
                 + " ALTER TABLE %1$s ALTER %3$s TYPE %1$s_%2$d USING %3$s::text::%1$s_%2$d";
@@ -84,6 +78,7 @@ class RejectedRowsIT extends OnSharedPipeline {
     @Test
     void rowsThatExistingTopicsRejectBecomeDeadLetters() throws Exception {
         ConnectorVariant connector = create("strict")
+                .with(ROUTER + "on.incomplete.dead.letter", "send")
                 .with(ROUTER + "table.field.event.timestamp", "created_at")
                 .with(ROUTER + "table.fields.additional.placement", "shard:partition");
         outbox.execute("ALTER TABLE strict ADD shard int");

@@ -6,21 +6,19 @@ import io.outboxcdc.relay.core.Letter;
 import java.sql.SQLException;
 import java.util.List;
 
-/** Records a batch's dead letters in the database before Kafka commits them. Does nothing on older SQL. */
+/** Records a batch's dead letters in the database before Kafka commits them. */
 public record LetterRows(Statements sql, int shard) {
 
-    /** Not cached, so that an upgrade of the SQL needs no restart. */
+    /** The relay must not start without it, because an incomplete dead letter depends on its kept row. */
     public static boolean isInstalled(Statements sql) throws SQLException {
         return sql.has("shard", "letter_batch");
     }
 
     /** Exempts the rows from retention, and stores the batch's note. */
     public void announce(List<Letter> letters, BatchNote note) throws SQLException {
-        if (isInstalled(sql)) {
-            Object ids = letters.stream().map(letter -> letter.row().id()).toArray(String[]::new);
-            sql.run("SELECT {outbox_keep_rows}(?::text[])", ids);
-            sql.run("UPDATE {outbox_shard} SET letter_batch = ? WHERE shard = ?", note.text(), shard);
-        }
+        Object ids = letters.stream().map(letter -> letter.row().id()).toArray(String[]::new);
+        sql.run("SELECT {outbox_keep_rows}(?::text[])", ids);
+        sql.run("UPDATE {outbox_shard} SET letter_batch = ? WHERE shard = ?", note.text(), shard);
     }
 
     /**
@@ -28,7 +26,6 @@ public record LetterRows(Statements sql, int shard) {
      * its rows, which is possible as soon as Kafka has the dead letter.
      */
     public boolean wasAnnounced(BatchNote note) throws SQLException {
-        return isInstalled(sql)
-                && sql.exists("SELECT FROM {outbox_shard} WHERE shard = ? AND letter_batch = ?", shard, note.text());
+        return sql.exists("SELECT FROM {outbox_shard} WHERE shard = ? AND letter_batch = ?", shard, note.text());
     }
 }

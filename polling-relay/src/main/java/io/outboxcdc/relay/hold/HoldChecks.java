@@ -1,6 +1,5 @@
 package io.outboxcdc.relay.hold;
 
-import io.outboxcdc.relay.database.LetterRows;
 import io.outboxcdc.relay.database.OutboxLayout;
 import io.outboxcdc.relay.database.Statements;
 
@@ -17,7 +16,7 @@ public final class HoldChecks {
 
     /** Returns the reason why this instance must not start, if there is one. */
     public static Optional<String> atStart(Statements sql, OutboxLayout layout, boolean holding) throws SQLException {
-        if (holding && !(sql.may("INSERT", "held") && LetterRows.isInstalled(sql))) {
+        if (holding && !sql.may("INSERT", "held")) {
             return Optional.of("HOLD_TABLES_MISSING: router.on.invalid.event=hold needs "
                     + sql.table().related("held")
                     + " and privileges on it. Apply sql/55_holds.sql, then sql/65_polling.sql with outbox.polling=on.");

@@ -61,6 +61,8 @@ public final class EventRecords {
             // The relay implements holds itself, and needs only the dead letters from the router.
             routing.put("on.invalid.event", "dead-letter");
         }
+        // The relay has read the row from the table, and records it as kept before it sends any dead letter.
+        routing.put("on.incomplete.dead.letter", "send");
         router.configure(routing);
         keys.configure(Map.of(), true);
         values.configure(Map.of(), false);

@@ -189,12 +189,13 @@ class HoldLedgerIT extends EachPostgresVersion {
     void aLetterProtectsItsRowFromRetentionBeforeItIsSent() throws Exception {
         try (SimulatedWorker worker = new SimulatedWorker(database, "outbox", true)) {
             worker.config.remove("transforms.r.on.invalid.event");
-            worker.wal.addAll(List.of(new Row("large", "order", "a", "x".repeat(2_000_000)), valid(2)));
+            String large = SimulatedWorker.storedId(database);
+            worker.wal.addAll(List.of(new Row(large, "order", "a", "x".repeat(2_000_000)), valid(2)));
             worker.restart();
 
             worker.deliver();
 
-            assertThat(database.query("SELECT event_id FROM outbox_kept_row")).containsExactly("large");
+            assertThat(database.query("SELECT event_id FROM outbox_kept_row")).containsExactly(large);
         }
     }
 

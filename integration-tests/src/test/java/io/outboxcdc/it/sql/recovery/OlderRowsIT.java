@@ -20,14 +20,16 @@ class OlderRowsIT extends EachPostgresVersion {
     private static final String PLACEMENT = "transforms.r.table.fields.additional.placement";
 
     private SimulatedWorker worker;
+    private String old;
 
     @BeforeEach
     void addColumn() throws SQLException {
         database.apply();
+        old = SimulatedWorker.storedId(database);
         database.run("ALTER TABLE outbox ADD tenant text", "ALTER PUBLICATION outbox SET TABLE outbox");
         worker = new SimulatedWorker(database, "outbox", true);
         worker.config.put(PLACEMENT, "tenant:header");
-        worker.wal.add(new Row("old", "order", "a", "{}"));
+        worker.wal.add(new Row(old, "order", "a", "{}"));
     }
 
     @AfterEach
@@ -42,7 +44,7 @@ class OlderRowsIT extends EachPostgresVersion {
         worker.wal.add(new Row("new", "order", "a", "{}"));
 
         assertThatThrownBy(worker::deliver).hasMessageContaining("no column tenant");
-        assertThat(worker.ids("outbox.event.order")).containsExactly("old");
+        assertThat(worker.ids("outbox.event.order")).containsExactly(old);
     }
 
     @ParameterizedTest
@@ -59,7 +61,23 @@ class OlderRowsIT extends EachPostgresVersion {
         assertThat(worker.kafka)
                 .extracting(letter -> SimulatedWorker.header(letter, "outbox.error.reason"))
                 .containsExactly("COLUMN_UNDECODABLE");
-        assertThat(database.query("SELECT event_id FROM outbox_kept_row")).containsExactly("old");
+        assertThat(database.query("SELECT event_id FROM outbox_kept_row")).containsExactly(old);
+    }
+
+    /** Unless a setting rules it out, Debezium may have omitted the column because its type was dropped. */
+    @ParameterizedTest
+    @CsvSource({"include.unknown.datatypes, true", "converters, dropped"})
+    void aDeletedRowThatLacksAnEssentialColumnPassesOnlyIfNoValueCanBeHidden(String option, String value)
+            throws Exception {
+        database.run("DELETE FROM outbox");
+        worker.config.put("transforms.r.table.field.event.key", "tenant");
+        worker.config.put("dropped.type", "io.outboxcdc.router.DroppedTypeConverter");
+        assertThatThrownBy(this::deliver).hasMessageStartingWith("DEAD_LETTER_INCOMPLETE:");
+
+        worker.config.put(option, value);
+        deliver();
+
+        assertThat(worker.ids("outbox.dead-letter")).containsExactly(old);
     }
 
     @ParameterizedTest

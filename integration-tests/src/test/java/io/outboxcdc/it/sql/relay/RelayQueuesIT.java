@@ -133,7 +133,7 @@ class RelayQueuesIT extends EachPostgresVersion {
     }
 
     @Test
-    void retentionKeepsTheRowOfALetterAndStillWorksOnOlderSql() throws SQLException {
+    void retentionKeepsTheRowOfALetter() throws SQLException {
         write("order", 1, 2);
         List<EventRow> next = poll(Set.of());
         List<Letter> letters = List.of(new Letter(next.get(0), PAYLOAD_MISSING.name(), false));
@@ -143,11 +143,12 @@ class RelayQueuesIT extends EachPostgresVersion {
 
         cleanUp.run();
         assertThat(operator.run("SELECT payload FROM {outbox}")).containsExactly("1");
+    }
 
-        operator.run(
-                "DROP TABLE {outbox_kept_row}, {outbox_held} CASCADE; ALTER TABLE {outbox_shard} DROP letter_batch, DROP letters_since");
-        new LetterRows(sql, 0).announce(letters, BatchNote.of(1, next));
-        assertThat(cleanUp.run()).isOne();
+    @Test
+    void holdingNeedsItsTable() throws SQLException {
+        operator.run("DROP TABLE {outbox_held} CASCADE");
+
         assertThat(HoldChecks.atStart(sql, layout, false)).isEmpty();
         assertThat(HoldChecks.atStart(sql, layout, true).orElseThrow()).startsWith("HOLD_TABLES_MISSING");
     }

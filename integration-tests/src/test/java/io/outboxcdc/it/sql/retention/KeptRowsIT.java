@@ -89,25 +89,28 @@ class KeptRowsIT extends EachPostgresVersion {
     void theEntryOfAnAbortedLetterEndsWhenItsEventIsCommittedUnlessOthersNeedIt() throws Exception {
         database.apply();
         String kept = "SELECT event_id FROM outbox_kept_row";
+        String aborted = SimulatedWorker.storedId(database);
+        String shared = SimulatedWorker.storedId(database);
+        String again = SimulatedWorker.storedId(database);
         try (SimulatedWorker worker = new SimulatedWorker(database, "outbox", true)) {
             worker.config.remove("transforms.r.on.invalid.event");
             worker.config.put("transforms.r.max.record.bytes", "4096");
-            for (String id : List.of("aborted", "shared", "again")) {
+            for (String id : List.of(aborted, shared, again)) {
                 worker.wal.add(new SimulatedWorker.Row(id, "order", id, "x".repeat(5000)));
             }
             worker.restart();
             worker.config.remove("transforms.r.max.record.bytes");
             worker.poll(3, 3);
-            database.run("SET outbox_script.slot = 'other'; SELECT outbox_keep_rows('{shared}')");
+            database.run("SET outbox_script.slot = 'other'; SELECT outbox_keep_rows('{" + shared + "}')");
             worker.poll(3, 3);
             assertThat(database.query(kept)).hasSize(3);
 
-            worker.wal.add(new SimulatedWorker.Row("again", "order", "again", "x".repeat(2_000_000)));
+            worker.wal.add(new SimulatedWorker.Row(again, "order", again, "x".repeat(2_000_000)));
             worker.deliver();
             worker.deliver();
 
             assertThat(worker.ids("outbox.event.order")).hasSize(3);
-            assertThat(database.query(kept)).containsExactlyInAnyOrder("shared", "again");
+            assertThat(database.query(kept)).containsExactlyInAnyOrder(shared, again);
         }
     }
 

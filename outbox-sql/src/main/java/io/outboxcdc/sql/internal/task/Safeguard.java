@@ -18,8 +18,8 @@ public enum Safeguard {
             "an event that exceeds its topic's limits fails the task instead of becoming a dead letter",
             "Grant DescribeConfigs on the connector's topics, and restart the task."),
     KEPT_ROWS(
-            "the task cannot protect the rows of dead letters from retention",
-            "Connect to the primary, grant EXECUTE on <outbox>_keep_rows to the connector's role, and restart the task."),
+            "the task cannot protect the rows of dead letters from retention, and fails at an oversized event",
+            "Connect to the primary, grant EXECUTE on <outbox>_keep_rows and <outbox>_keep_only_copy to the connector's role, and restart the task."),
     HEAP_LIMIT(
             "several tasks with backlogs can exhaust the worker's heap",
             "Use a tested version of Debezium and the JDK, or lower max.queue.size.in.bytes.");

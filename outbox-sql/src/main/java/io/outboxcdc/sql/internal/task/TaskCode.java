@@ -23,6 +23,8 @@ public enum TaskCode {
     OUTPUT_MISCONFIGURED(Remedy.CORRECT_OUTPUT),
     TOO_MANY_REJECTIONS(Remedy.CORRECT_OUTPUT),
     RECORD_TOO_LARGE_FOR_KAFKA("Raise the limit, or grant DescribeConfigs on the topic."),
+    DEAD_LETTER_INCOMPLETE(
+            "Raise the size limits, or see [incomplete dead letters](../reference/dead-letter-reasons.md#incomplete-dead-letters)."),
     ROW_UNREADABLE(Remedy.UNREADABLE_ROW),
     PLUGIN_CHANGED("Restart the worker, because a jar was deleted or replaced after it started."),
 
@@ -34,7 +36,9 @@ public enum TaskCode {
                     + " Only if it was deleted with events in it, [recover the slot](recover-a-slot.md) to replay them."),
     TOPIC_STALLED(Duration.ofSeconds(40), "Check the topic's partitions, `min.insync.replicas` and quotas."),
     STREAM_FAILED(Duration.ofSeconds(45), "Fix the SQL error in the message."),
-    ROW_NOT_KEPT(Duration.ofSeconds(50), "Let the connector open another database connection."),
+    ROW_NOT_KEPT(
+            Duration.ofSeconds(50),
+            "Let the connector open another database connection, or end the commit's wait for a standby."),
     LOGIN_REFUSED(Waits.LIMIT, "Correct the role or `pg_hba.conf`."),
     SLOT_IN_USE(Waits.LIMIT, "Stop the slot's other client."),
     SERVER_READ_ONLY(Waits.LIMIT, Remedy.USE_PRIMARY),

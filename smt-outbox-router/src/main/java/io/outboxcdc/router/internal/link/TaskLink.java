@@ -2,6 +2,7 @@ package io.outboxcdc.router.internal.link;
 
 import io.outboxcdc.router.internal.smt.decode.SourceCatalog;
 import io.outboxcdc.router.internal.smt.route.Router;
+import io.outboxcdc.router.internal.smt.route.RowProtection;
 import io.outboxcdc.router.internal.smt.route.Verdict;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import io.outboxcdc.sql.internal.task.TaskCode;
@@ -36,12 +37,13 @@ public interface TaskLink extends SourceCatalog {
         return event;
     }
 
-    /**
-     * Stores what a redrive needs, and returns whether the dead letter may be sent now. If not, the task offers the change again.
-     *
-     * @param complete whether the dead letter has every column
-     */
-    default boolean admitDeadLetter(ConnectRecord<?> change, Verdict.DeadLetter verdict, boolean complete) {
+    /** Records the row of an incomplete dead letter as kept, if it exists. Waits until the database has committed that. */
+    default RowProtection keepOnlyCopy(ConnectRecord<?> change, Verdict.DeadLetter verdict) {
+        return RowProtection.UNSUPPORTED;
+    }
+
+    /** Stores what a redrive needs, and returns whether the dead letter may be sent now. If not, the task offers the change again. */
+    default boolean admitDeadLetter(ConnectRecord<?> change, Verdict.DeadLetter verdict) {
         return true;
     }
 

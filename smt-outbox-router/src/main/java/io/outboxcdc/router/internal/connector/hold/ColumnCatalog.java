@@ -38,6 +38,15 @@ public record ColumnCatalog(StreamSettings settings, Map<String, String> config,
         return retry.call("read the columns of table " + table, () -> query(table));
     }
 
+    private boolean omitsDroppedTypes() {
+        Configuration options = Configuration.from(config);
+        return !options.getBoolean(PostgresConnectorConfig.INCLUDE_UNKNOWN_DATATYPES)
+                && Stream.of(options.getString("converters", "").split(",", -1))
+                        .map(alias ->
+                                options.getString(alias.strip() + ".type", "").strip())
+                        .noneMatch("io.outboxcdc.router.DroppedTypeConverter"::equals);
+    }
+
     private Optional<CurrentColumns> query(TableName table) throws SQLException {
         ColumnNameFilter included = new PostgresConnectorConfig(Configuration.from(config)).getColumnFilter();
         try (Session session = Session.plain(settings)) {
@@ -48,7 +57,8 @@ public record ColumnCatalog(StreamSettings settings, Map<String, String> config,
                             Stream.of((String[]) row.getArray(2).getArray())
                                     .filter(column -> included.matches(null, table.schema(), table.table(), column))
                                     .collect(Collectors.toSet()),
-                            row.getLong(3)),
+                            row.getLong(3),
+                            omitsDroppedTypes()),
                     settings.publication(),
                     table.schema(),
                     table.table());

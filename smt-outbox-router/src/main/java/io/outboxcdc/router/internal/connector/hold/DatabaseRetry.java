@@ -33,9 +33,7 @@ public record DatabaseRetry(Optional<OutageWait> worker) {
                 if (attempt % ATTEMPTS_PER_WARNING == 0) {
                     LOG.warn("Delivery is waiting for PostgreSQL. {}", problem);
                 }
-                if (worker.isPresent()
-                        && StreamErrors.isOutage(e)
-                        && StreamErrors.obstacle(e).isEmpty()) {
+                if (worker.isPresent() && isTransient(e)) {
                     since = System.nanoTime();
                 }
                 if (System.nanoTime() - since > LIMIT.toNanos()
@@ -45,6 +43,11 @@ public record DatabaseRetry(Optional<OutageWait> worker) {
                 }
             }
         }
+    }
+
+    /** Whether the error ends without a change of settings. */
+    static boolean isTransient(SQLException error) {
+        return StreamErrors.isOutage(error) && StreamErrors.obstacle(error).isEmpty();
     }
 
     private static boolean sleep(Duration delay) throws InterruptedException {

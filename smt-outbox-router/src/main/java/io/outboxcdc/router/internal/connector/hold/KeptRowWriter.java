@@ -5,7 +5,7 @@ import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
 import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
 import io.outboxcdc.router.internal.connector.delivery.StreamErrors;
 import io.outboxcdc.router.internal.smt.decode.OutboxEvent;
-import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
+import io.outboxcdc.router.internal.smt.route.RowProtection;
 import io.outboxcdc.router.internal.smt.route.Verdict;
 import io.outboxcdc.sql.internal.task.Safeguard;
 import org.apache.kafka.common.utils.Utils;
@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  */
 public final class KeptRowWriter implements AutoCloseable {
 
-    /** Further rows of a poll share one database commit before the next poll, unless they are only copies. */
+    /** Further rows of a poll share one database commit before the next poll. */
     private static final int MAX_FLUSHES_PER_POLL = 50;
 
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
@@ -39,7 +39,7 @@ public final class KeptRowWriter implements AutoCloseable {
     /** The SQL scripts assume this size limit, and a report can only lower it. */
     private static final int ASSUMED_LETTER_LIMIT = 1_000_000;
 
-    private record Row(String table, String id, boolean hasUndecodableColumn) {}
+    private record Row(String table, String id) {}
 
     private final StreamSettings settings;
     private final IntSupplier currentLetterLimit;
@@ -65,11 +65,6 @@ public final class KeptRowWriter implements AutoCloseable {
         this.releases = new RowReleases(settings.slot());
     }
 
-    /** Whether only the row has the whole event. A dead letter is {@code complete} if it omits no column. */
-    public static boolean isOnlyCopy(Verdict.DeadLetter letter, boolean complete) {
-        return !complete || letter.reason() == DeadLetterReason.COLUMN_UNDECODABLE;
-    }
-
     /** Loads the kept rows to watch for a release, and checks the privileges. */
     public void start() throws SQLException {
         disabled.remove(Safeguard.KEPT_ROWS);
@@ -88,27 +83,43 @@ public final class KeptRowWriter implements AutoCloseable {
         }
     }
 
-    /** Protects a dead letter's row. For an only copy, it blocks until the database has committed that or refused it for good. */
-    public void keep(Verdict.DeadLetter letter, boolean complete) {
-        if (letter.event().isMessage()) {
-            return; // A table-free event has no row.
-        }
+    /** Protects the row of an incomplete dead letter, if it exists. Blocks until the database has committed or refused that. */
+    public RowProtection keepOnlyCopy(Verdict.DeadLetter letter) {
+        OnlyCopy row = new OnlyCopy(letter, disabled);
+        return retry.call("protect the row of an incomplete dead letter from retention", () -> {
+            try {
+                return row.keep(connected(), outboxesOf(letter.event().source().tableOrUnknown()));
+            } catch (SQLException e) {
+                disconnect();
+                throw e;
+            } finally {
+                lastFlushNanos = System.nanoTime();
+            }
+        });
+    }
+
+    /** Protects a dead letter's row. After a transient error, {@link #beforePoll} does so later. */
+    public void keep(Verdict.DeadLetter letter) {
         addRow(letter, queue);
-        if (isOnlyCopy(letter, complete)) {
-            retry.call("protect the row of an incomplete dead letter from retention", () -> {
-                flush();
-                return true;
-            });
-        } else if (!lastWriteFailed && flushesSincePoll++ < MAX_FLUSHES_PER_POLL) {
+        if (!lastWriteFailed && flushesSincePoll++ < MAX_FLUSHES_PER_POLL) {
             flushUnlessFailing();
         }
     }
 
-    /** Defers a row that is not an only copy until {@link #beforeKafkaCommit}, so that an aborted transaction keeps no row. */
-    public void keepAtKafkaCommit(Verdict.DeadLetter letter) {
-        if (!letter.event().isMessage()) {
-            addRow(letter, awaitingKafkaCommit);
+    /** As {@link #keep}, for a caller that never calls {@link #beforePoll}. */
+    public void keepAndWait(Verdict.DeadLetter letter) {
+        addRow(letter, queue);
+        if (!queue.isEmpty()) {
+            retry.call("protect the row of a dead letter from retention", () -> {
+                flush();
+                return true;
+            });
         }
+    }
+
+    /** Defers a row until {@link #beforeKafkaCommit}, so that an aborted transaction keeps no row. */
+    public void keepAtKafkaCommit(Verdict.DeadLetter letter) {
+        addRow(letter, awaitingKafkaCommit);
     }
 
     /** Notes an event of the open Kafka transaction. If its row is kept, a poll after the commit releases it. */
@@ -168,10 +179,13 @@ public final class KeptRowWriter implements AutoCloseable {
     }
 
     private void addRow(Verdict.DeadLetter letter, List<Row> rows) {
+        if (letter.event().isMessage()) {
+            return; // A table-free event has no row.
+        }
         String table = letter.event().source().tableOrUnknown();
         String id = Aggregate.text(letter.event().id());
         releases.kept(table, id);
-        rows.add(new Row(table, id, letter.reason() == DeadLetterReason.COLUMN_UNDECODABLE));
+        rows.add(new Row(table, id));
     }
 
     private void readLimit() {
@@ -207,12 +221,6 @@ public final class KeptRowWriter implements AutoCloseable {
     }
 
     private void write(Session connected) throws SQLException {
-        // The session commits locally. If a failover loses an entry, retention still keeps a row that is too large for
-        // a dead letter, but not one with an undecodable column. So the entry of such a row waits for the standbys.
-        boolean awaitReplication = queue.stream().anyMatch(Row::hasUndecodableColumn);
-        if (awaitReplication) {
-            connected.execute("SELECT set_config('synchronous_commit', NULL, false)"); // NULL means the default
-        }
         Map<String, List<Row>> byTable = queue.stream().collect(Collectors.groupingBy(Row::table));
         for (Map.Entry<String, List<Row>> table : byTable.entrySet()) {
             for (OutboxObjects outbox : outboxesOf(table.getKey())) {
@@ -224,9 +232,6 @@ public final class KeptRowWriter implements AutoCloseable {
                 connected.ifAllowed("SELECT " + outbox.related("letter_limit") + "(?::int)", row -> true, letterLimit);
             }
         }
-        if (awaitReplication) {
-            connected.execute("SELECT set_config('synchronous_commit', 'local', false)");
-        }
     }
 
     /** A change can name a partition instead of its outbox. The row is then protected in every outbox. */
@@ -237,15 +242,13 @@ public final class KeptRowWriter implements AutoCloseable {
         return named.isEmpty() ? outboxes : named;
     }
 
-    /** Throws transient errors, such as a deadlock. A permanent refusal is only reported, because it must not stop delivery. */
+    /** Throws transient errors, such as a deadlock. A permanent refusal is only reported, because no event depends on it. */
     private void keepRows(Session connected, OutboxObjects outbox, List<Row> rows) throws SQLException {
         Object ids = rows.stream().map(Row::id).toArray(String[]::new);
         try {
             connected.execute("SELECT " + outbox.related("keep_rows") + "(?::text[])", ids);
         } catch (SQLException e) {
-            boolean isTransient =
-                    StreamErrors.isOutage(e) && StreamErrors.obstacle(e).isEmpty();
-            if (isTransient) {
+            if (DatabaseRetry.isTransient(e)) {
                 throw e;
             }
             disabled.add(Safeguard.KEPT_ROWS, StreamErrors.describe(e));

@@ -18,8 +18,8 @@
  *       count the writes, so one that a failover has lost fails the task with {@code OFFSET_GAP}. So does an offset that a
  *       frozen worker stores for steps that were undone, however often its successors have started since.
  *   <li>A follower that no longer fits the settings is published as it was held, or becomes a dead letter. Other aggregates flow.
- *   <li>A dead letter that omits a column waits until its row is protected from retention. If the server refuses that, the safeguard
- *       is reported as off.
+ *   <li>A dead letter that omits a value waits until its row is found and protected from retention. If that is impossible, the
+ *       task fails.
  *   <li>The task releases a kept row only for its own slot, and only after Kafka has committed that event to its topic.
  * </ol>
  *

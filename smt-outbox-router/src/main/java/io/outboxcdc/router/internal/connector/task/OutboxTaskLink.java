@@ -18,6 +18,7 @@ import io.outboxcdc.router.internal.link.TaskThread;
 import io.outboxcdc.router.internal.smt.decode.CurrentColumns;
 import io.outboxcdc.router.internal.smt.decode.TableName;
 import io.outboxcdc.router.internal.smt.route.Router;
+import io.outboxcdc.router.internal.smt.route.RowProtection;
 import io.outboxcdc.router.internal.smt.route.Verdict;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import org.apache.kafka.connect.connector.ConnectRecord;
@@ -127,14 +128,19 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
     }
 
     @Override
-    public boolean admitDeadLetter(ConnectRecord<?> record, Verdict.DeadLetter letter, boolean complete) {
+    public RowProtection keepOnlyCopy(ConnectRecord<?> record, Verdict.DeadLetter letter) {
+        return keptRows.map(rows -> rows.keepOnlyCopy(letter)).orElse(RowProtection.UNSUPPORTED);
+    }
+
+    @Override
+    public boolean admitDeadLetter(ConnectRecord<?> record, Verdict.DeadLetter letter) {
         if (!holds.admit(record, letter)) {
             return false;
         }
-        if (deferred && !KeptRowWriter.isOnlyCopy(letter, complete)) {
+        if (deferred) {
             keptRows.ifPresent(rows -> rows.keepAtKafkaCommit(letter));
         } else {
-            keptRows.ifPresent(rows -> rows.keep(letter, complete));
+            keptRows.ifPresent(rows -> rows.keep(letter));
         }
         return true;
     }

@@ -18,6 +18,7 @@ import io.outboxcdc.router.internal.connector.hold.KeptRowWriter;
 import io.outboxcdc.router.internal.link.TaskLink;
 import io.outboxcdc.router.internal.smt.decode.CurrentColumns;
 import io.outboxcdc.router.internal.smt.decode.TableName;
+import io.outboxcdc.router.internal.smt.route.RowProtection;
 import io.outboxcdc.router.internal.smt.route.Verdict;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
 import org.apache.kafka.connect.connector.ConnectRecord;
@@ -90,26 +91,25 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
         return Map.of();
     }
 
-    /**
-     * Protects a dead letter's row. With Kafka, each call opens a connection, so it does that only if the dead letter omits a
-     * column. The rows of a snapshot are covered by the size limit that was reported to retention.
-     */
+    /** Each call opens a connection. Debezium passes its configuration only after a snapshot, whose rows thus cannot be kept. */
     @Override
-    public boolean admitDeadLetter(ConnectRecord<?> record, Verdict.DeadLetter letter, boolean complete) {
-        Source source = new Source(source(record, "name"), source(record, "db"));
-        // The map's lock serializes the engine's threads. Passing the dead letter as incomplete makes the call wait for
-        // its commit.
-        KeptRowWriter shared = WITHOUT_KAFKA.computeIfPresent(source, (same, rows) -> {
-            rows.keep(letter, false);
+    public RowProtection keepOnlyCopy(ConnectRecord<?> record, Verdict.DeadLetter letter) {
+        Optional<CommonConnectorConfig> config = task(record);
+        if (config.isEmpty()) {
+            return RowProtection.UNSUPPORTED;
+        }
+        try (KeptRowWriter rows = Postgres.open(config.get())) {
+            return rows.keepOnlyCopy(letter);
+        }
+    }
+
+    @Override
+    public boolean admitDeadLetter(ConnectRecord<?> record, Verdict.DeadLetter letter) {
+        // The map's lock serializes the engine's threads.
+        WITHOUT_KAFKA.computeIfPresent(new Source(source(record, "name"), source(record, "db")), (same, rows) -> {
+            rows.keepAndWait(letter);
             return rows;
         });
-        if (shared == null && KeptRowWriter.isOnlyCopy(letter, complete)) {
-            task(record).ifPresent(config -> {
-                try (KeptRowWriter rows = Postgres.open(config)) {
-                    rows.keep(letter, complete);
-                }
-            });
-        }
         return true;
     }
 

@@ -43,6 +43,12 @@ public interface Choice {
         HOLD;
     }
 
+    /** How to handle a dead letter that omits a value, if its row is not recorded as kept. */
+    enum OnIncomplete implements Choice {
+        FAIL,
+        SEND;
+    }
+
     /** How to handle a row whose payload is NULL. */
     enum OnNullPayload implements Choice {
         INVALID,

@@ -258,6 +258,14 @@ public enum RouterOption {
             "How to handle an invalid row: dead-letter sends it to dead.letter.topic and continues; fail"
                     + " fails the task, which preserves the aggregate's order; hold sends it to dead.letter.topic and"
                     + " delays only the later events of its aggregate. hold needs OutboxConnector or the relay."),
+    ON_INCOMPLETE(
+            "on.incomplete.dead.letter",
+            Group.SAFETY,
+            "Incomplete dead letters",
+            OptionKind.text("fail", Check.oneOf(Choice.OnIncomplete.class)),
+            LOW,
+            "How to handle a dead letter that omits a value, if its row cannot be recorded as kept: fail fails the task;"
+                    + " send continues, which loses the event unless you keep its row yourself."),
     MAX_HELD(
             "hold.max.aggregates",
             Group.SAFETY,
@@ -279,7 +287,7 @@ public enum RouterOption {
             OptionKind.number(1_000_000, Check.BYTES),
             MEDIUM,
             "Maximum size of key, value and headers before conversion, plus ten bytes per header. A larger"
-                    + " event becomes a dead letter without its payload. Keep it below the producer's max.request.size"
+                    + " event becomes a dead letter without its payload if its row is kept, and otherwise fails the task. Keep it below the producer's max.request.size"
                     + " and the topic's max.message.bytes."),
     TOPIC_PARTITIONS(
             "topic.partitions",

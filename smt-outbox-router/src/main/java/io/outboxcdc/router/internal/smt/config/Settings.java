@@ -21,6 +21,7 @@ public record Settings(
         Routing routing,
         Optional<String> eventTypeHeader,
         Choice.OnInvalidEvent onInvalidEvent,
+        Choice.OnIncomplete onIncomplete,
         int maxHeldAggregates,
         String deadLetterTopic,
         int maxRecordBytes,

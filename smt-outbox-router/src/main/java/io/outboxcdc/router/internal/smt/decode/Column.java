@@ -2,6 +2,7 @@ package io.outboxcdc.router.internal.smt.decode;
 
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +15,14 @@ public final class Column {
     private final Field field;
     private final boolean hasDefault;
 
-    /** Stands for a column that an older row lacks, or has with an unusable type. Its value is always null. */
-    static Column absent(String name) {
-        return new Column(new Field(name, -1, Schema.OPTIONAL_STRING_SCHEMA));
+    /**
+     * Stands for a column that an older row lacks, or has with an unusable type. Its value is always null.
+     *
+     * @param maybeDropped whether Debezium may have omitted it because its type was dropped
+     */
+    static Column absent(String name, boolean maybeDropped) {
+        Schema dropped = SchemaBuilder.string().name(DROPPED_TYPE).optional().build();
+        return new Column(new Field(name, -1, maybeDropped ? dropped : Schema.OPTIONAL_STRING_SCHEMA));
     }
 
     Column(Field field) {

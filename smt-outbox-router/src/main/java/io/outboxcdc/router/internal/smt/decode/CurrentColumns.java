@@ -7,5 +7,6 @@ import java.util.Set;
  *
  * @param captured the columns that a row inserted now would arrive with
  * @param lsn the WAL position at which the catalog was read
+ * @param droppedTypesOmitted whether the connector's settings make Debezium omit a column whose type was dropped
  */
-public record CurrentColumns(Set<String> all, Set<String> captured, long lsn) {}
+public record CurrentColumns(Set<String> all, Set<String> captured, long lsn, boolean droppedTypesOmitted) {}

@@ -40,6 +40,11 @@ public record OutboxTable(
                         .findFirst();
     }
 
+    /** Whether Debezium gave no value for a column in use whose type was dropped. That cannot be taken for NULL. */
+    public boolean lacksValue(Struct row) {
+        return untyped.stream().anyMatch(column -> column.hasDroppedType() && column.of(row) == null);
+    }
+
     private boolean isUsedAsText(Column column) {
         return column.equals(aggregateType)
                 || column.equals(eventType.orElse(null))

@@ -37,6 +37,7 @@ final class OutboxTableReader {
     private final List<Column> untyped = new ArrayList<>();
 
     private boolean maybeRenamed;
+    private boolean maybeDropped;
 
     private OutboxTableReader(Schema rows) {
         this.rows = rows;
@@ -81,6 +82,7 @@ final class OutboxTableReader {
         OutboxTableReader reader = new OutboxTableReader(rows);
         reader.maybeRenamed = now.isPresent()
                 && !rows.fields().stream().map(Field::name).allMatch(now.get().all()::contains);
+        reader.maybeDropped = now.filter(CurrentColumns::droppedTypesOmitted).isPresent();
         OutboxTable table = reader.table(names);
         LOG.warn(
                 "Rows with schema {} predate a column change: {}. They {}.",
@@ -176,7 +178,7 @@ final class OutboxTableReader {
     }
 
     private Column unusable(String name) {
-        Column absent = Column.absent(name);
+        Column absent = Column.absent(name, maybeDropped);
         untyped.add(absent);
         return absent;
     }

@@ -18,21 +18,25 @@ import org.apache.kafka.connect.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * The dead letter for an invalid row. It can always be sent: its topic and time are legal, and
- * what would make it larger than {@code max.record.bytes} or its topic's limit is left out, the payload first.
+ * The dead letter for an invalid row. Its broker accepts it: its topic and time are legal, and
+ * what would make it larger than {@code max.record.bytes} or its topic's limit is left out, the payload first. {@link WholeCopyRule}
+ * decides whether it may be sent then.
  *
  * @param keySchema the key column's, null without a key
  * @param key       the event's key; null when it has none, or one so large that it would not leave room for the rest
  * @param value     the row as one JSON text
  * @param headers   all headers of the record
- * @param complete  whether the value holds every column
+ * @param complete  whether the value holds the whole event
  */
 public record DeadLetterRecord(
         String topic,
@@ -68,8 +72,8 @@ public record DeadLetterRecord(
         BrokerMessages broker = new BrokerMessages(settings.broker());
         Headers headers = broker.letterHeaders(headers(letter, maxBytes));
         long taken = RecordSize.of(headers) + RecordSize.of(key);
-        Map<String, String> members = members(event, maxBytes - taken);
-        String value = render(members);
+        Set<Column> omitted = omittedColumns(event, maxBytes - taken);
+        String value = render(event, omitted);
         // The trace takes only the room that the row leaves. It comes in the order traceparent, tracestate, baggage.
         Headers trace = RowHeaders.trace(event.headers(), event.spanContext(), settings.spanFormat());
         for (Header header : broker.letterHeaders(trace)) {
@@ -86,7 +90,7 @@ public record DeadLetterRecord(
                 value,
                 headers,
                 RecordTime.safe(event, now, limits.ofTopic()),
-                members.size() == event.table().all().size());
+                omitted.isEmpty() && !event.table().lacksValue(event.row()));
     }
 
     public <R extends ConnectRecord<R>> R replace(R change) {
@@ -97,16 +101,20 @@ public record DeadLetterRecord(
         return Math.max(maxBytes / SHARE, ALWAYS_KEPT_BYTES);
     }
 
-    /** One sentence on what is wrong with which row. Names no value but the id, which is cut when it is long. */
+    /** What is wrong with which row, and how to fix it. */
     public static String message(Verdict.DeadLetter letter) {
+        return problem(letter) + " " + letter.reason().remedy;
+    }
+
+    /** One sentence that names no value but the id, which is cut when it is long. */
+    static String problem(Verdict.DeadLetter letter) {
         String id = String.valueOf(letter.event().id());
         return letter.reason() + ": row "
                 + (id.length() > LONGEST_ID_IN_MESSAGE ? id.substring(0, LONGEST_ID_IN_MESSAGE) + "..." : id)
                 + (letter.event().isMessage()
                         ? " in a logical message"
                         : " of table " + letter.event().source().tableOrUnknown())
-                + letter.column().map(column -> ", column " + column).orElse("") + ": " + letter.why() + ". "
-                + letter.reason().remedy;
+                + letter.column().map(column -> ", column " + column).orElse("") + ": " + letter.why() + ".";
     }
 
     private static Headers headers(Verdict.DeadLetter letter, int maxBytes) {
@@ -129,42 +137,39 @@ public record DeadLetterRecord(
         return headers;
     }
 
-    private static Map<String, String> members(OutboxEvent event, long maxBytes) {
-        Map<String, String> members = new LinkedHashMap<>();
-        for (Column column : event.table().all()) {
-            // A value that exceeds the limit by itself may be huge, so it is never serialized.
-            if (RecordSize.of(column.of(event.row())) > Math.max(maxBytes, ALWAYS_KEPT_BYTES)) {
-                leaveOut(members, event, column);
-            } else {
-                members.put(column.name(), JsonText.of(column.of(event.row())));
-            }
-        }
+    private static Set<Column> omittedColumns(OutboxEvent event, long maxBytes) {
+        ToLongFunction<Column> size = column -> RecordSize.of(column.of(event.row()));
+        // A value that exceeds the limit by itself may be huge, so it is never serialized.
+        Set<Column> omitted = event.table().all().stream()
+                .filter(column -> size.applyAsLong(column) > Math.max(maxBytes, ALWAYS_KEPT_BYTES))
+                .collect(Collectors.toCollection(HashSet::new));
         Comparator<Column> payloadFirst = Comparator.comparing(
                 column -> !column.name().equals(event.table().payload().name()));
         List<Column> candidates = event.table().all().stream()
+                .filter(column -> !omitted.contains(column) && size.applyAsLong(column) > ALWAYS_KEPT_BYTES)
                 .sorted(payloadFirst.thenComparing(
-                        Comparator.comparingLong((Column column) -> RecordSize.of(column.of(event.row())))
-                                .reversed()))
+                        Comparator.comparingLong(size).reversed()))
                 .toList();
         for (Column column : candidates) {
-            if (RecordSize.of(render(members)) <= maxBytes) {
+            if (RecordSize.of(render(event, omitted)) <= maxBytes) {
                 break;
             }
-            if (RecordSize.of(column.of(event.row())) > ALWAYS_KEPT_BYTES) {
-                leaveOut(members, event, column);
+            omitted.add(column);
+        }
+        return omitted;
+    }
+
+    private static String render(OutboxEvent event, Set<Column> omitted) {
+        Map<String, @Nullable Object> members = new LinkedHashMap<>();
+        for (Column column : event.table().all()) {
+            Object value = column.of(event.row());
+            if (omitted.contains(column)) {
+                members.put(column.name(), null);
+                members.put(column.name() + OMITTED, RecordSize.of(value));
+            } else {
+                members.put(column.name(), value);
             }
         }
-        return members;
-    }
-
-    private static void leaveOut(Map<String, String> members, OutboxEvent event, Column column) {
-        members.put(column.name(), JsonText.of(null));
-        members.put(column.name() + OMITTED, JsonText.of(RecordSize.of(column.of(event.row()))));
-    }
-
-    private static String render(Map<String, String> members) {
-        return members.entrySet().stream()
-                .map(member -> JsonText.of(member.getKey()) + ":" + member.getValue())
-                .collect(Collectors.joining(",", "{", "}"));
+        return JsonText.of(members);
     }
 }

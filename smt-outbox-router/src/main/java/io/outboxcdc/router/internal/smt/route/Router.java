@@ -1,6 +1,5 @@
 package io.outboxcdc.router.internal.smt.route;
 
-import io.outboxcdc.router.internal.smt.config.RouterOption;
 import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.decode.Change;
 import io.outboxcdc.router.internal.smt.decode.ChangeReader;
@@ -56,18 +55,7 @@ public final class Router {
         }
     }
 
-    /**
-     * Builds the dead letter of a verdict.
-     *
-     * @throws DataException if it would omit data that exists nowhere else
-     */
     public DeadLetterRecord deadLetter(Verdict.DeadLetter verdict) {
-        DeadLetterRecord letter = DeadLetterRecord.of(verdict, settings, topics, clock.millis());
-        if (verdict.event().isMessage() && !letter.complete()) {
-            throw new DataException(DeadLetterRecord.message(verdict)
-                    + " This logical message is too large for a dead letter and is not stored in a table. Raise "
-                    + RouterOption.MAX_BYTES.key + " and the producer, topic and broker limits.");
-        }
-        return letter;
+        return DeadLetterRecord.of(verdict, settings, topics, clock.millis());
     }
 }
