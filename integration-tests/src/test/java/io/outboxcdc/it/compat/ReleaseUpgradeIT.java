@@ -110,12 +110,9 @@ class ReleaseUpgradeIT {
     void theDocumentedUpgradeUnderLoadKeepsTheHoldAndItsIncident() throws Exception {
         try (TestWebhook webhook = new TestWebhook();
                 NumberedLoad load = new NumberedLoad(pipeline.stack.postgres(), "load")) {
-            String incident;
             List<String> statusKeys;
-            try (MonitorProcess monitor = pipeline.startMonitor(pipeline.release, webhook.url())) {
-                incident = await().atMost(SOON)
-                        .until(() -> incidentsOfTheHold(webhook), ids -> !ids.isEmpty())
-                        .get(0);
+            try (MonitorProcess monitor = pipeline.startMonitor(pipeline.release, webhook.url(), "1h")) {
+                awaitAlert(monitor, webhook, "OutboxDeadLetters");
                 statusKeys = JsonKeys.of(TestMonitors.json(monitor.url(), "api/status"));
                 upgradeTheSchema(load);
                 upgradeThePlugin(load);
@@ -123,19 +120,21 @@ class ReleaseUpgradeIT {
                 monitor.stop();
             }
 
-            try (MonitorProcess monitor = pipeline.startMonitor(CURRENT, webhook.url())) {
+            // The hold's alert makes the new monitor update the incident that the dead letter has opened.
+            try (MonitorProcess monitor = pipeline.startMonitor(CURRENT, webhook.url(), "1s")) {
+                awaitAlert(monitor, webhook, "OutboxAggregatesHeld");
                 load.awaitProgress();
                 load.assertDelivered(pipeline.topics);
                 awaitAudit();
                 assertThat(JsonKeys.of(TestMonitors.json(monitor.url(), "api/status")))
                         .containsAll(statusKeys);
-                assertThat(pipeline.run(CURRENT, "doctor").expect(0).output()).doesNotContain("SCHEMA_VERSION");
-                assertThat(statuses(webhook, incident)).containsOnly("firing");
+                assertThat(pipeline.run("doctor").expect(0).output()).doesNotContain("SCHEMA_VERSION");
 
                 assertRedriveReleasesTheHold();
 
-                monitor.awaitUntil(() -> statuses(webhook, incident).contains("resolved"));
-                assertThat(incidentsOfTheHold(webhook)).containsOnly(incident);
+                List<JsonNode> notifications = notifications(webhook, "OutboxDeadLetters");
+                assertThat(notifications).extracting(body -> body.at("/incident/sequence").asInt()).containsExactly(1, 2);
+                assertThat(notifications.get(1).at("/incident/id")).isEqualTo(notifications.get(0).required("incident").required("id"));
                 assertThat(webhook.received().toString())
                         .doesNotContain("OutboxEventsMissing", "OutboxEventsDuplicated");
             }
@@ -145,7 +144,7 @@ class ReleaseUpgradeIT {
     @Test
     @Order(3)
     void theReleasedPluginTakesTheTaskBack() throws Exception {
-        pipeline.run(CURRENT, "deploy " + CURRENT.resolve("connector-configs/outbox-connector.json"))
+        pipeline.run("deploy " + CURRENT.resolve("connector-configs/outbox-connector.json"))
                 .expect(0);
         pipeline.assertDelivers();
         Path log = pipeline.stack.connectProcess().log();
@@ -174,7 +173,7 @@ class ReleaseUpgradeIT {
         outbox.execute("SELECT pg_drop_replication_slot('outbox')");
 
         assertSameContract("slot recover --dry-run --output=json");
-        pipeline.run(pipeline.release, "slot recover --yes").expect(0);
+        pipeline.runReleased("slot recover --yes").expect(0);
 
         pipeline.assertDelivers();
     }
@@ -218,9 +217,9 @@ class ReleaseUpgradeIT {
 
     private static void upgradeTheSchema(NumberedLoad load) throws Exception {
         load.awaitProgress();
-        pipeline.run(CURRENT, "schema status").expect(3);
-        pipeline.run(CURRENT, "schema apply").expect(0);
-        pipeline.run(CURRENT, "schema status").expect(0);
+        pipeline.run("schema status").expect(3);
+        pipeline.run("schema apply").expect(0);
+        pipeline.run("schema status").expect(0);
 
         assertThat(outbox.text(SQL_OBJECTS).lines()).containsAll(releasedObjects);
         pipeline.assertDelivers();
@@ -230,7 +229,7 @@ class ReleaseUpgradeIT {
     private static void upgradeThePlugin(NumberedLoad load) throws Exception {
         pipeline.runInstaller();
         // A new task makes Debezium reopen the jar that the worker has loaded.
-        pipeline.run(CURRENT, "restart").expect(0);
+        pipeline.run("restart").expect(0);
         pipeline.assertDelivers();
         assertThat(pipeline.routerVersion()).isEqualTo("0.11.0");
 
@@ -249,7 +248,7 @@ class ReleaseUpgradeIT {
     private static void assertRedriveReleasesTheHold() throws Exception {
         assertThat(pipeline.topics.idsOf(ORDERS)).isEmpty();
 
-        pipeline.run(CURRENT, "deadletters redrive --all --set-null headers --yes")
+        pipeline.run("deadletters redrive --all --set-null headers --yes")
                 .expect(0);
 
         pipeline.topics.await(ORDERS, held.get(held.size() - 1), SOON);
@@ -263,28 +262,23 @@ class ReleaseUpgradeIT {
         await().atMost(SOON).until(() -> outbox.text(audited), "t"::equals);
     }
 
-    private static List<String> incidentsOfTheHold(TestWebhook webhook) {
-        return webhook.received().stream()
-                .filter(body -> body.path("alerts").findValuesAsText("name").contains("OutboxAggregatesHeld"))
-                .map(body -> body.at("/incident/id").asText())
-                .toList();
+    private static void awaitAlert(MonitorProcess monitor, TestWebhook webhook, String name) {
+        monitor.awaitUntil(() -> !notifications(webhook, name).isEmpty());
     }
 
-    private static List<String> statuses(TestWebhook webhook, String id) {
+    private static List<JsonNode> notifications(TestWebhook webhook, String alert) {
         return webhook.received().stream()
-                .map(body -> body.path("incident"))
-                .filter(incident -> incident.path("id").asText().equals(id))
-                .map(incident -> incident.path("status").asText())
+                .filter(body -> body.path("alerts").findValuesAsText("name").contains(alert))
                 .toList();
     }
 
     private static void assertSameContract(String line) throws Exception {
-        CommandResult released = pipeline.run(pipeline.release, line);
+        CommandResult released = pipeline.runReleased(line);
         assertThat(released.exitCode()).as(released.everything()).isNotIn(1, 2);
         List<String> keys = JsonKeys.of(released.json());
 
         JsonNode current =
-                pipeline.run(CURRENT, line).expect(released.exitCode()).json();
+                pipeline.run(line).expect(released.exitCode()).json();
 
         assertThat(keys).isNotEmpty();
         assertThat(JsonKeys.of(current)).containsAll(keys);

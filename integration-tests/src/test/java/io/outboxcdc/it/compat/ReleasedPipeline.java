@@ -111,13 +111,16 @@ final class ReleasedPipeline implements AutoCloseable {
         return last;
     }
 
-    CommandResult run(Path home, String line) throws Exception {
-        return Outboxctl.startScript(home.resolve("outboxctl"), TestStacks.environment(stack), line.split(" "))
-                .awaitResult(SOON);
+    CommandResult run(String line) throws Exception {
+        return Outboxctl.startWith(TestStacks.environment(stack), line.split(" ")).awaitResult(SOON);
     }
 
-    /** Both releases' monitors get the same settings and state file. */
-    MonitorProcess startMonitor(Path home, String webhook) throws IOException {
+    CommandResult runReleased(String line) throws Exception {
+        return Outboxctl.startScript(release.resolve("outboxctl"), TestStacks.environment(stack), line.split(" ")).awaitResult(SOON);
+    }
+
+    /** Both releases' monitors use the same state file. {@code holdAlertDelay} is how long a hold lasts before its alert. */
+    MonitorProcess startMonitor(Path home, String webhook, String holdAlertDelay) throws IOException {
         Path configuration = Files.write(
                 folder.resolve("monitor.properties"),
                 List.of(
@@ -126,7 +129,7 @@ final class ReleasedPipeline implements AutoCloseable {
                         "state.file=" + folder.resolve("monitor.state"),
                         "alert.incidents=on",
                         "alert.webhook.url=" + webhook,
-                        "alert.OutboxAggregatesHeld.for=1s",
+                        "alert.OutboxAggregatesHeld.for=" + holdAlertDelay,
                         "databases=shop",
                         "database.shop.jdbc.url=" + TestStacks.jdbcUrl(stack.postgres()),
                         "database.shop.password=" + VerifyRun.PASSWORD,
