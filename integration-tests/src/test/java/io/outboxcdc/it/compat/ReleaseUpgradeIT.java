@@ -133,8 +133,11 @@ class ReleaseUpgradeIT {
                 assertRedriveReleasesTheHold();
 
                 List<JsonNode> notifications = notifications(webhook, "OutboxDeadLetters");
-                assertThat(notifications).extracting(body -> body.at("/incident/sequence").asInt()).containsExactly(1, 2);
-                assertThat(notifications.get(1).at("/incident/id")).isEqualTo(notifications.get(0).required("incident").required("id"));
+                assertThat(notifications)
+                        .extracting(body -> body.at("/incident/sequence").asInt())
+                        .containsExactly(1, 2);
+                assertThat(notifications.get(1).at("/incident/id"))
+                        .isEqualTo(notifications.get(0).required("incident").required("id"));
                 assertThat(webhook.received().toString())
                         .doesNotContain("OutboxEventsMissing", "OutboxEventsDuplicated");
             }
@@ -248,8 +251,7 @@ class ReleaseUpgradeIT {
     private static void assertRedriveReleasesTheHold() throws Exception {
         assertThat(pipeline.topics.idsOf(ORDERS)).isEmpty();
 
-        pipeline.run("deadletters redrive --all --set-null headers --yes")
-                .expect(0);
+        pipeline.run("deadletters redrive --all --set-null headers --yes").expect(0);
 
         pipeline.topics.await(ORDERS, held.get(held.size() - 1), SOON);
         assertThat(pipeline.topics.idsOf(ORDERS)).isEqualTo(held);
@@ -277,8 +279,7 @@ class ReleaseUpgradeIT {
         assertThat(released.exitCode()).as(released.everything()).isNotIn(1, 2);
         List<String> keys = JsonKeys.of(released.json());
 
-        JsonNode current =
-                pipeline.run(line).expect(released.exitCode()).json();
+        JsonNode current = pipeline.run(line).expect(released.exitCode()).json();
 
         assertThat(keys).isNotEmpty();
         assertThat(JsonKeys.of(current)).containsAll(keys);

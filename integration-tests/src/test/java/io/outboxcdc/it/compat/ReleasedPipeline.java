@@ -112,11 +112,13 @@ final class ReleasedPipeline implements AutoCloseable {
     }
 
     CommandResult run(String line) throws Exception {
-        return Outboxctl.startWith(TestStacks.environment(stack), line.split(" ")).awaitResult(SOON);
+        return Outboxctl.startWith(TestStacks.environment(stack), line.split(" "))
+                .awaitResult(SOON);
     }
 
     CommandResult runReleased(String line) throws Exception {
-        return Outboxctl.startScript(release.resolve("outboxctl"), TestStacks.environment(stack), line.split(" ")).awaitResult(SOON);
+        return Outboxctl.startScript(release.resolve("outboxctl"), TestStacks.environment(stack), line.split(" "))
+                .awaitResult(SOON);
     }
 
     /** Both releases' monitors use the same state file. {@code holdAlertDelay} is how long a hold lasts before its alert. */
