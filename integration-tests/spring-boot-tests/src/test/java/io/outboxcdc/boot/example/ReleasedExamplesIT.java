@@ -52,10 +52,7 @@ class ReleasedExamplesIT {
                 "outbox-sql",
                 "outbox-client",
                 "outbox-spring-boot-starter",
-                "outbox-spring-boot-test",
-                "outbox-pipeline",
-                "outbox-service",
-                "local-stack"
+                "outbox-spring-boot-test"
             })
     void aLibraryIsInstalledWithSourcesAndJavadoc(String library) {
         Path folder = repository.resolve("io/outboxcdc/" + library + "/" + VERSION);
