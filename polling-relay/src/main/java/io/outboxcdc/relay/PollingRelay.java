@@ -4,7 +4,6 @@ import io.outboxcdc.relay.config.Configuration;
 import io.outboxcdc.relay.core.AggregateKey;
 import io.outboxcdc.relay.core.EventRow;
 import io.outboxcdc.relay.database.CleanUp;
-import io.outboxcdc.relay.database.LetterRows;
 import io.outboxcdc.relay.database.NotificationListener;
 import io.outboxcdc.relay.database.OutboxLayout;
 import io.outboxcdc.relay.database.Statements;
@@ -102,10 +101,6 @@ public final class PollingRelay implements AutoCloseable {
                     .orElseThrow(
                             () -> new ConfigurationException("The database " + configuration.database(), problems));
             Statements sql = new Statements(connection, layout.table());
-            if (!LetterRows.isInstalled(sql)) {
-                problems.add("The installed SQL is outdated, and cannot keep the rows of dead letters."
-                        + " Apply sql/65_polling.sql with outbox.polling=on.");
-            }
             HoldChecks.atStart(sql, layout, configuration.holdLimit().isPresent())
                     .ifPresent(problems::add);
             if (!problems.isEmpty()) {

@@ -7,6 +7,8 @@ import io.outboxcdc.pipeline.model.Shard;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -33,6 +35,10 @@ public final class OutboxArguments {
 
     public OutboxTables read() {
         return new OutboxTables(pipeline.read(), tables);
+    }
+
+    public void requireUpgraded(Connection connection, OutboxTables outbox) throws SQLException {
+        pipeline.requireUpgraded(connection, outbox);
     }
 
     public List<String> slots(OutboxTables outbox) {

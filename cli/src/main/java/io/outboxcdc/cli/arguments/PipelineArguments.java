@@ -2,6 +2,8 @@ package io.outboxcdc.cli.arguments;
 
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.operations.schema.RepairVersions;
 import io.outboxcdc.pipeline.binding.Access;
 import io.outboxcdc.pipeline.binding.ConnectorSearch;
 import io.outboxcdc.pipeline.connect.ConnectRestException;
@@ -21,6 +23,8 @@ import picocli.CommandLine.Spec;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -91,6 +95,15 @@ public final class PipelineArguments {
             line.getErr().println("warning: assuming the shipped connector configuration. " + failure);
             return Optional.empty();
         }
+    }
+
+    /** Refuses an outdated schema, and an outdated plugin if the pipeline was read from Connect. */
+    public void requireUpgraded(Connection connection, OutboxTables outbox) throws SQLException {
+        new RepairVersions(
+                        connection,
+                        outbox,
+                        outbox.connector().filter(read -> file == null).map(read -> connect.client()))
+                .require();
     }
 
     /** The name of the connector in Connect; empty if the configuration is read from a file instead. */

@@ -77,6 +77,9 @@ abstract class LetterCommand extends PipelineCommand {
         boolean changesData = pipeline.access() == Access.CHANGE;
         try (Connection connection = changesData ? address.connectWithOwnSession() : address.connect()) {
             List<MappedTable> selected = tables(outbox, connection);
+            if (changesData) {
+                pipeline.requireUpgraded(connection, outbox);
+            }
             KafkaClients.check(client);
             try (TopicScanner scanner = new TopicScanner(client)) {
                 return run(new LetterSource(

@@ -95,6 +95,7 @@ public final class ReplayCommand extends PipelineCommand {
                 client.flatMap(given -> outbox.connector()).map(EventTopics::of).orElseGet(EventTopics::shipped);
         try (Connection connection = address.connectWithOwnSession();
                 Arrivals arrivals = new Arrivals(connection, outbox, topics, client, output::say)) {
+            pipeline.requireUpgraded(connection, outbox);
             return run(new Replay(connection, outbox, outbox.selected(connection), marker), arrivals);
         } catch (SQLException e) {
             throw new CommandFailure("Replay failed in " + address + ": " + SqlErrors.firstLine(e), e);

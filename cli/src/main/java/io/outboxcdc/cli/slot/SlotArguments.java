@@ -10,6 +10,7 @@ import io.outboxcdc.delivery.verify.AddressCheck;
 import io.outboxcdc.delivery.verify.CannotVerifyException;
 import io.outboxcdc.operations.recovery.SlotChange;
 import io.outboxcdc.operations.recovery.selection.RecoveryKafka;
+import io.outboxcdc.operations.schema.RepairVersions;
 import io.outboxcdc.operations.slot.Loss;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotOperation;
@@ -116,6 +117,8 @@ final class SlotArguments {
             Optional<SlotChange.PlannedReplay> replay = Optional.empty();
             if (plan.operation() instanceof SlotOperation.Recreate recreate
                     && recreate.replaySince().isPresent()) {
+                // The other operations free WAL in an emergency, so they work with any version.
+                new RepairVersions(connection, tables, reader.map(found -> connector.client())).require();
 
                 replay = Optional.of(
                         change.planReplay(plan, recreate.replaySince().get(), topics, maxWritePause));

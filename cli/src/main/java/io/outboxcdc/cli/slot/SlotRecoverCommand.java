@@ -154,6 +154,7 @@ final class SlotRecoverCommand extends PipelineCommand {
         RecoveryTarget target = target(address, client, connector.slotReader());
         try (Connection connection = RecoverySession.open(address, Duration.ZERO)) {
             AddressCheck.refuse(target.misdirection(connection));
+            target.versions(connection).require();
             target.lock().acquire(connection);
             return recover(
                     connection, new RecoveryPlanner(connection, target, options, new ProgressLog(output.text())));

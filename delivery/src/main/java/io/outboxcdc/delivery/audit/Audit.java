@@ -78,8 +78,7 @@ public final class Audit {
         try (Connection connection = database.connect(SESSION)) {
             AuditStore.configure(connection);
             AuditScope scope = AuditScope.read(connection, pipeline, acceptsFilter);
-            AuditStore store =
-                    new AuditStore(connection, AuditFindingsTable.of(connection, scope.home(connection, name), name));
+            AuditStore store = new AuditStore(connection, new AuditFindingsTable(scope.home(connection, name), name));
             try (TopicLog log = kafka.get()) {
                 scope.requireAuditable(connection);
                 String awaited = advance(store, scope, log);

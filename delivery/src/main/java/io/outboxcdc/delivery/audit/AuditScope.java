@@ -49,8 +49,11 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
 
     /** The outbox beside which the audit is stored. */
     TableId home(Connection connection, String slot) throws SQLException {
-        TableId home = AuditReading.home(connection, ids(), slot)
-                .orElseThrow(() -> new OperationException(AuditReading.NOT_INSTALLED));
+        Optional<TableId> found = AuditReading.home(connection, ids(), slot);
+        if (found.isEmpty()) {
+            throw new OperationException(AuditReading.whyNoHome(connection, ids()));
+        }
+        TableId home = found.get();
         for (String suffix : List.of("audit_state", "audit_mark", "audit_event")) {
             TableId table = Sql.related(home, suffix);
             if (pipeline.excludedBy(table).isEmpty()

@@ -27,7 +27,8 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
      */
     private static final String ROUTING = """
             UPDATE %s SET routing = given,
-                routed_xid = CASE WHEN coalesce(routing, given) = given THEN coalesce(routed_xid, pg_current_xact_id()::text::bigint) END%s
+                routed_xid = CASE WHEN coalesce(routing, given) = given THEN coalesce(routed_xid, pg_current_xact_id()::text::bigint) END,
+                routed_at = CASE WHEN routed_xid IS NULL THEN now() ELSE routed_at END
             FROM CAST(? AS uuid) AS given WHERE pipeline = ? RETURNING routed_xid""";
 
     /**
@@ -93,9 +94,7 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
 
     /** Records the current routing, and returns the first transaction to which it is known to apply. */
     long routedSince(UUID routing) throws SQLException {
-        String time =
-                findings.current() ? ", routed_at = CASE WHEN routed_xid IS NULL THEN now() ELSE routed_at END" : "";
-        return write(() -> Sql.texts(connection, ROUTING.formatted(table("state"), time), routing, pipeline())).stream()
+        return write(() -> Sql.texts(connection, ROUTING.formatted(table("state")), routing, pipeline())).stream()
                 .map(Long::parseLong)
                 .findFirst()
                 .orElse(Long.MAX_VALUE);
@@ -105,8 +104,8 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
     List<Checkpoint> history() throws SQLException {
         return Sql.list(
                 connection,
-                "SELECT before_xid, taken_at, complete, verified, unverified, " + (findings.current() ? "listed" : "0")
-                        + ", missing FROM " + table("mark") + " WHERE pipeline = ? AND xmin = written_xid ORDER BY 1",
+                "SELECT before_xid, taken_at, complete, verified, unverified, listed, missing FROM " + table("mark")
+                        + " WHERE pipeline = ? AND xmin = written_xid ORDER BY 1",
                 row -> new Checkpoint(
                         row.getLong(1),
                         row.getObject(2, OffsetDateTime.class).toInstant(),
@@ -139,8 +138,8 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
                 Sql.execute(
                         connection,
                         "UPDATE " + table("state")
-                                + " SET routed_xid = 0, doubt = '', doubted_at = NULL"
-                                + (findings.current() ? ", routed_at = " + (hasRows ? "now()" : "NULL") : "")
+                                + " SET routed_xid = 0, doubt = '', doubted_at = NULL, routed_at = "
+                                + (hasRows ? "now()" : "NULL")
                                 + " WHERE pipeline = ?",
                         pipeline());
                 Mark mark = Mark.take(connection);
@@ -155,9 +154,8 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
         Sql.execute(
                 connection,
                 "INSERT INTO " + table("mark")
-                        + " (pipeline, before_xid, taken_at, complete, verified, unverified, missing, starts, ends"
-                        + (findings.current() ? ", listed" : "") + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?::jsonb, ?::jsonb"
-                        + (findings.current() ? ", " + checkpoint.listed() : "") + ")",
+                        + " (pipeline, before_xid, taken_at, complete, verified, unverified, missing, starts, ends, listed)"
+                        + " VALUES (?, ?, ?, ?, ?, ?, ?, ?::jsonb, ?::jsonb, ?)",
                 pipeline(),
                 checkpoint.xid(),
                 checkpoint.time().atOffset(ZoneOffset.UTC),
@@ -166,7 +164,8 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
                 checkpoint.unverified(),
                 checkpoint.missing(),
                 starts.json(),
-                ends.json());
+                ends.json(),
+                checkpoint.listed());
         if (checkpoint.complete()) {
             Sql.execute(connection, THIN.formatted(table("mark")), pipeline(), checkpoint.xid(), pipeline());
         }

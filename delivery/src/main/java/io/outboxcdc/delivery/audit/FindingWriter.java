@@ -32,14 +32,13 @@ final class FindingWriter implements FindingSink {
 
     /** Adds findings. It never overwrites a missing or unverified event, or one that was accepted. */
     private static final String ADD = """
-            INSERT INTO %1$s AS event (pipeline, event_id, state%2$s)
-            SELECT DISTINCT ON (event_id) ?::text, event_id, state%2$s
+            INSERT INTO %s AS event (pipeline, event_id, state, reason, aggregate_type, created_at)
+            SELECT DISTINCT ON (event_id) ?::text, event_id, state, reason, aggregate_type, created_at
             FROM unnest(?::text[], ?::text[], ?::text[], ?::text[], ?::text[]::timestamptz[]) AS found (event_id, state, reason, aggregate_type, created_at)
             ORDER BY event_id, state = 'duplicated'
-            ON CONFLICT (pipeline, event_id) DO UPDATE SET (found_at, released_xid, state%2$s) = (now(), NULL, excluded.state%3$s)
+            ON CONFLICT (pipeline, event_id) DO UPDATE SET (found_at, released_xid, state, reason, aggregate_type, created_at) =
+                (now(), NULL, excluded.state, excluded.reason, excluded.aggregate_type, excluded.created_at)
             WHERE event.state = 'held' OR event.state = 'duplicated' AND excluded.state <> 'duplicated'""";
-
-    private static final String DETAILS = ", reason, aggregate_type, created_at";
 
     private final AuditStore store;
     private final boolean withDuplicates;
@@ -60,10 +59,6 @@ final class FindingWriter implements FindingSink {
     @Override
     public void absent(Absence row) {
         boolean unverified = row.verdict().outcome() == Outcome.UNVERIFIED;
-        if (unverified && !store.findings().current()) {
-            throw new OperationException(
-                    "the audit's tables cannot store unverified events; run outboxctl schema apply");
-        }
         String state = switch (row.verdict().outcome()) {
             case MISSING -> "missing";
             case UNVERIFIED -> "unverified";
@@ -81,11 +76,10 @@ final class FindingWriter implements FindingSink {
     }
 
     void flush() {
-        String details = store.findings().current() ? DETAILS : "";
         try {
             Sql.execute(
                     store.connection(),
-                    ADD.formatted(store.findings().name(), details, details.replace(", ", ", excluded.")),
+                    ADD.formatted(store.findings().name()),
                     store.pipeline(),
                     column(Entry::id),
                     column(Entry::state),

@@ -43,15 +43,19 @@ public final class OpenFindings {
      */
     public OpenFindings(Connection connection, OutboxTables outbox, String slot, List<String> states, List<String> ids)
             throws SQLException {
-        TableId home = AuditReading.home(connection, outbox.routed(connection), slot)
-                .orElseThrow(() -> new OperationException("Cannot read the audit: " + AuditReading.NOT_INSTALLED
-                        + ". Check --jdbc-url and --connector."));
+        List<TableId> routed = outbox.routed(connection);
+        Optional<TableId> found = AuditReading.home(connection, routed, slot);
+        if (found.isEmpty()) {
+            throw new OperationException("Cannot read the audit: " + AuditReading.whyNoHome(connection, routed)
+                    + ". Check --jdbc-url and --connector.");
+        }
+        TableId home = found.get();
         Optional<String> hidden = AuditReading.hiddenRows(connection, home, AuditReading.TABLES);
         if (hidden.isPresent()) {
             throw new OperationException("Cannot read the audit: " + hidden.get());
         }
         this.connection = connection;
-        this.table = AuditFindingsTable.of(connection, home, Shard.of(slot).base());
+        this.table = new AuditFindingsTable(home, Shard.of(slot).base());
         String newest = Sql.text(connection, "SELECT coalesce(max(found_at), '-infinity')::text" + table.from(OPEN));
         this.selected = OPEN + " AND found_at <= " + Sql.literal(newest)
                 + (states.isEmpty() ? "" : " AND state" + Sql.isAnyOf(states, "text"))

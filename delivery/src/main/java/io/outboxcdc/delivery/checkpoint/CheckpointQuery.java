@@ -22,7 +22,7 @@ import java.util.UUID;
 final class CheckpointQuery {
     /**
      * Omits the checkpoints that a logical restore has copied, and very old ones, because rows store only 32 bits of their transaction
-     * id. The table of 0.4.0 has no column {@code listed}.
+     * id.
      */
     private static final String SELECT = """
             WITH repair AS (SELECT unnest(?::text[])::xid AS xact),
@@ -36,7 +36,7 @@ final class CheckpointQuery {
             SELECT before_xid, taken_at, complete, stored_at, starts, ends,
                 before_xid + mark_age - age(written_xid) AS stored_by,
                 unverified + missing + (SELECT count(*) FROM repair WHERE age(xact) > mark_age) AS unproven,
-                unverified - coalesce((to_jsonb(mark) ->> 'listed')::bigint, 0) AS unlisted,
+                unverified - listed AS unlisted,
                 verified > 0 AS has_verified,
                 NOT EXISTS (SELECT FROM table_change WHERE age(xact) BETWEEN 0 AND mark_age) AS same_tables,
                 CASE WHEN before_xid >= routed_xid THEN routing END AS routing

@@ -23,7 +23,7 @@ record RoutingHistory(Optional<Long> xid, Optional<Instant> time) {
     /** Nothing is known about the transactions before the first checkpoint. */
     private static final String READ = """
             SELECT greatest(routed_xid, (SELECT min(before_xid) FROM %s WHERE pipeline = state.pipeline AND xmin = written_xid)),
-                (to_jsonb(state) ->> 'routed_at')::timestamptz
+                routed_at
             FROM %s AS state WHERE pipeline = ? AND routing = ? AND routed_xid IS NOT NULL""";
 
     static RoutingHistory read(Connection connection, AuditFindingsTable audit, UUID routing) throws SQLException {

@@ -33,7 +33,7 @@ class CadenceTest {
         Pipeline pipeline = Pipeline.of(Map.of(
                 "heartbeat.interval.ms", heartbeat, "exactly.once.support", support, "transaction.boundary", boundary));
         WorkerSettings worker = new WorkerSettings(
-                Optional.ofNullable(exactlyOnce), Optional.ofNullable(flush).map(Duration::ofSeconds), false);
+                Optional.ofNullable(exactlyOnce), Optional.ofNullable(flush).map(Duration::ofSeconds));
 
         assertThat(Cadence.of(pipeline, worker).confirmationInterval()).hasSeconds(interval);
     }
@@ -42,7 +42,7 @@ class CadenceTest {
     @CsvSource({"300000, , 300", "1000, , 60", "300000, 20, 20"})
     void aConnectorCanDeclareALongerFlushIntervalThatItsOffsetsDoNotShow(String declared, Long recorded, long flush) {
         WorkerSettings worker = new WorkerSettings(
-                Optional.empty(), Optional.ofNullable(recorded).map(Duration::ofSeconds), false);
+                Optional.empty(), Optional.ofNullable(recorded).map(Duration::ofSeconds));
 
         assertThat(Cadence.of(Pipeline.of(Map.of("offset.flush.interval.ms", declared)), worker)
                         .offsetFlush())

@@ -3,10 +3,7 @@ package io.outboxcdc.health.state;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.pipeline.Reading;
-import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
-import io.outboxcdc.pipeline.connect.offset.StoredOffset;
-import io.outboxcdc.pipeline.connect.reader.ConnectReader;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,21 +84,6 @@ class PreflightTest {
         assertThat(findings(server, "3.7.0.Final", config))
                 .filteredOn(finding -> finding.contains("[" + setting + "]"))
                 .hasSize(warns ? 1 : 0);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"exactly_once, true", "outbox_keepalives, false"})
-    void anOlderPluginStillNeedsTheQuery(String label, boolean needed) throws IOException {
-        StoredOffset offset =
-                ConnectReader.offset(new ObjectMapper().valueToTree(Map.of("delivery_guard", true, label, true)));
-        ConnectorFacts connector =
-                new ConnectorFacts("outbox", "", "RUNNING", List.of(), shipped(), Reading.known(Optional.of(offset)));
-        Facts facts = new Facts("outbox", List.of(connector.forChecks()), Optional.empty(), Optional.empty());
-
-        assertThat(connector.lacksHeartbeats()).isEqualTo(needed);
-        assertThat(Checks.run(connector.pipeline(), facts))
-                .filteredOn(finding -> finding.code().equals("heartbeat.action.query"))
-                .hasSize(needed ? 1 : 0);
     }
 
     @ParameterizedTest

@@ -49,7 +49,7 @@ class LossOrExpiryIT {
                     await().atMost(RepairPipeline.SOON)
                             .untilAsserted(() -> assertThat(
                                             stack.connect().status(each.name).toString())
-                                    .contains("FAILED", "OFFSET_GAP"));
+                                    .contains("FAILED", "OFFSET_GAP", "[reason=KAFKA_LOST]"));
                 }
                 assertThat(each.run("slot recover --accept-loss").expect(1).text())
                         .contains("--removed-records");

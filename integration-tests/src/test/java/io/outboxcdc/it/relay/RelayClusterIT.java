@@ -53,7 +53,7 @@ class RelayClusterIT extends OnRelayStack {
         stack.stopRelays();
         staging.stopRelays();
         outbox.execute("TRUNCATE outbox");
-        outbox.execute("ALTER TABLE outbox_shard DROP COLUMN IF EXISTS kafka_cluster, ADD kafka_cluster text");
+        outbox.execute("UPDATE outbox_shard SET kafka_cluster = NULL");
     }
 
     @Test
@@ -119,20 +119,6 @@ class RelayClusterIT extends OnRelayStack {
         publish("together");
 
         assertThat(count(topics, "together")).isEqualTo(EVENTS);
-    }
-
-    @Test
-    void sqlWithoutTheRecordStillWorksAndAnUpgradeNeedsNoRestart() throws Exception {
-        outbox.execute("ALTER TABLE outbox_shard DROP COLUMN IF EXISTS kafka_cluster");
-        stack.relay("older", Map.of());
-        publish("older");
-
-        outbox.execute("ALTER TABLE outbox_shard ADD kafka_cluster text");
-
-        assertThat(count(topics, "older")).isEqualTo(EVENTS);
-        String cluster = clusterOf(stack);
-        await().atMost(SOON)
-                .until(() -> cluster.equals(outbox.text("SELECT concat(min(kafka_cluster)) FROM outbox_shard")));
     }
 
     @Test

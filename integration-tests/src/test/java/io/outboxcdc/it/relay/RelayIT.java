@@ -341,12 +341,12 @@ class RelayIT extends OnRelayStack {
 
     @Test
     void sqlThatCannotKeepTheRowsOfDeadLettersIsRefusedUntilTheScriptIsApplied() throws Exception {
-        outbox.execute("ALTER TABLE outbox_shard DROP letter_batch");
+        outbox.execute("ALTER TABLE outbox_shard DROP letter_batch, DROP kafka_cluster");
         UUID event = outbox.insert(OutboxRow.of("outdated"));
         try {
             RelayProcess relay = stack.relay("outdated", Map.of());
             await().atMost(SOON).until(() -> !relay.isAlive());
-            assertThat(relay.log()).contains("65_polling.sql");
+            assertThat(relay.log()).contains("UPGRADE_REQUIRED");
         } finally {
             outbox.execute("SET outbox.polling = on;"
                     + Files.readString(TestHome.path().resolve("sql/65_polling.sql")));

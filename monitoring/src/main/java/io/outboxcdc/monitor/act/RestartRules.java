@@ -62,7 +62,7 @@ final class RestartRules {
                         .isPresent();
     }
 
-    /** A connected task of a current {@code OutboxConnector} reconnects or fails by itself, so it is waiting for Kafka. */
+    /** A connected task of {@code OutboxConnector} reconnects or fails by itself, so it is waiting for Kafka. */
     private static boolean handlesStall(SlotStatus slot, ConnectorFacts facts) {
         return slot.finding().state() != SlotState.INACTIVE && facts.followsKeepalives();
     }

@@ -51,7 +51,7 @@ final class NeighbourReview {
                         + ": a Debezium connector publishes each one, or fails on it",
                 pipeline.usesOutboxConnector() && !pipeline.routesMessages()
                         ? "Remove " + String.join(" and ", STATEMENTS)
-                                + " once every worker has 0.7.0. Until then, set " + exclude
+                                + ", which OutboxConnector does not need. Otherwise set " + exclude
                         : "Set " + exclude));
     }
 

@@ -2,6 +2,7 @@ package io.outboxcdc.operations.recovery;
 
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.verify.VerifyOptions;
+import io.outboxcdc.operations.schema.RepairVersions;
 import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.pipeline.binding.Misdirection;
 import io.outboxcdc.pipeline.binding.PipelineIdentity;
@@ -40,6 +41,10 @@ public record RecoveryTarget(SlotConnector connector, VerifyOptions scope) {
                 ? foreign
                 : PipelineIdentity.ofKafka(
                         connection, List.of(slot()), scope.tables().routed(connection), scope.client());
+    }
+
+    public RepairVersions versions(Connection connection) {
+        return new RepairVersions(connection, scope.tables(), Optional.of(connector.client()));
     }
 
     /** Whether anything but our retention, which waits for a recovery, may delete outbox rows. */

@@ -118,7 +118,7 @@ record ReplayPlanner(
             }
         }
         return new ListSupport(connection, target.scope().tables())
-                .obstacle(target.connector().client(), target.mayDeleteRows(connection));
+                .obstacle(target.connector().client());
     }
 
     /** Kafka can lose records while no task runs to notice it. Such a loss would look like an expiry. */

@@ -18,6 +18,8 @@ final class ServiceReadiness {
 
     private static final Duration WHILE_BLOCKED = Duration.ofSeconds(15);
 
+    private static final String COULD_NOT = "This service could not recover the slot: ";
+
     private final RecoveryOptions options;
     private Optional<String> obstacle = Optional.empty();
     private String limits = "";
@@ -32,6 +34,9 @@ final class ServiceReadiness {
             return;
         }
         obstacle = target.misdirection(connection).map(Misdirection::message);
+        if (obstacle.isEmpty()) {
+            obstacle = target.versions(connection).problem().map(COULD_NOT::concat);
+        }
         if (obstacle.isEmpty()) {
             obstacle = preflight(new RecoveryPreflight(connection, target, found));
             limits = new RecoveryReadiness(connection, target.scope().tables().pipeline())
@@ -57,6 +62,6 @@ final class ServiceReadiness {
         return preflight.ownProblems(options).stream()
                 .map(Words::sentence)
                 .reduce((first, second) -> first + " Also, " + second)
-                .map("This service could not recover the slot: "::concat);
+                .map(COULD_NOT::concat);
     }
 }

@@ -6,7 +6,6 @@ import io.outboxcdc.operations.slot.RecoverySession;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.pipeline.Words;
-import io.outboxcdc.pipeline.binding.Misdirection;
 import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.operation.ProgressLog;
 import io.outboxcdc.pipeline.postgres.Sql;
@@ -131,12 +130,13 @@ public final class SlotWatcher {
         planned = Optional.of(symptoms);
         try {
             RecoverySession.setTimeout(connection, PLAN_TIMEOUT);
-            Optional<Misdirection> wrong = target.misdirection(connection);
-            if (wrong.isPresent()) {
-                report(
-                        State.WAITING,
-                        "Not recovering: " + wrong.get().problem() + ". "
-                                + wrong.get().fix());
+            Optional<String> refusal =
+                    target.misdirection(connection).map(wrong -> wrong.problem() + ". " + wrong.fix());
+            if (refusal.isEmpty()) {
+                refusal = target.versions(connection).problem();
+            }
+            if (refusal.isPresent()) {
+                report(State.WAITING, "Not recovering: " + refusal.get());
             } else {
                 recover(new RecoveryPlanner(connection, target, options, progress), database);
             }

@@ -54,7 +54,7 @@ public record RowOrder(
 
     private static final String REGISTRATIONS = """
             SELECT quote_literal(ARRAY(
-                SELECT unnest(ARRAY[registered_at, (to_jsonb(r) ->> 'first_registered_at')::timestamptz]) FROM %s AS r)) || '::timestamptz[]'""";
+                SELECT unnest(ARRAY[registered_at, first_registered_at]) FROM %s)) || '::timestamptz[]'""";
 
     static String registrations(Connection connection, MappedTable table) throws SQLException {
         TableId registry = Sql.related(table.id(), "slot");

@@ -18,12 +18,19 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /** Compares the schema's version with the plugin's. A mismatch never blocks a deployment, since every upgrade passes through one. */
 public final class SchemaCheck {
 
     private static final String CODE = "SCHEMA_VERSION";
     private static final String ROUTER = "io.outboxcdc.router.OutboxRouter";
+
+    /** The connector class reports Debezium's version, so the router's stands for the whole plugin. */
+    private static final Predicate<String> PLUGIN_CLASS = Pattern.compile(
+                    "(io\\.outboxcdc\\.router\\.)?Outbox(Router|Connector)")
+            .asMatchPredicate();
 
     private SchemaCheck() {}
 
@@ -57,11 +64,12 @@ public final class SchemaCheck {
 
     /** Of several installed versions, Connect runs the newest unless the connector pins one. */
     static Optional<SchemaVersion> pluginVersion(JsonNode plugins, Map<String, String> settings) {
+        boolean usesPlugin = settings.values().stream().anyMatch(PLUGIN_CLASS);
         List<SchemaVersion> versions = new ArrayList<>();
         for (JsonNode plugin : plugins) {
             String type = plugin.path("class").asText();
             String version = plugin.path("version").asText();
-            if (type.equals(ROUTER) && settings.containsValue(type)) {
+            if (type.equals(ROUTER) && usesPlugin) {
                 if (settings.entrySet().stream()
                         .anyMatch(pin -> pin.getKey().endsWith("plugin.version") && version.equals(pin.getValue()))) {
                     return SchemaVersion.parse(version);

@@ -38,13 +38,10 @@ public final class SlotDatabase {
                     AS prepared
             """;
 
-    /**
-     * Whether no connector has delivered since a manual advance or recreation. Older scripts have no {@code delivered_at}, so
-     * there any such operation counts.
-     */
+    /** Whether no connector has delivered since a manual advance or recreation. Without {@code delivered_at}, any such operation counts. */
     private static final String NO_GAP_PASSED = """
             SELECT NOT EXISTS (SELECT FROM %s AS log WHERE log.slot_name = registry.slot_name AND action IN ('advance', 'recreate')
-                AND logged_at > registered_at AND logged_at < coalesce((to_jsonb(registry) ->> 'delivered_at')::timestamptz, 'infinity'))
+                AND logged_at > registered_at AND logged_at < coalesce(delivered_at, 'infinity'))
             FROM %s AS registry WHERE slot_name = ?""";
 
     private static final String HAS_READER = """

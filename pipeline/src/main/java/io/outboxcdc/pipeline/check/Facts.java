@@ -21,7 +21,6 @@ public record Facts(String name, List<Connector> connectors, Optional<Catalog> d
      * A deployed connector.
      *
      * @param version of the plugin; empty text before Connect 4.1
-     * @param lacksKeepalives whether its offset is from an {@code OutboxConnector} that still needs a heartbeat query
      */
     public record Connector(
             String name,
@@ -29,19 +28,7 @@ public record Facts(String name, List<Connector> connectors, Optional<Catalog> d
             String version,
             Pipeline pipeline,
             Optional<Boolean> deliveryGuard,
-            Set<String> safeguardsOff,
-            boolean lacksKeepalives) {
-
-        /** A connector whose offset shows no need for a heartbeat query. */
-        public Connector(
-                String name,
-                String state,
-                String version,
-                Pipeline pipeline,
-                Optional<Boolean> deliveryGuard,
-                Set<String> safeguardsOff) {
-            this(name, state, version, pipeline, deliveryGuard, safeguardsOff, false);
-        }
+            Set<String> safeguardsOff) {
 
         /** A connector whose offset lists no safeguard as off. */
         public Connector(

@@ -15,18 +15,17 @@ final class HeartbeatChecks {
     private HeartbeatChecks() {}
 
     static void run(Pipeline pipeline, Facts facts, Findings out) {
-        boolean needsQuery = !pipeline.usesOutboxConnector()
-                || facts.deployed().filter(Facts.Connector::lacksKeepalives).isPresent();
+        boolean needsQuery = !pipeline.usesOutboxConnector();
         if (needsQuery && pipeline.settings().text(QUERY).isEmpty()) {
-            out.warn(QUERY, "no " + QUERY + ": " + EFFECT, fix(pipeline, false));
+            out.warn(QUERY, "no " + QUERY + ": " + EFFECT, fix(false));
         } else if (!pipeline.sendsHeartbeats()
                 && pipeline.chain().heartbeatFilter().isEmpty()) {
             out.warn(INTERVAL, "no " + INTERVAL + ": " + EFFECT, SettingChecks.COPY);
         } else if (needsQuery && !writesPublishedTable(pipeline, facts) && !pipeline.heartbeatMentions(MESSAGE)) {
-            out.warn(QUERY, QUERY + " writes to no table of the slot's publication: " + EFFECT, fix(pipeline, false));
+            out.warn(QUERY, QUERY + " writes to no table of the slot's publication: " + EFFECT, fix(false));
         }
         if (needsQuery && !pipeline.settings().keyword(INITIAL, "").contains(MESSAGE)) {
-            out.warn(INITIAL, "no message in " + INITIAL + ": after a restart " + EFFECT, fix(pipeline, true));
+            out.warn(INITIAL, "no message in " + INITIAL + ": after a restart " + EFFECT, fix(true));
         }
     }
 
@@ -38,11 +37,8 @@ final class HeartbeatChecks {
                 .orElse(true);
     }
 
-    private static String fix(Pipeline pipeline, boolean transactional) {
-        return (pipeline.usesOutboxConnector()
-                        ? "Upgrade the workers' plugin to 0.7.0 or later"
-                        : "Use io.outboxcdc.router.OutboxConnector")
-                + ", which needs only " + INTERVAL + ", or set this option to SELECT " + MESSAGE + "(" + transactional
-                + ", 'heartbeat', '').";
+    private static String fix(boolean transactional) {
+        return "Use io.outboxcdc.router.OutboxConnector, which needs only " + INTERVAL
+                + ", or set this option to SELECT " + MESSAGE + "(" + transactional + ", 'heartbeat', '').";
     }
 }

@@ -13,7 +13,7 @@ final class SafeguardChecks {
      * raise no alert.
      */
     private static final Set<Safeguard> OF_RUNTIME =
-            Set.of(Safeguard.OUTPUT_GUARD, Safeguard.OUTAGE_WAIT, Safeguard.HEAP_LIMIT);
+            Set.of(Safeguard.OUTPUT_GUARD, Safeguard.OUTAGE_WAIT, Safeguard.HEAP_LIMIT, Safeguard.KEEPALIVES);
 
     private SafeguardChecks() {}
 

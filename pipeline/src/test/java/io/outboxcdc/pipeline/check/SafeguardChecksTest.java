@@ -17,6 +17,7 @@ class SafeguardChecksTest {
         "OUTPUT_GUARD, WARNING",
         "OUTAGE_WAIT, WARNING",
         "HEAP_LIMIT, WARNING",
+        "KEEPALIVES, WARNING",
         "GAP_DETECTION, INFO",
         "KEPT_ROWS, INFO"
     })

@@ -26,8 +26,8 @@ public record CleanUp(Database database, Duration retention, int batchRows, long
                 return 0;
             }
             requirePrivilege(sql);
-            String unneeded = exceptListedIn(sql, "kept_row", "kept_at")
-                    + exceptListedIn(sql, "held", "hold_key")
+            String unneeded = exceptListedIn(sql, "kept_row")
+                    + (sql.has("held", "hold_key") ? exceptListedIn(sql, "held") : "")
                     + exceptEarlierLargeRows(sql);
             // The condition on created_at uses its index. Retention itself counts from published_at.
             // The default is checked again, because the statement may have waited for a cutover's lock.
@@ -47,9 +47,8 @@ public record CleanUp(Database database, Duration retention, int batchRows, long
         }
     }
 
-    /** Older SQL does not let the relay read the registry. */
     private static boolean awaitsSlot(Statements sql) throws SQLException {
-        List<String> slots = sql.may("SELECT", "slot") ? sql.run("SELECT slot_name FROM {outbox_slot}") : List.of();
+        List<String> slots = sql.run("SELECT slot_name FROM {outbox_slot}");
         if (!slots.isEmpty()) {
             LOG.warn(
                     "Retention is suspended while {} lists the slots {}, which may have undelivered events. Complete the"
@@ -74,25 +73,17 @@ public record CleanUp(Database database, Duration retention, int batchRows, long
      * copy of a payload that its dead letter omitted.
      */
     private String exceptEarlierLargeRows(Statements sql) throws SQLException {
-        long largeRowBytes = maxRecordBytes / 10 * 9;
-        String since = "NULL";
-        String bytes = String.valueOf(largeRowBytes);
-        if (sql.has("shard", "letters_since")) {
-            sql.run(
-                    "UPDATE {outbox_shard} SET letters_since = now(), large_row_bytes = ? WHERE shard = 0 AND letters_since IS NULL",
-                    largeRowBytes);
-            since = "(SELECT letters_since FROM {outbox_shard} WHERE shard = 0)";
-            bytes = "(SELECT large_row_bytes FROM {outbox_shard} WHERE shard = 0)";
-        }
+        sql.run(
+                "UPDATE {outbox_shard} SET letters_since = now(), large_row_bytes = ? WHERE shard = 0 AND letters_since IS NULL",
+                maxRecordBytes / 10 * 9);
+        String since = "(SELECT letters_since FROM {outbox_shard} WHERE shard = 0)";
+        String bytes = "(SELECT large_row_bytes FROM {outbox_shard} WHERE shard = 0)";
         return " AND CASE WHEN published_at >= %1$s THEN true WHEN pg_column_size(event.*) > %2$s THEN false ELSE octet_length(ROW(event.*)::text) <= %2$s END"
                 .formatted(since, bytes);
     }
 
-    /** Keeps the rows that dead letters and holds need. Older SQL lacks the tables that list them. */
-    private static String exceptListedIn(Statements sql, String suffix, String marker) throws SQLException {
-        if (!sql.has(suffix, marker)) {
-            return "";
-        }
+    /** Keeps the rows that dead letters and holds need. */
+    private static String exceptListedIn(Statements sql, String suffix) throws SQLException {
         if (!sql.may("SELECT", suffix)) {
             throw new SQLException("The relay cannot read " + sql.table().related(suffix)
                     + ", which lists rows to keep. Apply sql/65_polling.sql with outbox.polling=on.");

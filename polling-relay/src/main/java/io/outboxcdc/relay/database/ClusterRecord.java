@@ -6,23 +6,19 @@ import java.util.Optional;
 /** The Kafka cluster that an outbox's events go to, as its database records it. */
 public record ClusterRecord(Statements sql) {
 
-    /** Reads the row as JSON, because older SQL lacks these columns. Registering a slot again voids its receipt. */
+    /** Registering a slot again voids its receipt. */
     private static final String RECEIPT = """
-            SELECT j #>> '{receipt,cluster}' FROM {outbox_slot} AS slot, to_jsonb(slot) AS j
-            WHERE (j ->> 'delivered_at')::timestamptz > registered_at AND j #>> '{receipt,cluster}' <> ''
-            ORDER BY (j ->> 'delivered_at')::timestamptz DESC LIMIT 1""";
+            SELECT receipt ->> 'cluster' FROM {outbox_slot}
+            WHERE delivered_at > registered_at AND receipt ->> 'cluster' <> '' ORDER BY delivered_at DESC LIMIT 1""";
 
     /**
      * Returns the id of the outbox's cluster: the one that a relay has recorded, or else that of the connector's receipt, or else
-     * {@code offered}. Of several relays that offer different clusters at once, only one succeeds. Older SQL records nothing.
+     * {@code offered}. Of several relays that offer different clusters at once, only one succeeds.
      */
     public String claim(String offered) throws SQLException {
-        if (!sql.has("shard", "kafka_cluster")) {
-            return offered;
-        }
         Optional<String> known = recorded();
         if (known.isEmpty()) {
-            known = ofConnector().filter(cluster -> !cluster.equals(offered));
+            known = first(RECEIPT).filter(cluster -> !cluster.equals(offered));
         }
         if (known.isPresent()) {
             return known.get();
@@ -39,10 +35,6 @@ public record ClusterRecord(Statements sql) {
 
     private Optional<String> recorded() throws SQLException {
         return first("SELECT kafka_cluster FROM {outbox_shard} WHERE shard = 0 AND kafka_cluster IS NOT NULL");
-    }
-
-    private Optional<String> ofConnector() throws SQLException {
-        return sql.may("SELECT", "slot") ? first(RECEIPT) : Optional.empty();
     }
 
     private Optional<String> first(String query) throws SQLException {

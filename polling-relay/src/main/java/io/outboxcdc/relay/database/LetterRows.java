@@ -9,11 +9,6 @@ import java.util.List;
 /** Records a batch's dead letters in the database before Kafka commits them. */
 public record LetterRows(Statements sql, int shard) {
 
-    /** The relay must not start without it, because an incomplete dead letter depends on its kept row. */
-    public static boolean isInstalled(Statements sql) throws SQLException {
-        return sql.has("shard", "letter_batch");
-    }
-
     /** Exempts the rows from retention, and stores the batch's note. */
     public void announce(List<Letter> letters, BatchNote note) throws SQLException {
         Object ids = letters.stream().map(letter -> letter.row().id()).toArray(String[]::new);

@@ -4,6 +4,7 @@ import io.outboxcdc.relay.change.ColumnType;
 import io.outboxcdc.relay.change.OutboxColumn;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc;
+import io.outboxcdc.sql.internal.task.UpgradeCheck;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -70,6 +71,8 @@ public record OutboxLayout(
         if (types(connection, table.related("shard")).isEmpty()) {
             problems.add("there is no table " + table.related("shard") + "." + REMEDY);
         }
+        UpgradeCheck.ofSchema(connection, table.schema(), table.table(), UpgradeCheck.Part.RELAY)
+                .ifPresent(problems::add);
         if (!problems.isEmpty()) {
             return Optional.empty();
         }

@@ -88,7 +88,7 @@ class RecoveryOfAbsentRowsIT extends EachPostgresVersion {
     }
 
     @ParameterizedTest
-    @CsvSource({"current", "not upgraded", "upgraded"})
+    @CsvSource({"current", "upgraded"})
     @Tag("smoke")
     void aRowThatAnEarlierSlotHadToDeliverIsAGap(String schema) throws Exception {
         database.apply();

@@ -39,8 +39,8 @@ class RelayBesideConnectorIT extends EachPostgresVersion {
     }
 
     @Test
-    void theConnectorsRowsSurviveWithThePrivilegesOfEarlierReleases() throws SQLException {
-        database.run(GRANT, "REVOKE ALL ON outbox_slot FROM outbox_relay", Events.INSERT);
+    void theConnectorsRowsSurviveEvenIfTheRelayMayDelete() throws SQLException {
+        database.run(GRANT, Events.INSERT);
 
         assertThat(cleanUp()).isZero();
         assertThat(database.one("SELECT count(*) FROM outbox")).isEqualTo("1");
@@ -108,9 +108,7 @@ class RelayBesideConnectorIT extends EachPostgresVersion {
     @ValueSource(
             strings = {
                 "UPDATE outbox_slot SET registered_at = delivered_at + interval '1 second'",
-                "UPDATE outbox_slot SET receipt = '{\"cluster\": \"\"}'",
-                "ALTER TABLE outbox_slot DROP receipt, DROP delivered_at",
-                "REVOKE ALL ON outbox_slot FROM outbox_relay"
+                "UPDATE outbox_slot SET receipt = '{\"cluster\": \"\"}'"
             })
     void withoutAUsableReceiptTheFirstRelayDecides(String change) throws SQLException {
         database.run(RECEIPT, change);

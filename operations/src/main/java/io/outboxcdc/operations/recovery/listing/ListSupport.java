@@ -1,6 +1,5 @@
 package io.outboxcdc.operations.recovery.listing;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.delivery.table.ListTables;
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.OutboxTables;
@@ -20,10 +19,6 @@ import java.util.Optional;
 
 /** Finds what keeps a pipeline from publishing a recovery list. Each obstacle completes the sentence "Rows are reinserted, because". */
 public record ListSupport(Connection connection, OutboxTables captured) {
-    private static final SchemaVersion FIRST_PLUGIN = new SchemaVersion(0, 6);
-    /** The first plugin that counts the listed rows that were deleted before it read them. */
-    private static final SchemaVersion FIRST_COUNTING_PLUGIN = new SchemaVersion(0, 7);
-
     /** The first version that leaves the slot where it is until the task confirms it. */
     private static final SchemaVersion FIRST_DEBEZIUM = new SchemaVersion(3, 4);
 
@@ -33,9 +28,6 @@ public record ListSupport(Connection connection, OutboxTables captured) {
                         JOIN pg_class part ON part.oid = relid JOIN pg_namespace space ON space.oid = part.relnamespace
                         JOIN pg_publication_tables ON (pubname, schemaname, tablename) = (?, space.nspname, part.relname))
                     THEN 'is published under the names of its partitions'
-                WHEN EXISTS (SELECT FROM pg_proc WHERE (pronamespace, proname) = (n.oid, (c.relname || '_slots_behind')::name)
-                        AND strpos(prosrc, 'listed_at') = 0)
-                    THEN 'has a schema older than 0.6.0. Run outboxctl schema apply'
                 WHEN ? AND NOT pg_has_role(c.relowner, 'USAGE') THEN 'belongs to a role whose privileges this login lacks'
                 WHEN EXISTS (SELECT FROM pg_roles r WHERE rolname = ? AND NOT has_schema_privilege(r.oid, n.oid, 'USAGE'))
                     THEN 'is in a schema on which the connector lacks USAGE' END
@@ -56,9 +48,8 @@ public record ListSupport(Connection connection, OutboxTables captured) {
             "SELECT from_relid::regclass::text FROM %s WHERE target = ? GROUP BY from_relid";
 
     /** Checks the connector, the worker and the outboxes, in auto-commit mode. */
-    public Optional<String> obstacle(ConnectClient connect, boolean rowsMayBeDeleted) throws SQLException {
-        Optional<String> obstacle =
-                ofSettings().or(() -> ofWorker(connect, rowsMayBeDeleted ? FIRST_COUNTING_PLUGIN : FIRST_PLUGIN));
+    public Optional<String> obstacle(ConnectClient connect) throws SQLException {
+        Optional<String> obstacle = ofSettings().or(() -> ofWorker(connect));
         if (obstacle.isEmpty()) {
             obstacle = ofOutboxes(true);
         }
@@ -121,24 +112,16 @@ public record ListSupport(Connection connection, OutboxTables captured) {
         return Optional.empty();
     }
 
-    private static Optional<String> ofWorker(ConnectClient connect, SchemaVersion oldestPlugin) {
-        JsonNode plugins = connect.get("/connector-plugins?connectorsOnly=false");
-        if (!hasOnly(plugins, "OutboxRouter", oldestPlugin)) {
-            return Optional.of("the worker has a plugin older than " + oldestPlugin);
-        }
-        // The connector reports Debezium's version.
-        return hasOnly(plugins, "OutboxConnector", FIRST_DEBEZIUM)
-                ? Optional.empty()
-                : Optional.of("the worker has a Debezium older than " + FIRST_DEBEZIUM);
-    }
-
-    private static boolean hasOnly(JsonNode plugins, String type, SchemaVersion oldest) {
-        return plugins.valueStream()
-                .filter(plugin -> plugin.path("class").asText().equals("io.outboxcdc.router." + type))
+    /** The connector reports Debezium's version. */
+    private static Optional<String> ofWorker(ConnectClient connect) {
+        boolean recent = connect.get("/connector-plugins?connectorsOnly=false")
+                .valueStream()
+                .filter(plugin -> plugin.path("class").asText().equals("io.outboxcdc.router.OutboxConnector"))
                 .flatMap(plugin -> SchemaVersion.parse(plugin.path("version").asText()).stream())
                 .min(Comparator.naturalOrder())
-                .filter(version -> version.compareTo(oldest) >= 0)
+                .filter(version -> version.compareTo(FIRST_DEBEZIUM) >= 0)
                 .isPresent();
+        return recent ? Optional.empty() : Optional.of("the worker has a Debezium older than " + FIRST_DEBEZIUM);
     }
 
     private Optional<String> ofSource(String source, MappedTable outbox, MappedTable first) throws SQLException {

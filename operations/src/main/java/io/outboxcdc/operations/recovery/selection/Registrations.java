@@ -15,23 +15,14 @@ import java.util.Optional;
 
 /** What the {@code <outbox>_slot} tables say about the slot's past. An own table has none. */
 record Registrations(SelectionScope scope) {
-    /**
-     * Reads when the slot was first registered. If the schema lacks {@code first_registered_at}, it derives the value that
-     * {@code 20_outbox.sql} would store.
-     */
-    private static final String FIRST_REGISTERED = """
-            SELECT first FROM %s AS r, coalesce((to_jsonb(r) ->> 'first_registered_at')::timestamptz,
-                CASE WHEN %s THEN '-infinity' ELSE registered_at END) AS first
-            WHERE slot_name = ? AND isfinite(first)""";
-
-    private static final String RECOVERED =
-            "EXISTS (SELECT FROM %s WHERE slot_name = r.slot_name AND action IN ('recreate', 'replay') AND logged_at < registered_at)";
+    private static final String FIRST_REGISTERED =
+            "SELECT first_registered_at FROM %s WHERE slot_name = ? AND isfinite(first_registered_at)";
 
     /** If a logged operation may have lost events, only the rows since the latest registration are accounted for. */
     private static final String COMPLETE_SINCE = """
             SELECT CASE WHEN EXISTS (SELECT FROM %s WHERE slot_name = r.slot_name AND lost <> 'no event' AND logged_at <= registered_at)
                         THEN registered_at
-                        ELSE coalesce(nullif((to_jsonb(r) ->> 'first_registered_at')::timestamptz, '-infinity'), registered_at) END AS since
+                        ELSE coalesce(nullif(first_registered_at, '-infinity'), registered_at) END AS since
             FROM %s AS r WHERE slot_name = ? AND registered_lsn - '0/0' = ?""";
 
     /**
@@ -69,11 +60,9 @@ record Registrations(SelectionScope scope) {
     Optional<Instant> firstRegistered() throws SQLException {
         List<Instant> times = new ArrayList<>();
         for (TableId outbox : registered()) {
-            TableId log = Sql.related(outbox, "slot_log");
-            String recovered = Sql.exists(scope.connection(), log, "to_lsn") ? RECOVERED.formatted(log.sql()) : "false";
             times.addAll(Sql.list(
                     scope.connection(),
-                    FIRST_REGISTERED.formatted(Sql.related(outbox, "slot").sql(), recovered),
+                    FIRST_REGISTERED.formatted(Sql.related(outbox, "slot").sql()),
                     row -> row.getObject(1, OffsetDateTime.class).toInstant(),
                     scope.slot()));
         }

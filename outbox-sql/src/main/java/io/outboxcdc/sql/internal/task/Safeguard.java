@@ -22,7 +22,10 @@ public enum Safeguard {
             "Connect to the primary, grant EXECUTE on <outbox>_keep_rows and <outbox>_keep_only_copy to the connector's role, and restart the task."),
     HEAP_LIMIT(
             "several tasks with backlogs can exhaust the worker's heap",
-            "Use a tested version of Debezium and the JDK, or lower max.queue.size.in.bytes.");
+            "Use a tested version of Debezium and the JDK, or lower max.queue.size.in.bytes."),
+    KEEPALIVES(
+            "without heartbeat.action.query, an idle outbox retains the WAL of busy tables",
+            "Use a tested version of Debezium, or set heartbeat.action.query.");
 
     private final String consequence;
     private final String fix;

@@ -85,8 +85,7 @@ public record ConnectorFacts(
                 storedOffset().stream()
                         .flatMap(stored -> stored.safeguardsOff().stream())
                         .map(Safeguard::name)
-                        .collect(Collectors.toSet()),
-                lacksKeepalives());
+                        .collect(Collectors.toSet()));
     }
 
     public ReportedState reported() {
@@ -109,7 +108,7 @@ public record ConnectorFacts(
         return lacksHeartbeats(pipeline(), followsKeepalives());
     }
 
-    /** Assumes a current plugin. */
+    /** Assumes that no safeguard is off. */
     public static boolean lacksHeartbeats(Pipeline pipeline) {
         return lacksHeartbeats(pipeline, pipeline.usesOutboxConnector());
     }
@@ -122,13 +121,10 @@ public record ConnectorFacts(
 
     /** Whether its heartbeats confirm WAL without any message in the slot. */
     public boolean followsKeepalives() {
-        return pipeline().usesOutboxConnector() && !lacksKeepalives();
-    }
-
-    private boolean lacksKeepalives() {
-        return storedOffset()
-                .filter(stored -> stored.worker().lacksKeepalives())
-                .isPresent();
+        return pipeline().usesOutboxConnector()
+                && storedOffset()
+                        .filter(stored -> stored.safeguardsOff().contains(Safeguard.KEEPALIVES))
+                        .isEmpty();
     }
 
     public Optional<Divergence> divergence() {

@@ -68,8 +68,7 @@ public record ConnectorOffsets(JsonNode entries) {
                         OffsetKey.FLUSH_INTERVAL
                                 .findNumber(offset)
                                 .filter(millis -> millis > 0)
-                                .map(Duration::ofMillis),
-                        OffsetKey.DELIVERY_GUARD.isIn(offset) && !OffsetKey.KEEPALIVES.isTrue(offset)),
+                                .map(Duration::ofMillis)),
                 facts.safeguardsOff(),
                 Optional.of(new RecoveryProgress(
                                 OffsetKey.LIST_PUBLISHED.number(offset), OffsetKey.LIST_EVENTS.number(offset)))

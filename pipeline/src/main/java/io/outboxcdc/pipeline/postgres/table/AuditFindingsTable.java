@@ -10,32 +10,19 @@ import java.sql.SQLException;
  * SQL for one pipeline's rows of {@code outbox_audit_event}.
  *
  * @param home the outbox beside which the audit is stored
- * @param current false for the table of 0.4.0, which lacks the state {@code unverified} and the columns that describe an event
  */
-public record AuditFindingsTable(TableId home, String pipeline, boolean current) {
+public record AuditFindingsTable(TableId home, String pipeline) {
 
     /** The condition for the findings whose rows are kept until an operator acts. */
     public static final String OPEN = "state IN ('missing', 'unverified')";
-
-    public static AuditFindingsTable of(Connection connection, TableId home, String pipeline) throws SQLException {
-        return new AuditFindingsTable(
-                home, pipeline, Sql.exists(connection, Sql.related(home, "audit_event"), "reason"));
-    }
 
     public String name() {
         return Sql.related(home, "audit_event").sql();
     }
 
-    /** A FROM clause for the findings that meet a condition, with all of today's columns. */
+    /** A FROM clause for the findings that meet a condition. */
     public String from(String condition) {
-        return " FROM (SELECT *%s FROM %s) AS finding WHERE pipeline = %s AND (%s)"
-                .formatted(
-                        current
-                                ? ""
-                                : ", NULL::text AS reason, NULL::text AS aggregate_type, NULL::timestamptz AS created_at",
-                        name(),
-                        Sql.literal(pipeline),
-                        condition);
+        return " FROM %s AS finding WHERE pipeline = %s AND (%s)".formatted(name(), Sql.literal(pipeline), condition);
     }
 
     public String ids(String condition) {

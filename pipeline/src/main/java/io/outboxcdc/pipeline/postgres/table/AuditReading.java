@@ -5,6 +5,7 @@ import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.sql.internal.task.RowSecurity;
+import io.outboxcdc.sql.internal.task.UpgradeCheck;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -17,7 +18,7 @@ import java.util.Optional;
 /** Reads the tables of {@code 57_audit.sql}, so that {@code status} needs no connection to the monitor that audits. */
 public final class AuditReading {
 
-    public static final String NOT_INSTALLED =
+    private static final String NOT_INSTALLED =
             "the tables of sql/57_audit.sql are missing, or this role cannot read them";
 
     /** Matches the suffixes of the audit's tables. */
@@ -25,7 +26,7 @@ public final class AuditReading {
 
     private static final String PROGRESS = """
             SELECT (SELECT taken_at FROM %2$s WHERE pipeline = s.pipeline ORDER BY before_xid LIMIT 1),
-                extract(epoch FROM now() - taken_at), verified, unverified, unverified - %3$s, doubt, doubted_at > now() - interval '1 hour'
+                extract(epoch FROM now() - taken_at), verified, unverified, unverified - listed, doubt, doubted_at > now() - interval '1 hour'
             FROM %1$s s JOIN %2$s m USING (pipeline) WHERE pipeline = ? AND m.xmin = written_xid ORDER BY before_xid DESC LIMIT 1""";
 
     private static final String OBSTACLE = """
@@ -41,7 +42,7 @@ public final class AuditReading {
 
     /**
      * The outbox beside which a pipeline's audit is stored: the one where the audit has already started, or else the first that
-     * has the audit's tables.
+     * has the audit's tables. Outdated tables do not count.
      */
     public static Optional<TableId> home(Connection connection, List<TableId> outboxes, String slot)
             throws SQLException {
@@ -53,7 +54,8 @@ public final class AuditReading {
             if (Sql.exists(connection, state, "routed_xid")
                     && catalog.isReadable(state)
                     && catalog.isReadable(Sql.related(outbox, "audit_mark"))
-                    && catalog.isReadable(Sql.related(outbox, "audit_event"))) {
+                    && catalog.isReadable(Sql.related(outbox, "audit_event"))
+                    && outdated(connection, outbox).isEmpty()) {
                 installed.add(outbox);
             }
         }
@@ -71,6 +73,21 @@ public final class AuditReading {
         return installed.stream().findFirst();
     }
 
+    /** Why {@link #home} is empty. */
+    public static String whyNoHome(Connection connection, List<TableId> outboxes) throws SQLException {
+        for (TableId outbox : outboxes) {
+            Optional<String> outdated = outdated(connection, outbox);
+            if (outdated.isPresent()) {
+                return outdated.get();
+            }
+        }
+        return NOT_INSTALLED;
+    }
+
+    private static Optional<String> outdated(Connection connection, TableId outbox) throws SQLException {
+        return UpgradeCheck.ofSchema(connection, outbox.schema(), outbox.name(), UpgradeCheck.Part.AUDIT);
+    }
+
     /** The problem and its fix, if row-level security can hide rows of the tables with these suffixes. */
     public static Optional<String> hiddenRows(Connection connection, TableId outbox, String suffixes)
             throws SQLException {
@@ -83,7 +100,7 @@ public final class AuditReading {
     public static AuditFacts read(Connection connection, List<TableId> outboxes, String slot) throws SQLException {
         Optional<TableId> home = home(connection, outboxes, slot);
         if (home.isEmpty()) {
-            return AuditFacts.notAudited(NOT_INSTALLED);
+            return AuditFacts.notAudited(whyNoHome(connection, outboxes));
         }
         Optional<String> hidden = hiddenRows(connection, home.get(), TABLES);
         if (hidden.isPresent()) {
@@ -91,12 +108,11 @@ public final class AuditReading {
         }
         String pipeline = Shard.of(slot).base();
         String state = Sql.related(home.get(), "audit_state").sql();
-        AuditFindingsTable findings = AuditFindingsTable.of(connection, home.get(), pipeline);
+        AuditFindingsTable findings = new AuditFindingsTable(home.get(), pipeline);
         // Read the checkpoint before the findings, so that it is never shown without those that were stored with it.
         Optional<AuditFacts.Progress> progress = Sql.first(
                 connection,
-                PROGRESS.formatted(
-                        state, Sql.related(home.get(), "audit_mark").sql(), findings.current() ? "listed" : "0"),
+                PROGRESS.formatted(state, Sql.related(home.get(), "audit_mark").sql()),
                 row -> new AuditFacts.Progress(
                         row.getObject(1, OffsetDateTime.class).toInstant(),
                         Math.max(0, row.getDouble(2)),

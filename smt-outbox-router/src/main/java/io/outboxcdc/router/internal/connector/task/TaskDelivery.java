@@ -13,6 +13,7 @@ import io.outboxcdc.router.internal.connector.offset.IdentityRecord;
 import io.outboxcdc.router.internal.upstream.DebeziumField;
 import io.outboxcdc.sql.internal.task.AcksEntry;
 import io.outboxcdc.sql.internal.task.OffsetKey;
+import io.outboxcdc.sql.internal.task.Safeguard;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 import org.apache.kafka.connect.source.SourceTaskContext;
@@ -59,6 +60,9 @@ public final class TaskDelivery {
         } else {
             labels.putAll(DeliveryMode.offsetLabels(task, context));
             OffsetKey.KEEPALIVES.put(labels, DebeziumField.DRIVER_STREAM.exists());
+            if (!DebeziumField.DRIVER_STREAM.exists()) {
+                disabled.add(Safeguard.KEEPALIVES, "this version of Debezium hides the driver's stream");
+            }
             guard = DeliveryGuard.install(task, context, config, link, disabled);
         }
         OffsetKey.DELIVERY_GUARD.put(labels, guard.isPresent());
