@@ -50,6 +50,7 @@ public record TaskFailure(
             TaskCode.SHARD_CUTOVER_PENDING,
             TaskCode.CONTINUITY_UNCHECKED,
             TaskCode.DELIVERY_GUARD_UNAVAILABLE,
+            TaskCode.REQUESTS_IN_FLIGHT,
             TaskCode.HOLD_UNSUPPORTED,
             TaskCode.HOLD_TABLES_MISSING,
             TaskCode.HOLD_TABLES_UNUSABLE,
