@@ -109,6 +109,7 @@
     <byte-buddy.version>1.18.17</byte-buddy.version>
     <awaitility.version>4.3.0</awaitility.version>
     <amqp-client.version>5.38.0</amqp-client.version>
+    <mariadb.version>3.5.11</mariadb.version>
     <jnats.version>2.21.2</jnats.version>
     <archunit.version>1.5.1</archunit.version>
     <flyway.version>13.12.1</flyway.version>

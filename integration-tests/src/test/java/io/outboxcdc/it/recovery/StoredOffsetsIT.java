@@ -61,8 +61,8 @@ class StoredOffsetsIT {
         }
 
         Files.writeString(Path.of("target/offsets-" + mode + ".json"), stored.toPrettyString() + "\n");
-        JsonNode released =
-                JSON.readTree(Files.readString(Path.of("src/test/resources/released/offsets-0.7.0-" + mode + ".json")));
+        JsonNode released = JSON.readTree(
+                Files.readString(Path.of("src/test/resources/stored/0.7.0/offsets/kinds-" + mode + ".json")));
         assertThat(released.properties())
                 .hasSize(5)
                 .allSatisfy(kind -> assertThat(form(stored.path(kind.getKey()))).isEqualTo(form(kind.getValue())));

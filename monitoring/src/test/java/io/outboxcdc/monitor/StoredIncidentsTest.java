@@ -15,7 +15,6 @@ import io.outboxcdc.monitor.incident.Notification;
 import io.outboxcdc.monitor.incident.SlotDependencies;
 import org.junit.jupiter.api.Test;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,15 +28,15 @@ import static io.outboxcdc.health.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Each fixture was written by a monitor of that release, during a real incident that it had paged for. */
-class ReleasedStateTest {
+class StoredIncidentsTest {
 
     private static final long MB = 1 << 20;
-    private static final Path FIXTURES = Path.of("src/test/resources/io/outboxcdc/monitor");
 
     @Test
     void aRejectedPasswordContinuesWithoutAnotherNotification() {
-        StateFile.State state =
-                new StateFile(FIXTURES.resolve("state-0.8.0.json")).read().orElseThrow();
+        StateFile.State state = new StateFile(StoredStateTest.FIXTURES.resolve("0.8.0/monitor-state-incident.json"))
+                .read()
+                .orElseThrow();
         StateFile.SavedIncidents saved = state.incidents().orElseThrow();
         Notification page = saved.open().get(0).latest();
         AlertEngine engine = new AlertEngine(new AlertEngine.Settings(Duration.ofMinutes(1), Map.of(), Set.of()));
@@ -69,8 +68,9 @@ class ReleasedStateTest {
     /** That release kept the disk and the stopped connector in two incidents, and saved no headroom. The job's runs move the forecast. */
     @Test
     void aFillingDiskContinuesWithoutAnotherNotification() {
-        StateFile.State state =
-                new StateFile(FIXTURES.resolve("state-0.10.0.json")).read().orElseThrow();
+        StateFile.State state = new StateFile(StoredStateTest.FIXTURES.resolve("0.10.0/monitor-state-incident.json"))
+                .read()
+                .orElseThrow();
         List<Incident> incidents = state.incidents().orElseThrow().open();
         List<Notification> sent = incidents.stream().map(Incident::latest).toList();
         AlertEngine engine = new AlertEngine(new AlertEngine.Settings(Duration.ofMinutes(1), Map.of(), Set.of()));
@@ -108,8 +108,9 @@ class ReleasedStateTest {
     /** Two of its warnings have joined since the last notification, and the state's texts are worded differently now. */
     @Test
     void aKafkaOutageContinuesWithoutAnotherNotificationOfTheIncidentOrOfAnAlert() {
-        StateFile.State state =
-                new StateFile(FIXTURES.resolve("state-0.9.0.json")).read().orElseThrow();
+        StateFile.State state = new StateFile(StoredStateTest.FIXTURES.resolve("0.9.0/monitor-state-incident.json"))
+                .read()
+                .orElseThrow();
         List<Incident> incidents = state.incidents().orElseThrow().open();
         Notification update = incidents.get(0).latest();
         AlertEngine engine = new AlertEngine(new AlertEngine.Settings(Duration.ofMinutes(1), Map.of(), Set.of()));

@@ -1,6 +1,7 @@
-package io.outboxcdc.it.compat;
+package io.outboxcdc.it.stored;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.pipeline.connect.reader.ConnectorOffsets;
 import io.outboxcdc.router.internal.connector.acks.AcksLabel;
@@ -24,7 +25,7 @@ import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The task and the tools understand the offsets that workers with earlier releases stored. {@code StoredOffsetsIT} collects such files. */
-class ReleasedOffsetsTest {
+class StoredOffsetKindsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"exactly-once", "at-least-once"})
@@ -72,23 +73,23 @@ class ReleasedOffsetsTest {
 
     @Test
     void anEntryWithoutANumberStillListsTheIdlePartitions() throws IOException {
-        Map<String, Object> offset = new ConnectorOffsets(new ObjectMapper()
-                        .readTree(new File("src/test/resources/released/offsets-0.8.0-idle-partitions.json")))
-                .of("own")
-                .orElseThrow();
+        JsonNode facts = new StoredRelease("0.8.0").json("offsets/idle-partitions.json");
+        Map<String, Object> offset =
+                new ConnectorOffsets(facts.required("offsets")).of("own").orElseThrow();
 
         assertThat(AcksEntry.isNeededBy(offset)).isFalse();
         assertThat(AcksLabel.merge(Map.of(), OffsetKey.ACKS.text(offset))
                         .get("own.event.wide")
                         .partitions())
-                .hasSize(72);
-        assertThat(StoredPosition.of(offset).orElseThrow().commit()).isEqualTo(31_300_960);
+                .hasSize(79);
+        assertThat(StoredPosition.of(offset).orElseThrow().commit())
+                .isEqualTo(facts.required("resumedAt").asLong());
     }
 
     private static Map<String, Map<String, Object>> offsets(String mode) throws IOException {
         return new ObjectMapper()
                 .readValue(
-                        new File("src/test/resources/released/offsets-0.7.0-" + mode + ".json"),
+                        new File("src/test/resources/stored/0.7.0/offsets/kinds-" + mode + ".json"),
                         new TypeReference<>() {});
     }
 }

@@ -1,0 +1,107 @@
+package io.outboxcdc.it.stored;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.it.sql.fixture.Databases;
+import io.outboxcdc.it.sql.fixture.PostgresVersion;
+import io.outboxcdc.it.sql.fixture.TestDatabase;
+import io.outboxcdc.pipeline.binding.RecordedCluster;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
+import io.outboxcdc.relay.core.BatchNote;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+
+import java.nio.file.Files;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** What a release has noted about its deliveries: the relay's batches, the audit's counts, kept rows, clusters and recoveries. */
+@Tag("ci")
+class StoredDeliveryIT {
+
+    static final List<StoredRelease> RELEASES = StoredRelease.having("database");
+
+    private static final List<TableId> OUTBOX = List.of(new TableId("public", "outbox"));
+
+    @RegisterExtension
+    final Databases databases = new Databases();
+
+    @ParameterizedTest
+    @FieldSource("RELEASES")
+    void theNotesAreReadAfterAnUpgrade(StoredRelease release) throws Exception {
+        TestDatabase database = databases.create(PostgresVersion.PG18);
+        release.restore("database", database::connect);
+        database.apply();
+
+        assertThat(eventsOfUnmarkedBatches(release, database)).containsExactly(release.event("unmarked"));
+        if (release.minor() >= 3) {
+            assertThat(database.query("SELECT event_id FROM outbox_kept_row")).contains(release.event("letter"));
+        }
+        if (release.minor() >= 4) {
+            assertThat(database.one("SELECT max(missing) || ' ' || (max(verified) > 0) FROM outbox_audit_mark"))
+                    .isEqualTo("2 true");
+            assertThat(database.query("SELECT event_id FROM outbox_audit_event WHERE state = 'accepted'"))
+                    .isEqualTo(release.events("accepted"));
+        }
+        if (release.minor() >= 11) {
+            assertClustersAndRecovery(release, database);
+        }
+    }
+
+    /** A relay marks a batch's rows if its note directly follows the shard's last batch, and has the digest of their ids. */
+    private static List<String> eventsOfUnmarkedBatches(StoredRelease release, TestDatabase database) throws Exception {
+        List<String> unmarked = new ArrayList<>();
+        for (JsonNode offset : release.json("groups.json")) {
+            String group = offset.path("group").asText();
+            if (group.startsWith("outbox-relay-")) {
+                BatchNote note =
+                        BatchNote.parse(offset.path("metadata").asText()).orElseThrow();
+                List<String> ids = database.query(
+                        "SELECT id FROM outbox WHERE seq = ANY (ARRAY%s) ORDER BY seq".formatted(note.seqs()));
+                long marked = Long.parseLong(database.one(
+                        "SELECT batch FROM outbox_shard WHERE shard = " + group.substring("outbox-relay-".length())));
+
+                assertThat(note.digest()).isEqualTo(BatchNote.digest(ids));
+                assertThat(note.number()).isBetween(marked, marked + 1);
+                if (note.number() > marked) {
+                    unmarked.addAll(ids);
+                }
+            }
+        }
+        return unmarked;
+    }
+
+    private static void assertClustersAndRecovery(StoredRelease release, TestDatabase database) throws Exception {
+        String cluster =
+                release.json("offsets/quiet.json").requiredAt("/kafka/cluster").asText();
+        database.run(
+                "DELETE FROM outbox_slot",
+                "INSERT INTO outbox_slot SELECT * FROM json_populate_record(NULL::outbox_slot, $$%s$$)"
+                        .formatted(release.json("moved-slot.json")));
+        assertThat(recordedClusters(database)).as("the connector's").containsExactly(cluster, "next-cluster");
+        database.run("ALTER TABLE outbox ALTER published_at DROP DEFAULT");
+        assertThat(recordedClusters(database)).as("the relay's").containsExactly(cluster);
+
+        String comment = Files.readString(release.file("row-type-comment.txt")).strip();
+        database.run("COMMENT ON TYPE app.own IS $$" + comment + "$$");
+        try (Connection connection = database.connect()) {
+            assertThat(new ComparisonMark(connection, "own").read(List.of(new TableId("app", "own"))))
+                    .isNotEmpty()
+                    .isEqualTo(comment);
+        }
+    }
+
+    private static List<String> recordedClusters(TestDatabase database) throws SQLException {
+        try (Connection connection = database.connect()) {
+            return RecordedCluster.read(connection, List.of("outbox"), OUTBOX)
+                    .orElseThrow()
+                    .ids();
+        }
+    }
+}

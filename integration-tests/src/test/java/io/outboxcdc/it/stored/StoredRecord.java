@@ -1,0 +1,42 @@
+package io.outboxcdc.it.stored;
+
+import io.outboxcdc.it.fixture.Topics;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
+
+import java.util.List;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/** A Kafka record whose key, value and headers are text. Each header is {@code name=value}. */
+public record StoredRecord(
+        String topic, int partition, long offset, long timestamp, String key, String value, List<String> headers) {
+
+    public static StoredRecord of(ConsumerRecord<byte[], byte[]> record) {
+        return new StoredRecord(
+                record.topic(),
+                record.partition(),
+                record.offset(),
+                record.timestamp(),
+                new String(record.key(), UTF_8),
+                new String(record.value(), UTF_8),
+                Topics.headers(record));
+    }
+
+    public String id() {
+        return headers.stream()
+                .filter(header -> header.startsWith("id="))
+                .findFirst()
+                .orElseThrow()
+                .substring("id=".length());
+    }
+
+    public ProducerRecord<String, String> toProduce() {
+        ProducerRecord<String, String> record = new ProducerRecord<>(topic, partition, timestamp, key, value);
+        for (String header : headers) {
+            String[] parts = header.split("=", 2);
+            record.headers().add(parts[0], parts[1].getBytes(UTF_8));
+        }
+        return record;
+    }
+}
