@@ -74,6 +74,7 @@
         <include>integration-tests/src/test/java/io/outboxcdc/it/payload/*</include>
         <include>integration-tests/src/test/java/io/outboxcdc/it/platforms/brokers/Consumers.java</include>
         <include>integration-tests/src/test/java/io/outboxcdc/it/samples/*</include>
+        <include>integration-tests/src/test/resources/stored/README.md</include>
         <include>smt-outbox-router/README.md</include>
       </includes>
       <fileMode>0644</fileMode>
