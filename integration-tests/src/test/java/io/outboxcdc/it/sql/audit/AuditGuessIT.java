@@ -10,7 +10,6 @@ import io.outboxcdc.it.sql.fixture.AuditedDatabase;
 import io.outboxcdc.it.sql.fixture.AuditedRecovery;
 import io.outboxcdc.it.sql.fixture.Recovery;
 import io.outboxcdc.it.sql.fixture.Upkeep;
-import io.outboxcdc.it.sql.schema.SchemaUpgradeIT;
 import io.outboxcdc.operations.recovery.selection.RemovedCounts;
 import io.outboxcdc.sql.SqlScripts;
 import org.awaitility.Awaitility;
@@ -278,15 +277,20 @@ class AuditGuessIT extends AuditedDatabase {
     }
 
     @Test
-    void theCheckpointsAndFindingsOfTheLastReleaseCarryOver() throws Exception {
-        start(SchemaUpgradeIT.released("0.4.0"), Audit.SMALL_TABLE_BYTES);
+    void checkpointsAndFindingsInTheFirstLayoutCarryOver() throws Exception {
+        start();
         List<String> verified = deliver(5);
         List<String> lost = write("invoice", 2);
         assertThat(missing()).hasSameElementsAs(lost);
         assertThat(audit(0, "list").at("/missing").asInt()).isEqualTo(2);
         kafka.publish("outbox.event.purged", write("purged", 1));
         kafka.topic("outbox.event.purged").expire();
-        assertThatThrownBy(this::settle).hasMessageContaining("outboxctl schema apply");
+        // The audit does not run on the tables of 0.4.0, so its rows get that layout afterwards.
+        database.run(
+                "ALTER TABLE outbox_audit_state DROP routed_at",
+                "ALTER TABLE outbox_audit_mark DROP listed",
+                "ALTER TABLE outbox_audit_event DROP reason, DROP aggregate_type, DROP created_at");
+        assertThatThrownBy(this::settle).hasMessageContaining("UPGRADE_REQUIRED");
 
         database.apply();
 
