@@ -230,7 +230,7 @@ class ReferencePagesTest {
 
                 | Cause | Action |
                 | --- | --- |
-                | The row is too large | Raise the [size limits](connector-settings.md#size-limits). For a row that is also invalid, include the dead-letter topic's |
+                | The row is too large | Raise the [size limits](connector-settings.md#size-limits), including the dead-letter topic's |
                 | A type was dropped | Set the connector's `include.unknown.datatypes=true` |
                 | PostgreSQL refused to record the row | Run `outboxctl schema apply`, connect to the primary, and restart the task |
 
