@@ -12,6 +12,11 @@ public final class MarkerDefect {
 
     public static final String OPTION = "fixed.broker.version";
 
+    /** With the value {@link #CODE}, this option allows transactions despite the defect. */
+    public static final String ACCEPT_OPTION = "accept.broker.defect";
+
+    public static final String CODE = "KAFKA_20734";
+
     public static final String EFFECT =
             "up to 4.3.2 and 4.4.0, a partition without a leader misses its transaction marker,"
                     + " which blocks, loses or duplicates events";
@@ -40,6 +45,13 @@ public final class MarkerDefect {
     /** Whether the declared release, which may be empty, is fixed. It stops counting when the brokers change their minor version. */
     public static boolean isFixed(int metadataLevel, String declared) {
         return objection(declared).isEmpty() && declared.strip().startsWith(minorVersion(metadataLevel) + ".");
+    }
+
+    /** Whether a program must not write in transactions, given the values of both options, which may be empty. */
+    public static boolean forbidsTransactions(int metadataLevel, String declared, String accepted) {
+        return isPossible(metadataLevel)
+                && !isFixed(metadataLevel, declared)
+                && !accepted.strip().equals(CODE);
     }
 
     /** The minor version of brokers for which the defect {@linkplain #isPossible is possible}. */

@@ -1,0 +1,5 @@
+/** Requests to the brokers that the connector and the relay share. Internal: may change in any release. */
+@NullMarked
+package io.outboxcdc.router.internal.kafka;
+
+import org.jspecify.annotations.NullMarked;
