@@ -33,8 +33,6 @@ record AuditLoop(
 
     private static final Logger LOG = LoggerFactory.getLogger("slot-monitor.audit");
     private static final Duration MAX_EXTENDED_PAUSE = Duration.ofMinutes(1);
-    private static final String NEEDS =
-            "it needs a deployed connector, and kafka.bootstrap.servers for its Connect cluster";
 
     void run() {
         String name = shards.get(0).key();
@@ -72,11 +70,6 @@ record AuditLoop(
 
     /** Shards share their routing, so the configuration of any shard will do. */
     private void attempt(Audit audit, AuditLog log, Duration uptime) throws InterruptedException {
-        if (configuration.clusters().stream()
-                .allMatch(cluster -> cluster.kafka().isEmpty())) {
-            log.failed(NEEDS);
-            return;
-        }
         try {
             for (ExpectedSlot shard : shards) {
                 Optional<ConnectTarget> cluster = configuration.clusterWithKafka(shard);
@@ -88,7 +81,7 @@ record AuditLoop(
                     return;
                 }
             }
-            log.lacksConnector(NEEDS, uptime);
+            log.lacksConnector("its connector is not deployed", uptime);
         } catch (ConnectRestException e) {
             log.lacksConnector(Audit.describe(e), uptime);
         } catch (SQLException | RuntimeException e) {

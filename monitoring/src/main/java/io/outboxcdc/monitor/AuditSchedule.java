@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Audits each pipeline on its own thread. The results reach the sampler through the database. */
+/** Audits each pipeline whose Kafka is known, on its own thread. The results reach the sampler through the database. */
 final class AuditSchedule implements AutoCloseable {
 
     private final List<Thread> threads = new ArrayList<>();
@@ -24,6 +24,8 @@ final class AuditSchedule implements AutoCloseable {
                 continue;
             }
             database.slots().stream()
+                    .filter(slot -> slot.servesOutbox()
+                            && configuration.clusterWithKafka(slot).isPresent())
                     .collect(Collectors.groupingBy(slot -> Shard.of(slot.slot()).base()))
                     .forEach((name, shards) -> threads.add(Daemons.named("slot-monitor-audit-" + name)
                             .newThread(new AuditLoop(database, shards, configuration, interval, healthSample)::run)));

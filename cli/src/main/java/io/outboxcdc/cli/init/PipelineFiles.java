@@ -162,16 +162,13 @@ record PipelineFiles(
                         broker == Broker.KAFKA ? monitoredKafka() : "");
     }
 
-    private String monitoredKafka() {
+    private static String monitoredKafka() {
         return """
-
-                # Compares new rows with Kafka: docs/how-to/audit-delivery.md
-                database.%s.audit.enabled=on
 
                 connect.clusters=main
                 connect.main.url=${env:CONNECT_URL}
                 connect.main.kafka.bootstrap.servers=${env:KAFKA_BOOTSTRAP_SERVERS}
-                """.formatted(names.name());
+                """;
     }
 
     private String monitoredSlot(Shard shard) {

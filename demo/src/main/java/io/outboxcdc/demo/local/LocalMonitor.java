@@ -53,7 +53,7 @@ public final class LocalMonitor {
                 stack.postgresProcess().isPresent() ? loginOfItsOwn(stack.postgres()) : stack.postgres();
         Path file = folder.resolve("monitor.properties");
         Files.writeString(
-                file, settings(stack, port, login, folder) + (audit ? "database.local.audit.enabled=on\n" : ""));
+                file, settings(stack, port, login, folder) + (audit ? "" : "database.local.audit.enabled=off\n"));
         try {
             Configuration configuration =
                     ConfigurationReader.read(file, Map.of(PASSWORD, login.password(), TOKEN, token), AlertRule.names());

@@ -137,11 +137,7 @@ class TwoEnvironmentsIT {
         List<String> readers = List.of(production.reader(), staging.reader());
         Outboxctl service = Outboxctl.startWith(mixed(wrong), "slot", "recover", "--watch", "--interval=200ms");
         try (DiscoveredPipelines monitor = DiscoveredPipelines.start(
-                folder,
-                mixed(wrong),
-                "action.stop=on",
-                "database.main.audit.enabled=on",
-                "database.main.audit.interval=200ms")) {
+                folder, mixed(wrong), "action.stop=on", "database.main.audit.interval=200ms")) {
             assertBothDeliver();
             monitor.awaitSamples(15);
             service.awaitLine("WAITING|STREAMING", SOON);

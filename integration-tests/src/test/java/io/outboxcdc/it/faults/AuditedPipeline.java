@@ -58,7 +58,6 @@ final class AuditedPipeline implements AutoCloseable {
                 stack.postgres(),
                 stack.connectUrl(),
                 "database.shop.password=${env:PASSWORD}",
-                "database.shop.audit.enabled=on",
                 "database.shop.audit.interval=1s",
                 "alert.resolve.after=1s",
                 "connect.main.kafka.bootstrap.servers=" + stack.bootstrapServers());

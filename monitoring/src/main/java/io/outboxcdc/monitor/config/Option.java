@@ -53,8 +53,8 @@ enum Option {
     AUDIT_ON(
             "database.<database>.audit.enabled",
             Kind.SWITCH,
-            "off",
-            "Compare new outbox rows with Kafka. Requires the slot's connector and the Kafka properties."),
+            "on",
+            "Compare outbox rows with Kafka, for each slot whose connector and Kafka properties are known."),
     AUDIT_INTERVAL("database.<database>.audit.interval", Kind.DURATION, "15s", "Delay between audit rounds."),
     UPKEEP_USER(
             "database.<database>.upkeep.user",

@@ -62,8 +62,7 @@ class WrongAddressIT extends EachPostgresVersion {
         connect.put("outbox", settings(), "FAILED", Map.of("lsn", 1000, "lsn_commit", 1000, "outbox_system_id", "7"));
         connect.validateHost(List.of("2020-01-01T00:00:00Z primary " + database.name()), List.of());
 
-        try (DiscoveredPipelines monitor =
-                DiscoveredPipelines.start(folder, named(), "action.stop=on", "database.main.audit.enabled=on")) {
+        try (DiscoveredPipelines monitor = DiscoveredPipelines.start(folder, named(), "action.stop=on")) {
             monitor.awaitSamples(5);
 
             assertThat(database.one("SELECT owes_events FROM outbox_slot")).isEqualTo("f");

@@ -126,7 +126,8 @@ public final class AuditReading {
                 progress,
                 Sql.texts(connection, OBSTACLE.formatted(state), pipeline).stream()
                         .findFirst()
-                        .orElse("no monitor has started an audit (docs/how-to/audit-delivery.md)"),
+                        .orElse(
+                                "no audit has started; it needs a monitor with the addresses of Kafka Connect and Kafka (docs/how-to/audit-delivery.md)"),
                 events(connection, findings, "state = 'missing'"),
                 events(connection, findings, "state = 'duplicated' AND found_at > now() - interval '1 hour'"),
                 unverified(connection, findings));
