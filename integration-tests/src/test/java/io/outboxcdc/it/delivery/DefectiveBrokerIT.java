@@ -1,13 +1,11 @@
 package io.outboxcdc.it.delivery;
 
-import io.outboxcdc.it.faults.WorkerInstallation;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.Releases;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.SharedPipeline;
-import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.stack.LocalStack;
@@ -18,7 +16,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +23,6 @@ import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -42,7 +38,7 @@ class DefectiveBrokerIT {
 
     @Test
     void theWarningClearsWhenItsAdviceIsFollowedAndNoEventIsLost(@TempDir Path home) throws Exception {
-        installBroker(home, "4.4.0");
+        Releases.installBroker(home, "4.4.0");
         SharedPipeline.stopIdle();
         try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(StackOptions.of(home))) {
             LocalStack stack = pipeline.stack();
@@ -96,22 +92,6 @@ class DefectiveBrokerIT {
         assertThat(Files.readString(stack.connectProcess().log()).substring(logged))
                 .contains("fixed.broker.version = 4.4.1")
                 .doesNotContain(CODE);
-    }
-
-    private static void installBroker(Path home, String version) throws IOException, InterruptedException {
-        WorkerInstallation.in(home);
-        Files.delete(home.resolve("demo/local-broker"));
-        Path broker = Files.createDirectories(home.resolve("demo/local-broker/target/kafka"));
-        Path release = Path.of(Releases.fetch("broker-" + version, "copy-dependencies", "broker.version=" + version));
-        try (Stream<Path> kafka = Files.list(release);
-                Stream<Path> own = Files.list(TestHome.path().resolve(home.relativize(broker)))) {
-            for (Path jar : Stream.concat(
-                            kafka,
-                            own.filter(file -> file.getFileName().toString().contains("local-broker")))
-                    .toList()) {
-                Files.createSymbolicLink(broker.resolve(jar.getFileName()), jar);
-            }
-        }
     }
 
     private static void write(OutboxTable outbox, int first, int last) throws SQLException {
