@@ -9,9 +9,9 @@
 --
 -- A claim is keyed by consumer *and* message id: two consumers that share an inbox each handle it once.
 --
---   inbox_owner     NOLOGIN  owns the tables; retention runs with its privileges
---   inbox_consumer  NOLOGIN  claims and processes messages; GRANT inbox_consumer TO the login roles of the consumers.
---                            It cannot delete from inbox, because a deleted claim would let a duplicate through.
+--   inbox_owner     NOLOGIN  owns the tables
+--   inbox_consumer  NOLOGIN  claims and processes messages, and deletes claims; GRANT inbox_consumer TO the login roles of
+--                            the consumers
 --
 -- Settings: none.
 -- Run as:   a role with CREATEROLE, or the owner of the database when the two roles exist and it is a member of
@@ -92,11 +92,13 @@ END
 $shape$;
 
 -- Message ids are text, because other producers do not always use UUIDs. The "C" collation compares bytes, which is
--- fast and gives the same order on every server.
+-- fast and gives the same order on every server. Ids from a sequence recur in other services, so topics lists where the id was
+-- claimed. NULL stands for every topic.
 CREATE TABLE IF NOT EXISTS public.inbox (
     consumer   text COLLATE "C" NOT NULL,
     message_id text COLLATE "C" NOT NULL,
     claimed_at timestamptz      NOT NULL DEFAULT now(),
+    topics     text[],
     PRIMARY KEY (consumer, message_id),
     CONSTRAINT inbox_consumer_not_blank CHECK (consumer ~ '\S'),
     CONSTRAINT inbox_message_id_not_blank CHECK (message_id ~ '\S')
@@ -122,7 +124,7 @@ CREATE TABLE IF NOT EXISTS public.inbox_message (
     next_attempt_at  timestamptz      NOT NULL DEFAULT now(),
     last_error       text,
     PRIMARY KEY (seq),
-    CONSTRAINT inbox_message_id_once UNIQUE (consumer, message_id),
+    CONSTRAINT inbox_message_id_once UNIQUE (consumer, message_id, topic),
     CONSTRAINT inbox_message_state CHECK (state IN ('waiting', 'parked'))
 );
 
@@ -130,6 +132,7 @@ CREATE TABLE IF NOT EXISTS public.inbox_message (
 -- offset reset. Consumers compare it with a copy in the metadata of their Kafka offsets, so a deleted row makes them reread.
 -- Every claim updates a row. The low fillfactor leaves room for HOT updates, and segment (next_offset / 4096) changes the key
 -- regularly, which keeps updates fast while a long transaction prevents the removal of old row versions.
+-- If Kafka forgets the group, it resumes at next_offset, but skips no record with a timestamp after newest_time (milliseconds).
 CREATE TABLE IF NOT EXISTS public.inbox_offset (
     consumer         text COLLATE "C" NOT NULL,
     topic            text COLLATE "C" NOT NULL,
@@ -139,8 +142,27 @@ CREATE TABLE IF NOT EXISTS public.inbox_offset (
     first_offset     bigint           NOT NULL,
     next_offset      bigint           NOT NULL,
     updated_at       timestamptz      NOT NULL DEFAULT now(),
+    group_id         text,
+    newest_time      bigint,
     PRIMARY KEY (consumer, topic, record_partition, range_id, segment)
 ) WITH (fillfactor = 25);
+
+-- Upgrade earlier tables, in the order in which a claim locks them.
+DO $columns$
+BEGIN
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.inbox'::regclass AND attname = 'topics') THEN
+        ALTER TABLE public.inbox ADD topics text[];
+    END IF;
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.inbox_offset'::regclass AND attname = 'group_id') THEN
+        ALTER TABLE public.inbox_offset ADD group_id text, ADD newest_time bigint;
+    END IF;
+    IF EXISTS (SELECT FROM pg_constraint
+            WHERE conrelid = 'public.inbox_message'::regclass AND conname = 'inbox_message_id_once' AND cardinality(conkey) = 2) THEN
+        ALTER TABLE public.inbox_message DROP CONSTRAINT inbox_message_id_once,
+            ADD CONSTRAINT inbox_message_id_once UNIQUE (consumer, message_id, topic);
+    END IF;
+END
+$columns$;
 
 -- Check the catalog first. CREATE INDEX IF NOT EXISTS waits for all open writes even if the index exists, and blocks
 -- every consumer meanwhile.
@@ -239,12 +261,12 @@ BEGIN
 END
 $ownership$;
 
-GRANT SELECT, INSERT ON public.inbox TO inbox_consumer;
+GRANT SELECT, INSERT, UPDATE (topics, claimed_at), DELETE ON public.inbox TO inbox_consumer;
 GRANT SELECT, INSERT, UPDATE, DELETE ON public.inbox_message TO inbox_consumer;
 GRANT SELECT, INSERT, UPDATE ON public.inbox_offset TO inbox_consumer;
--- Lets the monitor count and find parked messages. It goes to pg_monitor, because the outbox's monitor role may not exist on a
+-- Lets the monitor find parked and overdue messages. It goes to pg_monitor, because the outbox's monitor role may not exist on a
 -- consumer's server.
-GRANT SELECT (consumer, message_id, state) ON public.inbox_message TO pg_monitor;
+GRANT SELECT (seq, consumer, message_id, stored_at, state) ON public.inbox_message TO pg_monitor;
 
 COMMENT ON TABLE public.inbox_offset IS
     'Ranges of Kafka offsets claimed by each consumer, for detecting lost commits. Deleting a row makes its consumer reread.';

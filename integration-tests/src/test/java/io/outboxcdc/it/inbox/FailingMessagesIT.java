@@ -213,7 +213,7 @@ class FailingMessagesIT extends ConsumerFixture {
     }
 
     @Test
-    void aDeadLetterThatIsSentBackTakesEffectOnceItsClaimIsForgotten() throws Exception {
+    void aDeadLetterThatIsSentBackTakesEffectOnce() throws Exception {
         AtomicBoolean broken = new AtomicBoolean(true);
         Effects effects = new Effects(name);
         MessageHandler handler = (connection, message) -> {
@@ -230,7 +230,6 @@ class FailingMessagesIT extends ConsumerFixture {
             broken.set(false);
             ConsumerRecord<byte[], byte[]> letter = records(name + "-dead").get(0);
 
-            assertThat(claims.forget("k0/1")).isTrue();
             for (int time = 0; time < 2; time++) {
                 stack.send(new ProducerRecord<>(name, null, letter.key(), letter.value(), letter.headers()));
             }
@@ -238,6 +237,7 @@ class FailingMessagesIT extends ConsumerFixture {
             await().atMost(SOON).until(() -> consumer.counts().repeats() == 1);
             awaitEffects(1);
         }
+        assertThat(claims.forget("k0/1")).isTrue();
         assertThat(claims.forget("never seen")).isFalse();
     }
 

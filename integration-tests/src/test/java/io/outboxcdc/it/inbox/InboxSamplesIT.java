@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Random;
 
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
@@ -115,11 +114,8 @@ class InboxSamplesIT {
     }
 
     private static void statements(InboxStack stack) throws Exception {
-
-        for (String section : List.of("Set up", "Failed messages")) {
-            for (String statement : DocumentedSql.of("how-to/use-the-inbox.md", section)) {
-                stack.execute(statement);
-            }
+        for (String statement : DocumentedSql.of("how-to/use-the-inbox.md", "Set up")) {
+            stack.execute(statement);
         }
     }
 }

@@ -95,6 +95,10 @@ final class InboxStack implements SqlDatabase, AutoCloseable {
         parts().connect().awaitRunning(OutboxPipeline.CONNECTOR, atMost);
     }
 
+    Admin admin() {
+        return admin;
+    }
+
     HikariDataSource pool() {
         return pool;
     }

@@ -3,8 +3,10 @@ package io.outboxcdc.it.inbox;
 import io.outboxcdc.client.inbox.InboxConsumer;
 import io.outboxcdc.client.inbox.InboxConsumerBuilder;
 import io.outboxcdc.client.inbox.InboxCounts;
+import io.outboxcdc.client.inbox.InboxGap;
 import io.outboxcdc.client.inbox.MessageHandler;
 
+import java.util.List;
 import java.util.function.UnaryOperator;
 
 /** A consumer on a thread of its own. */
@@ -33,6 +35,10 @@ final class Running implements AutoCloseable {
 
     InboxCounts counts() {
         return consumer.counts();
+    }
+
+    List<InboxGap> gaps() {
+        return consumer.gaps();
     }
 
     boolean isAlive() {

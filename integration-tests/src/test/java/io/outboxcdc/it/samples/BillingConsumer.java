@@ -18,7 +18,7 @@ public final class BillingConsumer {
         return InboxConsumer.builder("billing", dataSource, BillingConsumer::invoice)
                 .kafka("bootstrap.servers", bootstrapServers)
                 .topics(topic)
-                .retry(RetryPolicy.forever().deadLetterAfter(10, "billing.dead-letter"))
+                .retry(RetryPolicy.forever().parkAfter(10))
                 .build();
     }
 

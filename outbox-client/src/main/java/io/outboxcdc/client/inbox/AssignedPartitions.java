@@ -17,11 +17,13 @@ import java.util.Set;
 final class AssignedPartitions {
 
     private final Consumer<byte[], byte[]> kafka;
+    private final GapGuard guard;
     private final CheckpointMetadata metadata;
     private final Set<TopicPartition> loaded = new HashSet<>();
     private final Map<TopicPartition, PartitionProgress> tracked = new HashMap<>();
 
-    AssignedPartitions(Consumer<byte[], byte[]> kafka, Inbox inbox) {
+    AssignedPartitions(Consumer<byte[], byte[]> kafka, Inbox inbox, GapGuard guard) {
+        this.guard = guard;
         this.kafka = kafka;
         this.metadata = new CheckpointMetadata(inbox);
     }
@@ -68,6 +70,10 @@ final class AssignedPartitions {
 
     /** The consumer's position; empty while the client is still looking it up, or if the partition was just revoked. */
     Optional<Long> position(TopicPartition partition) {
+        return position(kafka, partition);
+    }
+
+    static Optional<Long> position(Consumer<byte[], byte[]> kafka, TopicPartition partition) {
         try {
             return Optional.of(kafka.position(partition, Duration.ZERO));
         } catch (TimeoutException | IllegalStateException e) {
@@ -83,12 +89,19 @@ final class AssignedPartitions {
         return offsets;
     }
 
+    /** If the commit fails, the partition's next one makes up for it. */
+    void commitAsync(Map<TopicPartition, OffsetAndMetadata> offsets) {
+        if (!offsets.isEmpty()) {
+            kafka.commitAsync(withCheckpoints(offsets), (committed, failure) -> {});
+        }
+    }
+
     /** Adds the checkpoints to offsets that are about to be committed. */
     Map<TopicPartition, OffsetAndMetadata> withCheckpoints(Map<TopicPartition, OffsetAndMetadata> offsets) {
         if (!loaded.containsAll(offsets.keySet())) {
             load();
         }
-        Map<TopicPartition, OffsetAndMetadata> result = new HashMap<>(offsets);
+        Map<TopicPartition, OffsetAndMetadata> result = guard.commit(offsets);
         result.replaceAll((partition, offset) -> progress(partition)
                 .map(progress -> metadata.write(partition, limited(partition, offset, progress), progress.checkpoint()))
                 .orElse(offset));

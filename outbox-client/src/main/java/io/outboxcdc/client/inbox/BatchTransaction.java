@@ -129,6 +129,9 @@ record BatchTransaction(InboxContext context, LaneLocks locks, DeadLetterSink de
             }
         }
         context.store().remove(sent).run(transaction.connection());
+        for (StoredMessage letter : sent) {
+            context.inbox().release(transaction.connection(), letter.message());
+        }
         transaction.commit();
         context.counters().deadLetters.add(sent.size());
     }

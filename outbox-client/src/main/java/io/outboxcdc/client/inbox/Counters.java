@@ -1,8 +1,10 @@
 package io.outboxcdc.client.inbox;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** The running totals behind {@link InboxCounts}. Thread-safe. */
+/** The running totals behind {@link InboxCounts}, and the current gaps. Thread-safe. */
 final class Counters {
 
     final LongAdder handled = new LongAdder();
@@ -13,6 +15,7 @@ final class Counters {
     final LongAdder deadLetters = new LongAdder();
     final LongAdder databaseTroubles = new LongAdder();
     final LongAdder withoutId = new LongAdder();
+    final Set<InboxGap> gaps = ConcurrentHashMap.newKeySet();
 
     InboxCounts counts() {
         return new InboxCounts(

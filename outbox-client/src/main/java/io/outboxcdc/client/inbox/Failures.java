@@ -19,6 +19,7 @@ final class Failures {
     private static final int MAX_CAUSES = 100;
 
     private static final String UNDEFINED_TABLE = "42P01";
+    private static final String UNDEFINED_COLUMN = "42703";
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
     private Failures() {}
@@ -74,7 +75,7 @@ final class Failures {
     static String remedy(Exception failure) {
         String state = failure instanceof SQLException sql ? String.valueOf(sql.getSQLState()) : "";
         return switch (state) {
-            case UNDEFINED_TABLE -> " Apply sql/70_inbox.sql to this database.";
+            case UNDEFINED_TABLE, UNDEFINED_COLUMN -> " Apply sql/70_inbox.sql to this database.";
             case INSUFFICIENT_PRIVILEGE -> " GRANT inbox_consumer TO the role that the consumer logs in as.";
             default -> "";
         };

@@ -6,8 +6,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
@@ -36,6 +38,21 @@ public final class Inbox {
             INSERT INTO %s (consumer, message_id)
             SELECT ?, id FROM unnest(?::text[]) AS id WHERE %s ORDER BY id
             ON CONFLICT DO NOTHING RETURNING message_id""";
+
+    /**
+     * As {@link #CLAIM_ALL}, with a topic for each id, or an empty one. Events with one id share a row, which lists their topics. A
+     * row without topics stands for all, so claims with and without a topic match each other.
+     */
+    private static final String CLAIM_IN_TOPICS = """
+            INSERT INTO %s AS stored (consumer, message_id, topics)
+            SELECT ?, id, nullif(ARRAY[topic], '{""}') FROM unnest(?::text[], ?::text[]) AS asked (id, topic) WHERE %s ORDER BY id
+            ON CONFLICT (consumer, message_id) DO UPDATE SET topics = stored.topics || excluded.topics, claimed_at = now()
+            WHERE NOT stored.topics @> excluded.topics RETURNING message_id""";
+
+    private static final String RELEASE =
+            "DELETE FROM %s WHERE consumer = ? AND message_id = ? AND (topics IS NULL OR topics = ARRAY[?::text])";
+    private static final String RELEASE_TOPIC =
+            "UPDATE %s SET topics = array_remove(topics, ?::text) WHERE consumer = ? AND message_id = ?";
 
     private final String consumer;
     private final TableName table;
@@ -105,12 +122,6 @@ public final class Inbox {
      * @throws SQLException if the statement fails; roll back the transaction
      */
     public Set<String> claimAll(Connection connection, Collection<String> messageIds) throws SQLException {
-        return claimAll(connection, messageIds, new RoundTrip());
-    }
-
-    /** Claims the messages and then runs {@code following}, in one round trip. Returns the new ids. */
-    Set<String> claimAll(Connection connection, Collection<String> messageIds, RoundTrip following)
-            throws SQLException {
         requireTransaction(connection);
         if (messageIds.isEmpty()) {
             return new HashSet<>();
@@ -123,9 +134,48 @@ public final class Inbox {
                         CLAIM_ALL.formatted(table.sql(), DURABLE_COMMIT),
                         parameters,
                         row -> claimed.add(requireUnchanged(row.getString(1), all)))
-                .then(following)
                 .run(connection);
         return claimed;
+    }
+
+    /** Claims the messages and then runs {@code following}, in one round trip. Returns the new claims, in a modifiable set. */
+    Set<Claim> claimMessages(Connection connection, List<InboxMessage> messages, RoundTrip following)
+            throws SQLException {
+        Set<Claim> claimed = new HashSet<>();
+        List<Claim> remaining = messages.stream().map(Claim::of).toList();
+        RoundTrip statements = new RoundTrip();
+        // A statement cannot change a row twice. The first one locks every id, so the others cannot deadlock.
+        while (!remaining.isEmpty()) {
+            Map<String, Claim> byId = new HashMap<>();
+            remaining.forEach(claim -> byId.putIfAbsent(claim.id(), claim));
+            remaining = remaining.stream()
+                    .filter(claim -> !claim.equals(byId.get(claim.id())))
+                    .toList();
+            statements.query(
+                    CLAIM_IN_TOPICS.formatted(table.sql(), DURABLE_COMMIT),
+                    List.of(
+                            consumer,
+                            byId.values().stream().map(Claim::id).toArray(String[]::new),
+                            byId.values().stream().map(Claim::topic).toArray(String[]::new)),
+                    row -> claimed.add(byId.get(requireUnchanged(row.getString(1), byId.keySet()))));
+        }
+        statements.then(following).run(connection);
+        return claimed;
+    }
+
+    /**
+     * Removes a message's claim, so that a replay is handled. Call it in a {@link MessageHandler} that skips the message, for
+     * example because it does not know the event type yet.
+     *
+     * @param connection the handler's connection
+     */
+    public void release(Connection connection, InboxMessage message) throws SQLException {
+        List<Object> key = List.of(consumer, message.id(), message.topic());
+        List<Object> topicFirst = List.of(message.topic(), consumer, message.id());
+        IndexPlans.around(new RoundTrip()
+                        .add(RELEASE.formatted(table.sql()), key, executed -> {})
+                        .add(RELEASE_TOPIC.formatted(table.sql()), topicFirst, executed -> {}))
+                .run(connection);
     }
 
     /**

@@ -68,6 +68,11 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
         return counters.counts();
     }
 
+    /** The assigned partitions that wait because Kafka has deleted their next records. */
+    public List<InboxGap> gaps() {
+        return List.copyOf(counters.gaps);
+    }
+
     /**
      * Consumes until {@link #close()} or an interrupt. Call it only once.
      *
@@ -98,11 +103,8 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
                         ConsumerSettings.forConsumer(settings.kafka, settings.inbox.consumer()),
                         new ByteArrayDeserializer(),
                         new ByteArrayDeserializer())) {
-            OffsetTracker tracker = new OffsetTracker(kafka, context);
-            Consumer<byte[], byte[]> tracked = TrackingProxy.of(
-                    kafka,
-                    tracker,
-                    new StartOffsets(kafka, settings.inbox, ConsumerSettings.startsAtEnd(settings.kafka)));
+            OffsetTracker tracker = new OffsetTracker(kafka, context, ConsumerSettings.startsAtEnd(settings.kafka));
+            Consumer<byte[], byte[]> tracked = TrackingProxy.of(kafka, tracker);
             Intake intake = new Intake(context, tracker, settings.storeFirst);
             tracked.subscribe(settings.topics);
             consume(new Partitions(tracked, settings.inbox.consumer()), intake, workers);
@@ -110,6 +112,7 @@ public final class InboxConsumer implements Runnable, AutoCloseable {
         } catch (InterruptException e) {
             Thread.currentThread().interrupt();
         } finally {
+            counters.gaps.clear();
             ended.countDown();
         }
         if (interrupted) {

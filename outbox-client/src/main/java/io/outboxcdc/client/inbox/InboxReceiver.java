@@ -68,7 +68,8 @@ public final class InboxReceiver {
     }
 
     /**
-     * Wraps a Kafka consumer, so that it rereads what the database loses in a failover or restore. Use only the returned consumer afterwards.
+     * Wraps a Kafka consumer, so that it rereads what the database loses in a failover or restore, and stops a partition at a
+     * {@linkplain #gaps gap}. Use only the returned consumer afterwards.
      *
      * @param kafka has a {@code group.id} and {@code enable.auto.commit=false}
      * @throws IllegalArgumentException if it has already subscribed
@@ -92,12 +93,11 @@ public final class InboxReceiver {
             throw new IllegalArgumentException(
                     "The consumer has already subscribed. Attach it first, and subscribe with the returned consumer.");
         }
-        OffsetTracker tracker = new OffsetTracker(kafka, context);
+        OffsetTracker tracker = new OffsetTracker(kafka, context, atEnd);
         Workers running = workers;
         return TrackingProxy.of(
                 kafka,
                 tracker,
-                new StartOffsets(kafka, context.inbox(), atEnd),
                 running == null
                         ? receiver(tracker)
                         : new PollStorage(new Intake(context, tracker, true), counters, running));
@@ -154,5 +154,10 @@ public final class InboxReceiver {
     /** The totals since this receiver was created. */
     public InboxCounts counts() {
         return counters.counts();
+    }
+
+    /** The assigned partitions that wait because Kafka has deleted their next records. */
+    public List<InboxGap> gaps() {
+        return List.copyOf(counters.gaps);
     }
 }

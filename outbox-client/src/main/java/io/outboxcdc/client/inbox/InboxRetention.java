@@ -11,7 +11,7 @@ import javax.sql.DataSource;
  * retention plus the longest outage and replay.
  *
  * <p>Deletes in batches, one transaction each, and never deletes an uncommitted claim. The role must be a member of
- * {@code inbox_owner}. Thread-safe.
+ * {@code inbox_consumer}. Thread-safe.
  */
 public final class InboxRetention {
 
@@ -60,7 +60,7 @@ public final class InboxRetention {
     }
 
     /**
-     * Deletes one claim regardless of its age, for example before you redrive a dead letter.
+     * Deletes one claim regardless of its age, for example before you replay a discarded message.
      *
      * @return false if there is no such claim
      */

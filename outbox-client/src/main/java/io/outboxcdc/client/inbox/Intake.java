@@ -38,17 +38,17 @@ final class Intake {
 
     private @Nullable UnstoredFailure unstored;
 
-    /** The id of the message during which {@link #takeOne} last lost its connection. */
-    private @Nullable String disconnected;
+    /** The message during which {@link #takeOne} last lost its connection. */
+    private @Nullable Claim disconnected;
 
     /**
      * A handler failure that an outage kept from being stored. The handler is not rerun, since it may have caused the
      * outage.
      */
-    private record UnstoredFailure(String messageId, HandlerFailure failure) {
+    private record UnstoredFailure(Claim claim, HandlerFailure failure) {
 
         boolean isOf(InboxMessage message) {
-            return message.id().equals(messageId);
+            return Claim.of(message).equals(claim);
         }
     }
 
@@ -98,7 +98,7 @@ final class Intake {
      * since the message may cause it.
      */
     private void takeReconnecting(InboxMessage message) throws SQLException {
-        if (!message.id().equals(disconnected) && (unstored == null || !unstored.isOf(message))) {
+        if (!Claim.of(message).equals(disconnected) && (unstored == null || !unstored.isOf(message))) {
             try {
                 takeBatch(List.of(message));
                 return;
@@ -107,7 +107,7 @@ final class Intake {
                     storeFailed(message, failure);
                     return;
                 }
-                disconnected = message.id();
+                disconnected = Claim.of(message);
                 counters.databaseTroubles.increment();
             }
         }
@@ -171,7 +171,7 @@ final class Intake {
     }
 
     private void storeFailed(InboxMessage message, HandlerFailure failure) throws SQLException {
-        unstored = new UnstoredFailure(message.id(), failure);
+        unstored = new UnstoredFailure(Claim.of(message), failure);
         boolean claimed;
         try (Transaction transaction = Transaction.begin(context.dataSource())) {
             claimed = !claim(transaction.connection(), List.of(message), new RoundTrip())
@@ -242,8 +242,10 @@ final class Intake {
 
     private List<InboxMessage> claim(Connection connection, List<InboxMessage> messages, RoundTrip following)
             throws SQLException {
-        Set<String> claimed = claims.claim(connection, messages, following);
-        // Removing the id keeps only the first of several messages that share it.
-        return messages.stream().filter(message -> claimed.remove(message.id())).toList();
+        Set<Claim> claimed = claims.claim(connection, messages, following);
+        // Removing the claim keeps only the first of several messages that share it.
+        return messages.stream()
+                .filter(message -> claimed.remove(Claim.of(message)))
+                .toList();
     }
 }

@@ -1,26 +1,19 @@
 package io.outboxcdc.client.inbox;
 
-import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.TimeoutException;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Compares the checkpoints of the assigned partitions with the database once, and rewinds those that lost commits. */
-record LossCheck(
-        Consumer<byte[], byte[]> kafka, AssignedPartitions partitions, OffsetTable.Snapshot stored, String consumer) {
+record LossCheck(GapGuard guard, AssignedPartitions partitions, OffsetTable.Snapshot stored, String consumer) {
 
     private static final Logger LOG = System.getLogger("io.outboxcdc.client.inbox");
-    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(10);
 
     /**
      * Runs the check.
@@ -32,6 +25,9 @@ record LossCheck(
         Map<TopicPartition, Long> lost = new HashMap<>();
         Map<TopicPartition, OffsetAndMetadata> changed = new HashMap<>();
         for (TopicPartition partition : partitions.all()) {
+            if (guard.isWithheld(partition)) {
+                continue;
+            }
             Optional<PartitionProgress> progress = partitions.progress(partition);
             OptionalLong from = progress.filter(known -> stored.access() != OffsetTable.Access.DENIED)
                     .map(known -> known.checkpoint().lostFrom(stored.of(partition)))
@@ -51,16 +47,11 @@ record LossCheck(
                 progress.get().catchUpWith(stored.of(partition));
             }
         }
-        Map<TopicPartition, Long> earliest = earliestOffsets(lost.keySet(), polled.keySet());
-        lost.keySet().retainAll(earliest.keySet());
         lost.forEach((partition, from) -> {
-            changed.put(partition, rewind(partition, from, earliest.getOrDefault(partition, from)));
+            changed.put(partition, rewind(partition, from));
             polled.remove(partition);
         });
-        if (!changed.isEmpty()) {
-            // If this fails, the partition's next commit saves the checkpoint.
-            kafka.commitAsync(partitions.withCheckpoints(changed), (offsets, failure) -> {});
-        }
+        partitions.commitAsync(changed);
         return !lost.isEmpty();
     }
 
@@ -76,10 +67,9 @@ record LossCheck(
         }
     }
 
-    /** Never seeks before the earliest offset, where {@code auto.offset.reset} could skip the whole partition. */
-    private OffsetAndMetadata rewind(TopicPartition partition, long lostFrom, long earliest) {
-        long offset = Math.max(lostFrom, earliest);
-        kafka.seek(partition, offset);
+    /** If Kafka has deleted the lost records, the guard then finds the gap. */
+    private OffsetAndMetadata rewind(TopicPartition partition, long offset) {
+        guard.rewind(partition, offset);
         if (stored.access() == OffsetTable.Access.GRANTED) {
             Checkpoint before = partitions.progress(partition).orElseThrow().checkpoint();
             partitions.track(partition, before.rewoundTo(offset, stored.of(partition)), offset);
@@ -90,23 +80,6 @@ record LossCheck(
                 Level.WARNING,
                 "INBOX_REWOUND: the database of consumer " + consumer + " has lost commits. Rereading " + partition
                         + " from offset " + offset + ".");
-        if (offset > lostFrom) {
-            LOG.log(
-                    Level.ERROR,
-                    "INBOX_RECORDS_EXPIRED: consumer " + consumer + " cannot reread offsets " + lostFrom + " to "
-                            + (offset - 1) + " of " + partition
-                            + ", which Kafka has deleted. Their effects may be missing. Republish them with outboxctl replay.");
-        }
         return new OffsetAndMetadata(offset);
-    }
-
-    private Map<TopicPartition, Long> earliestOffsets(Set<TopicPartition> lost, Set<TopicPartition> polled) {
-        try {
-            return lost.isEmpty() ? Map.of() : kafka.beginningOffsets(lost, LOOKUP_TIMEOUT);
-        } catch (TimeoutException e) {
-            // A partition without a leader must not block those that deliver records. A later check rewinds it.
-            Failures.logKafka(consumer, "some partitions cannot be rewound yet", e);
-            return earliestOffsets(lost.stream().filter(polled::contains).collect(Collectors.toSet()), Set.of());
-        }
     }
 }

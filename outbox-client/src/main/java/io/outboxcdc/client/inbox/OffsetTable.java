@@ -4,7 +4,6 @@ import io.outboxcdc.client.internal.MessageTrace;
 import io.outboxcdc.sql.internal.task.Jdbc;
 import org.apache.kafka.common.TopicPartition;
 
-import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -28,7 +27,9 @@ final class OffsetTable {
             FROM to_regclass(?) AS t""";
 
     private static final String READ = ON_PRIMARY + """
-            SELECT topic, record_partition, range_id, first_offset, next_offset FROM %s
+            SELECT topic, record_partition, range_id, first_offset, next_offset, group_id,
+                coalesce(nullif(newest_time, -1), extract(epoch FROM updated_at) * 1000)::bigint
+            FROM %s
             WHERE consumer = ? AND (topic, record_partition) IN (SELECT * FROM unnest(?::text[], ?::int[]))
             ORDER BY updated_at DESC""";
 
@@ -46,11 +47,13 @@ final class OffsetTable {
      * partitions conflict. Sorting prevents deadlocks.
      */
     private static final String EXTEND = """
-            INSERT INTO %s AS stored (consumer, topic, record_partition, range_id, first_offset, next_offset, segment)
-            SELECT ?, * FROM unnest(?::text[], ?::int[], ?::uuid[], ?::bigint[], ?::bigint[], ?::bigint[]) ORDER BY 4
+            INSERT INTO %s AS stored (consumer, topic, record_partition, range_id, first_offset, next_offset, segment,
+                newest_time, group_id)
+            SELECT ?, *, ? FROM unnest(?::text[], ?::int[], ?::uuid[], ?::bigint[], ?::bigint[], ?::bigint[], ?::bigint[]) ORDER BY 4
             ON CONFLICT (consumer, topic, record_partition, range_id, segment) DO UPDATE
             SET next_offset = greatest(stored.next_offset, excluded.next_offset),
                 segment = greatest(stored.next_offset, excluded.next_offset) / %s,
+                newest_time = greatest(stored.newest_time, excluded.newest_time), group_id = excluded.group_id,
                 updated_at = CASE WHEN stored.next_offset < excluded.next_offset THEN now() ELSE stored.updated_at END
             WHERE stored.next_offset >= excluded.first_offset
             RETURNING range_id, first_offset""";
@@ -61,16 +64,24 @@ final class OffsetTable {
         TABLE_MISSING
     }
 
+    /**
+     * The end of a group's newest range.
+     *
+     * @param newestTime no record of the range has a later timestamp
+     */
+    record LastClaim(long next, long newestTime) {}
+
     /** The stored ranges of some partitions, newest first. */
-    record Snapshot(Access access, Map<TopicPartition, List<OffsetRange>> ranges) {
+    record Snapshot(
+            Access access, Map<TopicPartition, List<OffsetRange>> ranges, Map<TopicPartition, LastClaim> lastClaims) {
 
         List<OffsetRange> of(TopicPartition partition) {
             return ranges.getOrDefault(partition, List.of());
         }
     }
 
-    /** A range that the database must already contain, and its new end. */
-    record Extension(TopicPartition partition, OffsetRange range, long next) {
+    /** A range that the database must already contain, its new end, and the latest timestamp of the added records or -1. */
+    record Extension(TopicPartition partition, OffsetRange range, long next, long newestTime) {
 
         /** The segment of the row to update, or of the row to insert for a new range. */
         long segment() {
@@ -80,14 +91,28 @@ final class OffsetTable {
 
     private final InboxContext context;
     private final Inbox inbox;
+    private final String group;
     private final String table;
     private final String extendSql;
 
-    OffsetTable(InboxContext context) {
+    OffsetTable(InboxContext context, String group) {
+        this.group = group;
         this.context = context;
         this.inbox = context.inbox();
         this.table = inbox.table().related("offset").sql();
         this.extendSql = EXTEND.formatted(table, SEGMENT_OFFSETS);
+    }
+
+    String group() {
+        return group;
+    }
+
+    Map<TopicPartition, LastClaim> lastClaims(Set<TopicPartition> partitions) throws SQLException {
+        try {
+            return partitions.isEmpty() ? Map.of() : read(partitions).lastClaims();
+        } catch (RuntimeException e) {
+            throw new SQLException(e);
+        }
     }
 
     @SuppressWarnings("try") // The trace is only closed.
@@ -96,8 +121,12 @@ final class OffsetTable {
                 Transaction transaction = Transaction.begin(context.dataSource())) {
             Access access = Jdbc.list(transaction.connection(), ACCESS, OffsetTable::access, table)
                     .get(0);
-            Snapshot snapshot = new Snapshot(
-                    access, access == Access.GRANTED ? ranges(transaction.connection(), partitions) : Map.of());
+            Snapshot snapshot = new Snapshot(access, new HashMap<>(), new HashMap<>());
+            if (access == Access.GRANTED) {
+                new RoundTrip()
+                        .query(READ.formatted(table), keysOf(List.copyOf(partitions)), row -> add(row, snapshot))
+                        .run(transaction.connection());
+            }
             transaction.rollBack();
             return snapshot;
         }
@@ -113,6 +142,8 @@ final class OffsetTable {
                 extensions.stream().mapToLong(each -> each.range().next()).toArray());
         parameters.add(extensions.stream().mapToLong(Extension::next).toArray());
         parameters.add(extensions.stream().mapToLong(Extension::segment).toArray());
+        parameters.add(extensions.stream().mapToLong(Extension::newestTime).toArray());
+        parameters.add(1, group);
         return new RoundTrip().add(extendSql, parameters, executed -> requireComplete(executed, extensions));
     }
 
@@ -143,16 +174,15 @@ final class OffsetTable {
         return row.getBoolean(3) ? Access.GRANTED : Access.DENIED;
     }
 
-    private Map<TopicPartition, List<OffsetRange>> ranges(Connection connection, Set<TopicPartition> partitions)
-            throws SQLException {
-        Map<TopicPartition, List<OffsetRange>> ranges = new HashMap<>();
-        RoundTrip.RowReader reader = row -> ranges.computeIfAbsent(
-                        new TopicPartition(row.getString(1), row.getInt(2)), key -> new ArrayList<>())
+    private void add(ResultSet row, Snapshot snapshot) throws SQLException {
+        TopicPartition partition = new TopicPartition(row.getString(1), row.getInt(2));
+        snapshot.ranges()
+                .computeIfAbsent(partition, key -> new ArrayList<>())
                 .add(new OffsetRange(row.getObject(3, UUID.class), row.getLong(4), row.getLong(5)));
-        new RoundTrip()
-                .query(READ.formatted(table), keysOf(List.copyOf(partitions)), reader)
-                .run(connection);
-        return ranges;
+        // Rows of earlier releases name no group.
+        if (row.getString(6) == null || row.getString(6).equals(group)) {
+            snapshot.lastClaims().putIfAbsent(partition, new LastClaim(row.getLong(5), row.getLong(7)));
+        }
     }
 
     private List<Object> keysOf(List<TopicPartition> partitions) {

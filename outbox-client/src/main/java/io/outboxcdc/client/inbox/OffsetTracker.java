@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -32,19 +33,27 @@ final class OffsetTracker implements Claims {
     private static final Logger LOG = System.getLogger("io.outboxcdc.client.inbox");
     private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private final Consumer<byte[], byte[]> kafka;
     private final Inbox inbox;
     private final OffsetTable table;
+    private final GapGuard guard;
     private final AssignedPartitions partitions;
     private boolean enabled = true;
     private long nextCheck = System.nanoTime();
     private @Nullable SQLException checkFailure;
 
-    OffsetTracker(Consumer<byte[], byte[]> kafka, InboxContext context) {
-        this.kafka = kafka;
+    OffsetTracker(Consumer<byte[], byte[]> kafka, InboxContext context, boolean atEnd) {
         this.inbox = context.inbox();
-        this.table = new OffsetTable(context);
-        this.partitions = new AssignedPartitions(kafka, inbox);
+        this.table = new OffsetTable(context, kafka.groupMetadata().groupId());
+        this.guard = new GapGuard(kafka, context, table, atEnd);
+        this.partitions = new AssignedPartitions(kafka, inbox, guard);
+    }
+
+    String consumer() {
+        return inbox.consumer();
+    }
+
+    GapGuard guard() {
+        return guard;
     }
 
     AssignedPartitions partitions() {
@@ -57,7 +66,8 @@ final class OffsetTracker implements Claims {
         records.forEach(
                 record -> polled.putIfAbsent(new TopicPartition(record.topic(), record.partition()), record.offset()));
         try {
-            if (!isCheckDue(polled.keySet()) || !rewindIfLost(polled)) {
+            if (guard.check(records, polled) && (!isCheckDue(polled.keySet()) || !rewindIfLost(polled))) {
+                partitions.commitAsync(guard.idlePositions());
                 polled.forEach((partition, first) -> {
                     List<ConsumerRecord<byte[], byte[]>> own = records.records(partition);
                     partitions
@@ -87,7 +97,7 @@ final class OffsetTracker implements Claims {
     private boolean rewindIfLost(Map<TopicPartition, Long> polled) {
         try {
             return readTable()
-                    .map(stored -> new LossCheck(kafka, partitions, stored, inbox.consumer()).run(polled))
+                    .map(stored -> new LossCheck(guard, partitions, stored, inbox.consumer()).run(polled))
                     .orElse(false);
         } finally {
             nextCheck = System.nanoTime() + CHECK_INTERVAL_NANOS;
@@ -123,7 +133,7 @@ final class OffsetTracker implements Claims {
     private void putBack(Map<TopicPartition, Long> polled) {
         polled.forEach((partition, first) -> {
             try {
-                kafka.seek(partition, first);
+                guard.rewind(partition, first);
             } catch (IllegalStateException e) {
                 Failures.logKafka(inbox.consumer(), "partition " + partition + " was revoked", e);
             }
@@ -131,14 +141,13 @@ final class OffsetTracker implements Claims {
     }
 
     @Override
-    public Set<String> claim(Connection connection, List<InboxMessage> messages, RoundTrip following)
+    public Set<Claim> claim(Connection connection, List<InboxMessage> messages, RoundTrip following)
             throws SQLException {
-        List<String> ids = messages.stream().map(InboxMessage::id).toList();
         try {
             List<OffsetTable.Extension> extensions = extensions(messages);
-            return inbox.claimAll(
+            return inbox.claimMessages(
                     connection,
-                    ids,
+                    messages,
                     extensions.isEmpty() ? following : table.extend(extensions).then(following));
         } catch (SQLException e) {
             nextCheck = System.nanoTime();
@@ -148,17 +157,23 @@ final class OffsetTracker implements Claims {
 
     private List<OffsetTable.Extension> extensions(List<InboxMessage> messages) throws SQLException {
         List<OffsetTable.Extension> extensions = new ArrayList<>();
+        Map<TopicPartition, Long> times =
+                highest(messages, message -> message.time().toEpochMilli());
         for (Map.Entry<TopicPartition, Long> end : ends(messages).entrySet()) {
             TopicPartition partition = end.getKey();
             Optional<Checkpoint> known = partitions.progress(partition).map(PartitionProgress::beginClaim);
             if (known.isPresent()) {
                 OffsetRange current = known.get().current();
                 OffsetRange previous = known.get().previous();
-                extensions.add(new OffsetTable.Extension(partition, current, Math.max(current.next(), end.getValue())));
+                extensions.add(new OffsetTable.Extension(
+                        partition,
+                        current,
+                        Math.max(current.next(), end.getValue()),
+                        times.getOrDefault(partition, -1L)));
                 if (current.isEmpty() && previous != null) {
                     // A new range has no row yet, so its first claim checks for lost commits against the previous
                     // range.
-                    extensions.add(new OffsetTable.Extension(partition, previous, previous.next()));
+                    extensions.add(new OffsetTable.Extension(partition, previous, previous.next(), -1));
                 }
             } else if (enabled) {
                 throw checkFailure != null
@@ -177,10 +192,12 @@ final class OffsetTracker implements Claims {
     }
 
     private static Map<TopicPartition, Long> ends(List<InboxMessage> messages) {
+        return highest(messages, message -> message.offset() + 1);
+    }
+
+    private static Map<TopicPartition, Long> highest(List<InboxMessage> messages, Function<InboxMessage, Long> value) {
         return messages.stream()
                 .collect(Collectors.toMap(
-                        message -> new TopicPartition(message.topic(), message.partition()),
-                        message -> message.offset() + 1,
-                        Math::max));
+                        message -> new TopicPartition(message.topic(), message.partition()), value, Math::max));
     }
 }

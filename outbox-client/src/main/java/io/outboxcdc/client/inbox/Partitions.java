@@ -19,9 +19,9 @@ record Partitions(Consumer<byte[], byte[]> kafka, String consumer) {
     /** If {@code waiting}, pauses all partitions but still polls, which keeps the consumer in its group. */
     ConsumerRecords<byte[], byte[]> poll(Duration timeout, boolean waiting) {
         if (waiting) {
-            each(kafka.assignment(), one -> kafka.pause(Set.of(one)));
+            pause(kafka.assignment());
         } else {
-            each(kafka.paused(), one -> kafka.resume(Set.of(one)));
+            resume(kafka.paused());
         }
         try {
             return kafka.poll(timeout);
@@ -31,6 +31,14 @@ record Partitions(Consumer<byte[], byte[]> kafka, String consumer) {
             Failures.logKafka(consumer, "a poll failed and will be retried", e);
             return ConsumerRecords.empty();
         }
+    }
+
+    void pause(Set<TopicPartition> partitions) {
+        each(partitions, one -> kafka.pause(Set.of(one)));
+    }
+
+    void resume(Set<TopicPartition> partitions) {
+        each(partitions, one -> kafka.resume(Set.of(one)));
     }
 
     /**

@@ -21,7 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Reports a Kafka consumer's polls, seeks, commits and assignments to an {@link OffsetTracker}. It is a dynamic proxy because the methods
@@ -39,24 +41,23 @@ final class TrackingProxy implements InvocationHandler {
     private final Consumer<byte[], byte[]> kafka;
     private final OffsetTracker tracker;
     private final AssignedPartitions partitions;
-    private final StartOffsets start;
+    private final GapGuard guard;
 
-    private TrackingProxy(Consumer<byte[], byte[]> kafka, OffsetTracker tracker, StartOffsets start) {
-        this.start = start;
+    private TrackingProxy(Consumer<byte[], byte[]> kafka, OffsetTracker tracker) {
+        this.guard = tracker.guard();
         this.kafka = kafka;
         this.tracker = tracker;
         this.partitions = tracker.partitions();
     }
 
     @SuppressWarnings("unchecked") // The proxy has the record types of the consumer that it wraps.
-    static Consumer<byte[], byte[]> of(Consumer<byte[], byte[]> kafka, OffsetTracker tracker, StartOffsets start) {
-        return proxy(Consumer.class, new TrackingProxy(kafka, tracker, start));
+    static Consumer<byte[], byte[]> of(Consumer<byte[], byte[]> kafka, OffsetTracker tracker) {
+        return proxy(Consumer.class, new TrackingProxy(kafka, tracker));
     }
 
     @SuppressWarnings("unchecked") // receive declares the type of its argument.
-    static ReceivingConsumer of(
-            Consumer<byte[], byte[]> kafka, OffsetTracker tracker, StartOffsets start, Receiver receiver) {
-        TrackingProxy tracking = new TrackingProxy(kafka, tracker, start);
+    static ReceivingConsumer of(Consumer<byte[], byte[]> kafka, OffsetTracker tracker, Receiver receiver) {
+        TrackingProxy tracking = new TrackingProxy(kafka, tracker);
         return proxy(ReceivingConsumer.class, (proxy, method, arguments) -> {
             if (method.getDeclaringClass() != ReceivingConsumer.class) {
                 Object result = tracking.invoke(proxy, method, arguments);
@@ -103,28 +104,62 @@ final class TrackingProxy implements InvocationHandler {
             case "seek" -> {
                 Object target = Objects.requireNonNull(arguments.get(1));
                 long offset = target instanceof OffsetAndMetadata full ? full.offset() : (Long) target;
-                partitions
-                        .progress((TopicPartition) Objects.requireNonNull(first))
-                        .ifPresent(progress -> progress.sought(offset));
+                TopicPartition partition = (TopicPartition) Objects.requireNonNull(first);
+                partitions.progress(partition).ifPresent(progress -> progress.sought(offset));
+                guard.sought(partition, offset);
             }
-            // Partitions that were dropped since the last poll restart at their committed offsets.
-            case "assign" ->
-                partitions.unload(partitions.all().stream()
-                        .filter(Predicate.not(kafka.assignment()::contains))
-                        .toList());
-            case "poll", "position" -> start.settle();
+            case "seekToBeginning", "seekToEnd" -> {
+                Collection<TopicPartition> moved = (Collection<TopicPartition>) Objects.requireNonNull(first);
+                guard.forget(moved.isEmpty() ? kafka.assignment() : moved);
+            }
+            case "assign" -> {
+                assign((Collection<TopicPartition>) Objects.requireNonNull(first));
+                return null;
+            }
+            case "poll" -> {
+                return poll(method, arguments.toArray());
+            }
+            case "position" -> guard.settle();
             default -> {}
         }
         Method overload = types.size() == method.getParameterCount()
                 ? method
                 : Consumer.class.getMethod(method.getName(), types.toArray(Class<?>[]::new));
         Object result = call(kafka, overload, arguments.toArray());
-        if (method.getName().equals("assign")) {
-            start.add(kafka.assignment());
+        if (Set.of("close", "unsubscribe").contains(method.getName())) {
+            guard.forgetAll();
         }
-        return result instanceof ConsumerRecords<?, ?> records
-                ? tracker.afterPoll((ConsumerRecords<byte[], byte[]>) records)
-                : result;
+        return result;
+    }
+
+    /** Partitions that were dropped since the last poll restart at their committed offsets. */
+    private void assign(Collection<TopicPartition> wanted) {
+        Set<TopicPartition> before = Set.copyOf(kafka.assignment());
+        kafka.assign(wanted);
+        List<TopicPartition> added =
+                wanted.stream().filter(Predicate.not(before::contains)).toList();
+        partitions.unload(added);
+        guard.forget(before.stream().filter(Predicate.not(wanted::contains)).toList());
+        guard.assigned(added);
+    }
+
+    /** Pauses the withheld partitions only during the poll, so that the application's own pauses are unaffected. */
+    @SuppressWarnings("unchecked") // A poll returns the record types of its consumer.
+    private ConsumerRecords<byte[], byte[]> poll(Method method, @Nullable Object[] arguments) throws Throwable {
+        guard.settle();
+        Partitions each = new Partitions(kafka, tracker.consumer());
+        Set<TopicPartition> withheld = kafka.assignment().stream()
+                .filter(partition ->
+                        guard.isWithheld(partition) && !kafka.paused().contains(partition))
+                .collect(Collectors.toSet());
+        each.pause(withheld);
+        Object records;
+        try {
+            records = call(kafka, method, arguments);
+        } finally {
+            each.resume(withheld);
+        }
+        return tracker.afterPoll((ConsumerRecords<byte[], byte[]>) Objects.requireNonNull(records));
     }
 
     /** A partition can be revoked and assigned again within one poll, which only a listener notices. */
@@ -134,10 +169,9 @@ final class TrackingProxy implements InvocationHandler {
             @Override
             public void onPartitionsAssigned(Collection<TopicPartition> assigned) {
                 partitions.unload(assigned);
-                start.add(assigned);
+                guard.assigned(assigned);
                 try {
-                    // A failure ends the poll before it returns records.
-                    start.settle();
+                    guard.settle();
                 } finally {
                     next.ifPresent(listener -> listener.onPartitionsAssigned(assigned));
                 }
@@ -146,11 +180,13 @@ final class TrackingProxy implements InvocationHandler {
             @Override
             public void onPartitionsRevoked(Collection<TopicPartition> revoked) {
                 next.ifPresent(listener -> listener.onPartitionsRevoked(revoked));
+                guard.forget(revoked);
             }
 
             @Override
             public void onPartitionsLost(Collection<TopicPartition> lost) {
                 next.ifPresent(listener -> listener.onPartitionsLost(lost));
+                guard.forget(lost);
             }
         };
     }

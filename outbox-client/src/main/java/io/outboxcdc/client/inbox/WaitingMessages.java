@@ -5,6 +5,7 @@ import io.outboxcdc.sql.internal.task.Jdbc;
 
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -15,6 +16,11 @@ import javax.sql.DataSource;
  */
 public final class WaitingMessages {
 
+    /** How long a message may be stored before it counts as overdue. The default backoff has reached its maximum by then. */
+    public static final Duration OVERDUE_AFTER = Duration.ofMinutes(15);
+
+    private static final String OVERDUE =
+            "SELECT count(*) FROM %s WHERE consumer = ? AND stored_at < now() - ? * interval '1 millisecond'";
     private static final String FAILED = """
             SELECT message_id, topic, record_partition, record_offset, record_time, record_key, record_value, header_names,
                 header_values, state = 'parked' AS parked, attempts, last_error
@@ -60,17 +66,18 @@ public final class WaitingMessages {
 
     /** Returns up to {@code limit} failed messages, oldest first. */
     public List<Failed> failed(int limit) throws SQLException {
-        try (Transaction transaction = Transaction.begin(dataSource)) {
-            List<Failed> failed = Jdbc.list(
-                    transaction.connection(), FAILED.formatted(messageTable), WaitingMessages::read, consumer, limit);
-            transaction.commit();
-            return failed;
-        }
+        return list(FAILED, WaitingMessages::read, consumer, limit);
+    }
+
+    /** Counts the messages that have been stored for longer than {@link #OVERDUE_AFTER}, for whatever reason. */
+    public long overdue() throws SQLException {
+        return list(OVERDUE, row -> row.getLong(1), consumer, OVERDUE_AFTER.toMillis())
+                .get(0);
     }
 
     /** Resets the attempts of a message and makes it due. Returns false if it is not stored. */
     public boolean retry(String messageId) throws SQLException {
-        return update(RETRY, consumer, messageId) == 1;
+        return update(RETRY, consumer, messageId) > 0;
     }
 
     /** Makes all parked messages due, and returns their number. */
@@ -80,7 +87,15 @@ public final class WaitingMessages {
 
     /** Deletes a failed message without handling it, which releases its key. Returns false if it is not stored. */
     public boolean discard(String messageId) throws SQLException {
-        return update(DISCARD, consumer, messageId) == 1;
+        return update(DISCARD, consumer, messageId) > 0;
+    }
+
+    private <T> List<T> list(String sql, Jdbc.RowMapper<T> reader, Object... values) throws SQLException {
+        try (Transaction transaction = Transaction.begin(dataSource)) {
+            List<T> rows = Jdbc.list(transaction.connection(), sql.formatted(messageTable), reader, values);
+            transaction.commit();
+            return rows;
+        }
     }
 
     private int update(String sql, Object... values) throws SQLException {

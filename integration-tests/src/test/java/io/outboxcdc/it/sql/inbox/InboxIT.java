@@ -233,13 +233,9 @@ class InboxIT extends InboxFixture {
     }
 
     @Test
-    void consumersClaimAndWorkAndForgetNothing() {
+    void consumersCannotRewriteOrTruncateTheInbox() {
         for (String forbidden : List.of(
-                "DELETE FROM inbox",
-                "UPDATE inbox SET message_id = 'x'",
-                "TRUNCATE inbox",
-                "TRUNCATE inbox_message",
-                "DROP TABLE inbox")) {
+                "UPDATE inbox SET message_id = 'x'", "TRUNCATE inbox", "TRUNCATE inbox_message", "DROP TABLE inbox")) {
             assertThatThrownBy(() -> database.runAs("worker", forbidden))
                     .as(forbidden)
                     .hasMessageMatching("(?s).*(permission denied|must be owner).*");

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.sql.inbox;
 
 import io.outboxcdc.client.inbox.Inbox;
+import io.outboxcdc.client.inbox.InboxGap;
 import io.outboxcdc.client.inbox.InboxReceiver;
 import io.outboxcdc.client.inbox.InboxRetention;
 import io.outboxcdc.client.inbox.ReceivingConsumer;
@@ -169,13 +170,20 @@ class InboxLostCommitsIT extends InboxFixture {
     }
 
     @Test
-    void aRewindStopsAtTheEarliestRetainedRecord() throws Exception {
+    void aRewindToExpiredRecordsWaitsForAReset() throws Exception {
         backUp();
         Member member = new Member(BILLING).consume(4);
 
         restore();
         logStart = 2 * STEP;
-        member.consume(1);
+
+        send(1);
+        IntStream.range(0, 3).forEach(poll -> member.pollOnce(true));
+        assertThat(member.receiver.gaps()).extracting(InboxGap::last).containsExactly(logStart - 1);
+        assertThat(effects()).isEmpty();
+
+        groupOffsets.put(PARTITION, new OffsetAndMetadata(logStart));
+        new Member(BILLING).consume(0);
 
         assertThat(effects()).containsExactly(2, 3, 4);
     }
@@ -289,7 +297,10 @@ class InboxLostCommitsIT extends InboxFixture {
         @Override
         public synchronized ConsumerRecords<byte[], byte[]> poll(Duration timeout) {
             updateBeginningOffsets(Map.of(PARTITION, logStart));
-            int from = nextIndex();
+            if (position(PARTITION) < logStart) {
+                seek(PARTITION, logStart);
+            }
+            int from = paused().isEmpty() ? nextIndex() : log.size();
             for (int index = from; index < Math.min(from + 3, log.size()); index++) {
                 var record = new ConsumerRecord<>(PARTITION.topic(), 0, index * STEP, new byte[1], new byte[1]);
                 record.headers().add("id", log.get(index).toString().getBytes(UTF_8));

@@ -1,0 +1,128 @@
+package io.outboxcdc.it.sql.inbox;
+
+import io.outboxcdc.client.inbox.InboxReceiver;
+import io.outboxcdc.client.inbox.InboxRetention;
+import io.outboxcdc.client.inbox.MessageHandler;
+import io.outboxcdc.client.inbox.RetryPolicy;
+import io.outboxcdc.client.inbox.WaitingMessages;
+
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.sql.SQLException;
+import java.util.List;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A claim means that the effect of one event happened. */
+class InboxClaimsIT extends InboxFixture {
+
+    private static final String RANDOM_ID = "c4531fab-86cc-4040-898f-b1439628a623";
+
+    private static final MessageHandler HANDLE = (connection, message) ->
+            effect(BILLING, message.topic() + " " + message.id()).apply(connection);
+    private static final MessageHandler FAIL = (connection, message) -> {
+        throw new IllegalStateException("unreadable");
+    };
+
+    @Test
+    void equalIdsOfTwoTopicsAreTwoEventsUnlessTheyAreRandom() throws Exception {
+        for (String id : List.of("1", RANDOM_ID)) {
+            receive(HANDLE, id, "orders", "invoices", "orders", "invoices");
+        }
+
+        assertThat(effects()).containsExactly("invoices 1", "orders 1", "orders " + RANDOM_ID);
+    }
+
+    @Test
+    void failedMessagesOfTwoTopicsWithOneIdAreBothKept() throws Exception {
+        receive(FAIL, "1", "orders", "invoices");
+
+        assertThat(WaitingMessages.of(consumer, "billing").retry("1")).isTrue();
+        handleStored(HANDLE);
+
+        assertThat(effects()).containsExactly("invoices 1", "orders 1");
+    }
+
+    /** Earlier clients and consumers in other languages claim an id without a topic, as {@code deliver} does. */
+    @Test
+    void claimsWithAndWithoutATopicMatchEachOther() throws Exception {
+        deliver(BILLING, "1");
+        receive(HANDLE, "1", "orders");
+        receive(HANDLE, "2", "orders");
+
+        assertThat(deliver(BILLING, "2")).isFalse();
+        assertThat(effects()).containsExactly("1", "orders 2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1", RANDOM_ID})
+    void aSkippedMessageIsHandledOnceAfterItsReplay(String id) throws Exception {
+        receive(BILLING::release, id, "orders");
+        receive(FAIL, id, "orders");
+        WaitingMessages.of(consumer, "billing").retry(id);
+        handleStored(BILLING::release);
+
+        receive(HANDLE, id, "orders", "orders");
+
+        assertThat(effects()).containsExactly("orders " + id);
+    }
+
+    @Test
+    void skippingAMessageKeepsTheClaimOfAnotherTopic() throws Exception {
+        receive(HANDLE, "1", "orders");
+        receive(BILLING::release, "1", "invoices");
+
+        receive(HANDLE, "1", "orders", "invoices");
+
+        assertThat(effects()).containsExactly("invoices 1", "orders 1");
+    }
+
+    @Test
+    void theConsumersRoleDeletesExpiredClaimsAndASharedIdExpiresWithItsLastEvent() throws Exception {
+        receive(HANDLE, "1", "orders");
+        receive(HANDLE, "2", "orders");
+        database.run("UPDATE inbox SET claimed_at = now() - interval '31 days'");
+        receive(HANDLE, "2", "invoices");
+
+        InboxRetention.of(consumer, "billing", InboxRetention.DEFAULT_WINDOW).forget();
+
+        assertThat(database.query("SELECT message_id FROM inbox")).containsExactly("2");
+    }
+
+    @Test
+    void aMessageIsOverdueAfterItHasWaitedLong() throws Exception {
+        WaitingMessages messages = WaitingMessages.of(consumer, "billing");
+        receive(FAIL, "1", "orders");
+        receive(HANDLE, "2", "orders");
+        assertThat(messages.overdue()).isZero();
+
+        database.run("UPDATE inbox_message SET stored_at = now() - interval '16 minutes'");
+
+        assertThat(messages.overdue()).isEqualTo(2);
+        assertThat(WaitingMessages.of(consumer, "mail").overdue()).isZero();
+    }
+
+    private void receive(MessageHandler handler, String id, String... topics) throws SQLException {
+        for (String topic : topics) {
+            ConsumerRecord<byte[], byte[]> record = new ConsumerRecord<>(topic, 0, 0, new byte[1], new byte[1]);
+            record.headers().add("id", id.getBytes(UTF_8));
+            InboxReceiver.of(consumer, BILLING, RetryPolicy.forever(), handler).receive(record);
+        }
+    }
+
+    private void handleStored(MessageHandler handler) throws SQLException {
+        InboxReceiver receiver = InboxReceiver.of(consumer, BILLING, RetryPolicy.forever(), handler);
+        boolean due = true;
+        while (due) {
+            due = receiver.retryDue();
+        }
+    }
+
+    private List<String> effects() throws SQLException {
+        return database.query("SELECT message_id FROM effect ORDER BY message_id COLLATE \"C\"");
+    }
+}
