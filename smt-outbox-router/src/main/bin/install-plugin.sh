@@ -110,16 +110,17 @@ warn_if_private() {
     echo "Only its owner and group can read $1. Unless the worker runs as one of them, run chmod o+rx on it." >&2
 }
 
-# Releases since 0.8.0 list the same classes in the service file that Debezium reads.
-has_current_services() {
+# Prints a number that grows with each release that adds to the service files that Debezium reads; 0 if their classes differ.
+services_of() {
   case ${1##*/} in
-    smt-outbox-router-0.[0-7].*) return 1 ;;
-    smt-outbox-router-[0-9]*) return 0 ;;
-    *) return 1 ;;
+    smt-outbox-router-0.[0-7].*) echo 0 ;;
+    smt-outbox-router-0.[89].* | smt-outbox-router-0.1[01].*) echo 1 ;;
+    smt-outbox-router-[0-9]*) echo 2 ;;
+    *) echo 0 ;;
   esac
 }
 
-# At each reconnect, every Debezium connector of a running worker reopens the loaded jar by its path to read that service file.
+# At each reconnect, every Debezium connector of a running worker reopens the loaded jar by its path to read those service files.
 # So the path must remain, as a link. A starting worker resolves links first, and therefore finds only the new jar.
 retire_jar() {
   old=$1
@@ -132,7 +133,8 @@ retire_jar() {
     esac
     return 0
   fi
-  if [ "${old%/*}" = "$folder" ] && has_current_services "$old" && has_current_services "$name"; then
+  needed=$(services_of "$old")
+  if [ "${old%/*}" = "$folder" ] && [ "$needed" -gt 0 ] && [ "$(services_of "$name")" -ge "$needed" ]; then
     ln -sf "$name.jar" "$old.part"
   else
     # The running worker needs the old content. Connect ignores a .class file beside jars; another suffix fails its scan.

@@ -12,7 +12,6 @@ import io.debezium.spi.schema.DataCollectionId;
 import io.outboxcdc.router.internal.binlog.BinlogGuard;
 import io.outboxcdc.router.internal.connector.delivery.OrderGuard;
 import io.outboxcdc.router.internal.upstream.DebeziumField;
-import io.outboxcdc.router.internal.upstream.QueueOwner;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.errors.ConnectException;
 
@@ -52,9 +51,8 @@ public final class BinlogReconnectGuard
                         value -> String.valueOf(value).strip().equals(getClass().getName()))) {
             try {
                 BinlogGuard.install(dispatcher, coordinator, config);
-                OrderGuard.install(
-                        QueueOwner.of(DebeziumField.QUEUE.of(dispatcher)),
-                        config.getConfig().asMap());
+                OrderGuard.require(
+                        DebeziumField.QUEUE.of(dispatcher), config.getConfig().asMap());
             } catch (SQLException e) {
                 // Debezium retries if the cause is an SQLException.
                 throw new ConnectException("BinlogReconnectGuard cannot query the server.", e);

@@ -1,5 +1,6 @@
 package io.outboxcdc.router;
 
+import io.debezium.heartbeat.DebeziumHeartbeatFactory;
 import io.debezium.pipeline.signal.actions.SignalActionProvider;
 import io.outboxcdc.router.internal.connector.task.StockTaskLink;
 import org.apache.kafka.connect.runtime.isolation.PluginUtils;
@@ -32,6 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** A running worker keeps reading the providers of its own release, and the next worker finds only the installed release. */
 class InstallUnderWorkerIT {
     private static final String SERVICES = "META-INF/services/" + SignalActionProvider.class.getName();
+    private static final String HEARTBEATS = "META-INF/services/" + DebeziumHeartbeatFactory.class.getName();
     private static final String DEBEZIUM = "debezium-connector-postgres-3.3.2.Final.jar";
 
     /** The script relies on every release since 0.8.0 listing these. */
@@ -39,6 +41,8 @@ class InstallUnderWorkerIT {
             io.outboxcdc.router.internal.connector.task.StockTaskLink
             io.outboxcdc.router.BinlogReconnectGuard
             """;
+
+    private static final String SINCE_0_12_0 = "io.outboxcdc.router.internal.connector.task.SnapshotOrder\n";
 
     private final Path folder;
     private final Path releases;
@@ -55,6 +59,8 @@ class InstallUnderWorkerIT {
         "0.7.0, current",
         "0.1.0-SNAPSHOT, current",
         "current, current",
+        "current, 0.11.0",
+        "0.11.0, current 0.11.0",
         "current, 0.8.0",
         "current, 0.7.0",
         "0.8.0, current 0.8.0",
@@ -67,7 +73,7 @@ class InstallUnderWorkerIT {
         Files.copy(last, folder.resolve(last.getFileName()));
         try (URLClassLoader worker = startWorker(folder)) {
             List<String> loaded = providers(worker);
-            assertThat(loaded).hasSize(1);
+            assertThat(loaded).hasSize(running.equals("current") ? 2 : 1);
 
             for (String version : installed.split(" ", -1)) {
                 last = release(version);
@@ -129,7 +135,7 @@ class InstallUnderWorkerIT {
         install(0, folder.toString());
 
         try (URLClassLoader worker = startWorker(folder)) {
-            assertThat(providers(worker)).containsExactly(SINCE_0_8_0);
+            assertThat(providers(worker)).containsExactly(SINCE_0_8_0, SINCE_0_12_0);
         }
     }
 
@@ -157,7 +163,9 @@ class InstallUnderWorkerIT {
     /** Reads the service files as {@link java.util.ServiceLoader} does, which reopens each jar by its path. */
     private static List<String> providers(ClassLoader worker) throws IOException {
         List<String> files = new ArrayList<>();
-        for (URL url : Collections.list(worker.getResources(SERVICES))) {
+        List<URL> urls = Collections.list(worker.getResources(SERVICES));
+        urls.addAll(Collections.list(worker.getResources(HEARTBEATS)));
+        for (URL url : urls) {
             URLConnection connection = url.openConnection();
             connection.setUseCaches(false);
             try (InputStream file = connection.getInputStream()) {

@@ -141,6 +141,19 @@ class FailedWriteIT {
     }
 
     @Test
+    @Tag("ci")
+    void debeziumsOwnConnectorClassKeepsTheOrderToo() throws Exception {
+        List<UUID> written = writeFiftyWithALargeFifth(100_000, "50000");
+        deploy(Map.of("connector.class", "io.debezium.connector.postgresql.PostgresConnector"));
+        assertThat(FailedTask.awaitCause(stack.connect(), NAME)).contains("RecordTooLargeException");
+
+        kafka.configure(TOPIC, "max.message.bytes", "1000000");
+        stack.connect().restart(NAME);
+
+        assertFirstCopies(written);
+    }
+
+    @Test
     void aConnectorThatToleratesErrorsSkipsTheRefusedEventAndContinues() throws Exception {
         List<UUID> written = writeFiftyWithALargeFifth(100_000, "50000");
         written.remove(4);

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.platforms;
 
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.FailedTask;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.TestKafka;
@@ -54,29 +55,49 @@ class MySqlFaultsIT {
     void anEventThatItsTopicRefusesKeepsItsPlaceOnceTheLimitIsRaised() throws Exception {
         try (MySqlPipeline pipeline = new MySqlPipeline(Flavor.MARIADB, folder)) {
             pipeline.start(JvmProfile.QUICK_START);
-            ConnectRest connect = pipeline.stack().connect();
             pipeline.server.sql(insert(0, 1));
             pipeline.deploy();
             pipeline.awaitIds(EVENTS, 1);
-            TestKafka kafka = TestKafka.of(pipeline.stack());
-            kafka.configure(EVENTS, "max.message.bytes", "50000");
+            TestKafka.of(pipeline.stack()).configure(EVENTS, "max.message.bytes", "50000");
 
-            // Compression must not bring it below the limit.
-            String text = Stream.generate(() -> UUID.randomUUID().toString())
-                    .limit(3_000)
-                    .collect(Collectors.joining());
-            String large = insert(5, 6).replace("REPEAT('x', 228)", "'" + text + "'");
-            // The next event of its aggregate comes directly after it, and so is in the producer when Kafka refuses.
-            pipeline.server.sql(
-                    "BEGIN;" + insert(1, 5) + large + insert(55, 56) + insert(6, 55) + insert(56, 99) + "COMMIT;");
-            assertThat(FailedTask.awaitCause(connect, "outbox")).contains("RecordTooLargeException");
-            kafka.configure(EVENTS, "max.message.bytes", "1000000");
-            connect.restart("outbox");
-            await().atMost(TestStacks.SOON)
-                    .until(() -> connect.status("outbox").orElseThrow().isRunning());
+            pipeline.server.sql(aTransactionWithALargeEvent());
 
-            assertThat(firstCopies(pipeline.awaitIds(EVENTS, 99))).isEqualTo(byAggregate(IntStream.range(0, 99)));
+            assertOrderOnceTheLimitIsRaised(pipeline);
         }
+    }
+
+    @Test
+    void aRowOfTheSnapshotThatItsTopicRefusesKeepsItsPlaceToo() throws Exception {
+        try (MySqlPipeline pipeline = new MySqlPipeline(Flavor.MARIADB, folder)) {
+            pipeline.start(JvmProfile.QUICK_START);
+            TestKafka.of(pipeline.stack()).createTopic(EVENTS, Map.of("max.message.bytes", "50000"));
+            pipeline.server.sql(insert(0, 1) + aTransactionWithALargeEvent());
+
+            // deploy would refuse the topic's limit.
+            pipeline.stack().connect().put("outbox", ConnectorVariant.json(pipeline.settings));
+
+            assertOrderOnceTheLimitIsRaised(pipeline);
+        }
+    }
+
+    private static String aTransactionWithALargeEvent() {
+        // Compression must not bring it below the limit.
+        String text =
+                Stream.generate(() -> UUID.randomUUID().toString()).limit(3_000).collect(Collectors.joining());
+        String large = insert(5, 6).replace("REPEAT('x', 228)", "'" + text + "'");
+        // The next event of its aggregate comes directly after it, and so is in the producer when Kafka refuses.
+        return "BEGIN;" + insert(1, 5) + large + insert(55, 56) + insert(6, 55) + insert(56, 99) + "COMMIT;";
+    }
+
+    private static void assertOrderOnceTheLimitIsRaised(MySqlPipeline pipeline) throws Exception {
+        ConnectRest connect = pipeline.stack().connect();
+        assertThat(FailedTask.awaitCause(connect, "outbox")).contains("RecordTooLargeException");
+        TestKafka.of(pipeline.stack()).configure(EVENTS, "max.message.bytes", "1000000");
+        connect.restart("outbox");
+        await().atMost(TestStacks.SOON)
+                .until(() -> connect.status("outbox").orElseThrow().isRunning());
+
+        assertThat(firstCopies(pipeline.awaitIds(EVENTS, 99))).isEqualTo(byAggregate(IntStream.range(0, 99)));
     }
 
     private void losesNothing(Flavor flavor) throws Exception {

@@ -2,11 +2,14 @@ package io.outboxcdc.router.internal.connector.delivery;
 
 import io.outboxcdc.router.internal.connector.offset.EngineOffsets;
 import io.outboxcdc.router.internal.upstream.ConnectField;
+import io.outboxcdc.router.internal.upstream.QueueOwner;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.connect.source.SourceTask;
 import org.apache.kafka.connect.source.SourceTaskContext;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.InvocationHandler;
@@ -14,9 +17,12 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Map;
+import java.util.Optional;
 
-/** The part of the {@link DeliveryGuard} that keeps the order, for the task of Debezium's MySQL or MariaDB connector. */
+/** The part of the {@link DeliveryGuard} that keeps the order, for the tasks of Debezium's own connector classes. */
 public final class OrderGuard implements InvocationHandler {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OrderGuard.class);
 
     private final Producer<?, ?> producer;
     private final FailStop failStop;
@@ -26,31 +32,51 @@ public final class OrderGuard implements InvocationHandler {
         failStop = FailStop.atFailedWrite(producer);
     }
 
-    /** Wraps the task's producer, unless an earlier start of the same task has. */
+    /** Wraps the producer of the task that owns a Debezium queue. If the runtime prevents that, the task fails unless it opts out. */
+    public static void require(Object queue, Map<String, String> settings) {
+        install(queue, settings).ifPresent(failure -> GuardOption.failUnlessWaived(settings, failure));
+    }
+
+    /** The same for the SMT alone, which must run wherever Debezium does. */
+    public static void offer(Object queue, Map<String, String> settings) {
+        install(queue, settings).ifPresent(OrderGuard::warnOfAbsence);
+    }
+
+    public static void warnOfAbsence(Exception cause) {
+        LOG.warn(
+                "Cannot access the task's producer in this runtime ({}), so later events can overtake a failed write.",
+                cause.toString());
+    }
+
+    /** Returns what prevented it. Does nothing if the task has a guard, or no producer. */
     @SuppressWarnings("unchecked") // the proxy stands for a producer of that type
-    public static void install(SourceTask task, Map<String, String> settings) {
+    private static Optional<Exception> install(Object queue, Map<String, String> settings) {
         try {
+            SourceTask task = QueueOwner.of(queue);
             SourceTaskContext context = (SourceTaskContext) ConnectField.TASK_CONTEXT.of(task);
-            if (EngineOffsets.of(context).isPresent()) {
-                return;
+            // OutboxConnector's task installs the whole guard itself.
+            if (!task.getClass().getName().startsWith("io.debezium.")
+                    || EngineOffsets.of(context).isPresent()) {
+                return Optional.empty();
             }
             WorkerTaskAccess worker = WorkerTaskAccess.of(task, context);
             Producer<?, ?> producer = worker.producer();
             if (Proxy.isProxyClass(producer.getClass())) {
-                return;
+                return Optional.empty();
             }
             RequestsInFlight.requireOne(worker.producerConfig());
             if (worker.needsFailStop(settings)) {
                 worker.replaceProducer((Producer<byte[], byte[]>) Proxy.newProxyInstance(
                         Producer.class.getClassLoader(), new Class<?>[] {Producer.class}, new OrderGuard(producer)));
             }
+            return Optional.empty();
         } catch (ReflectiveOperationException
                 | InaccessibleObjectException
                 | SecurityException
                 | ClassCastException
                 | IllegalArgumentException
                 | IllegalStateException e) {
-            GuardOption.failUnlessWaived(settings, e);
+            return Optional.of(e);
         }
     }
 

@@ -11,6 +11,7 @@ import io.debezium.pipeline.spi.Partition;
 import io.debezium.spi.schema.DataCollectionId;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
 import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
+import io.outboxcdc.router.internal.connector.delivery.OrderGuard;
 import io.outboxcdc.router.internal.connector.hold.ColumnCatalog;
 import io.outboxcdc.router.internal.connector.hold.DatabaseRetry;
 import io.outboxcdc.router.internal.connector.hold.HoldOptions;
@@ -21,6 +22,7 @@ import io.outboxcdc.router.internal.smt.decode.TableName;
 import io.outboxcdc.router.internal.smt.route.RowProtection;
 import io.outboxcdc.router.internal.smt.route.Verdict;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
+import io.outboxcdc.router.internal.upstream.DebeziumField;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +76,7 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
             CommonConnectorConfig config) {
         if (config.getClass().getName().equals(POSTGRES_CONFIG)
                 && new HoldOptions(settings(config).asMap()).hasRouter()) {
+            keepOrder(dispatcher, config);
             registerSignalTables(settings(config).asMap());
             TASKS.values().removeIf(task -> task.get() == null);
             Source source = new Source(config.getLogicalName(), settings(config).getString("database.dbname", ""));
@@ -89,6 +92,15 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
             }
         }
         return Map.of();
+    }
+
+    private static void keepOrder(EventDispatcher<?, ?> dispatcher, CommonConnectorConfig config) {
+        try {
+            OrderGuard.offer(
+                    DebeziumField.QUEUE.of(dispatcher), settings(config).asMap());
+        } catch (ReflectiveOperationException e) {
+            OrderGuard.warnOfAbsence(e);
+        }
     }
 
     /** Each call opens a connection. Debezium passes its configuration only after a snapshot, whose rows thus cannot be kept. */

@@ -1,0 +1,35 @@
+package io.outboxcdc.router.internal.connector.task;
+
+import io.debezium.config.CommonConnectorConfig;
+import io.debezium.connector.base.ChangeEventQueue;
+import io.debezium.heartbeat.DebeziumHeartbeatFactory;
+import io.debezium.heartbeat.Heartbeat;
+import io.debezium.heartbeat.HeartbeatConnectionProvider;
+import io.debezium.heartbeat.HeartbeatErrorHandler;
+import io.debezium.pipeline.DataChangeEvent;
+import io.outboxcdc.router.internal.connector.delivery.OrderGuard;
+import io.outboxcdc.router.internal.connector.hold.HoldOptions;
+
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Installs the {@link OrderGuard} before a snapshot, whose rows MySQL reads in order. A heartbeat factory is the only extension that
+ * gets a task's queue so early, from Debezium 3.3. This one provides no heartbeat.
+ */
+public final class SnapshotOrder implements DebeziumHeartbeatFactory {
+
+    @Override
+    @SuppressWarnings("deprecation") // nothing else has the transforms' options
+    public Optional<Heartbeat> getHeartbeat(
+            CommonConnectorConfig config,
+            HeartbeatConnectionProvider connections,
+            HeartbeatErrorHandler errors,
+            ChangeEventQueue<DataChangeEvent> queue) {
+        Map<String, String> settings = config.getConfig().asMap();
+        if (new HoldOptions(settings).hasRouter()) {
+            OrderGuard.offer(queue, settings);
+        }
+        return Optional.empty();
+    }
+}
