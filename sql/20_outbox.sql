@@ -242,6 +242,47 @@ ALTER TABLE public.outbox_slot ADD COLUMN IF NOT EXISTS owes_events boolean NOT 
     ADD COLUMN IF NOT EXISTS receipt jsonb,
     ADD COLUMN IF NOT EXISTS listed_at timestamptz;
 
+DO $compared$
+BEGIN
+    IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_slot'::regclass AND attname = 'compared_xid') THEN
+        RETURN;
+    END IF;
+    ALTER TABLE public.outbox_slot ADD COLUMN compared_xid bigint NOT NULL DEFAULT pg_current_xact_id()::text::bigint;
+    -- Before 0.12.0, maintenance recorded the publication's OIDs instead. A change since its last run must not be forgotten.
+    UPDATE public.outbox_slot r SET compared_xid = 0 FROM pg_publication p
+    WHERE p.pubname = r.publication_name AND (p.oid <> r.publication_oid OR r.outbox_oid = to_regclass('public.outbox')
+        AND NOT EXISTS (SELECT FROM pg_publication_rel WHERE oid = r.membership_oid) AND r.membership_oid IS NOT NULL);
+END
+$compared$;
+
+-- Whether the publication may have omitted rows of this transaction or a later one. It has if it omits the outbox now. Otherwise
+-- any change counts, because the catalogs show only when they last changed, and not what they said before.
+CREATE OR REPLACE FUNCTION public.outbox_publication_changed(publication name, since_xid bigint) RETURNS boolean
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $changed$
+    WITH RECURSIVE relation AS (
+        SELECT to_regclass('public.outbox')::oid AS relid
+        UNION SELECT inhrelid FROM pg_inherits JOIN relation ON inhparent = relid)
+    SELECT CASE
+        WHEN p.pubinsert IS NOT TRUE OR t.relkind = 'p' AND NOT p.pubviaroot THEN true
+        WHEN EXISTS (
+            SELECT FROM (
+                SELECT p.xmin AS xact
+                UNION ALL SELECT m.xmin FROM pg_publication_rel m JOIN relation ON relid = prrelid WHERE prpubid = p.oid
+                UNION ALL SELECT xmin FROM pg_depend
+                    WHERE (refclassid, refobjid, classid) = ('pg_publication'::regclass, p.oid, to_regclass('pg_publication_namespace'))
+                -- The table was renamed, replaced, or moved between schemas.
+                UNION ALL SELECT xmin FROM pg_type WHERE oid = t.reltype) AS change,
+                pg_snapshot_xmax(pg_current_snapshot()) AS next
+            WHERE age(xact) >= 0 AND next::text::bigint + age(next::xid) - age(xact) >= since_xid) THEN true
+        WHEN EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = p.oid AND prrelid = t.oid) THEN false
+        -- This view covers all-table and schema publications. It is checked last, because it may lock tables.
+        ELSE NOT EXISTS (SELECT FROM pg_publication_tables v
+            WHERE (v.pubname, v.schemaname, v.tablename) = (p.pubname, 'public', 'outbox')) END
+    FROM (SELECT) AS once
+    LEFT JOIN pg_publication p ON p.pubname = publication
+    LEFT JOIN pg_class t ON t.oid = to_regclass('public.outbox')
+$changed$;
+
 -- Audit log of outboxctl slot. Each row is written before its operation runs.
 CREATE TABLE IF NOT EXISTS public.outbox_slot_log (
     logged_at   timestamptz NOT NULL DEFAULT clock_timestamp(),
@@ -279,7 +320,9 @@ BEGIN
 END
 $ownership$;
 
-CALL public.outbox_adopt(ARRAY['public.outbox_slot', 'public.outbox_slot_log'], ARRAY['public.outbox_lock()']);
+CALL public.outbox_adopt(ARRAY['public.outbox_slot', 'public.outbox_slot_log'],
+    ARRAY['public.outbox_lock()', 'public.outbox_publication_changed(name, bigint)']);
+REVOKE ALL ON FUNCTION public.outbox_publication_changed(name, bigint) FROM PUBLIC;
 
 -- The log has no primary key. Without a replica identity, a publication of all tables would make maintenance fail to prune it.
 DO $identity$
@@ -318,6 +361,7 @@ $grantees$;
 -- 40_slot.sql reads the registry and may be run as outbox_cdc.
 GRANT SELECT ON public.outbox_slot TO outbox_cdc, outbox_monitor;
 GRANT UPDATE (unread_lsn, delivered_lsn, delivered_at, receipt) ON public.outbox_slot TO outbox_cdc;
+GRANT UPDATE (compared_xid) ON public.outbox_slot TO outbox_monitor;
 GRANT SELECT ON public.outbox_slot_log TO outbox_monitor;
 GRANT INSERT, SELECT (logged_at, action, slot_name, to_lsn) ON public.outbox_slot_log TO outbox_cdc;
 
@@ -333,12 +377,8 @@ COMMENT ON COLUMN public.outbox_slot.transactions IS
     'Transactions decoded since counted_since, as of the last maintenance run. A decrease means a recreated slot.';
 COMMENT ON COLUMN public.outbox_slot.unread_lsn IS
     'Position of the inactive slot at the last maintenance run. Movement without decoding means a manual advance.';
-COMMENT ON COLUMN public.outbox_slot.publication_oid IS
-    'OID of the publication at the last maintenance run. A change means that it was recreated, which skips events.';
-COMMENT ON COLUMN public.outbox_slot.system_identifier IS
-    'System identifier at the last maintenance run. If it changes, as after pg_upgrade, OIDs are not compared.';
-COMMENT ON COLUMN public.outbox_slot.membership_oid IS
-    'OID in pg_publication_rel at the last maintenance run. A change means that table outbox_oid left the publication.';
+COMMENT ON COLUMN public.outbox_slot.compared_xid IS
+    'The publication omitted no row of an earlier transaction. After a later change, retention waits for a comparison with Kafka.';
 COMMENT ON COLUMN public.outbox_slot.delivered_lsn IS
     'How far the connector had delivered when it last started or stopped. Void unless delivered_at is after registered_at.';
 COMMENT ON COLUMN public.outbox_slot.listed_at IS

@@ -153,9 +153,9 @@ $try$;
 -- - The slot is missing or lost.
 -- - The slot was recreated: its count of decoded transactions has decreased.
 -- - The slot was advanced manually: its position has moved, but that count has not.
--- - The publication is missing, was recreated, or did not publish the outbox's inserts under the outbox's name.
 -- A crash resets all counts, so they are compared only while the statistics reset time is unchanged. PostgreSQL 14 reports
 -- counts late, which makes normal reading look like an advance, so advances are detected only from 15.
+-- While the publication is unchanged, compared_xid follows, so that the comparison after a change has few rows.
 CREATE OR REPLACE FUNCTION public.outbox_look_at_slots() RETURNS void
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $look$
     WITH server AS MATERIALIZED (
@@ -164,52 +164,32 @@ LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $look$
                 -- Fall back on the background writer statistics, which a crash resets too.
                 public.outbox_try_read('SELECT extract(epoch FROM stats_reset) FROM pg_stat_bgwriter'),
                 extract(epoch FROM pg_postmaster_start_time())::text) AS stats_reset,
-            public.outbox_try_read('SELECT system_identifier FROM pg_control_system()')::bigint AS system_identifier,
             public.outbox_try_read('SELECT json_agg(s) FROM pg_stat_replication_slots s')::json AS slot_statistics)
     UPDATE public.outbox_slot r
     SET transactions = found.transactions, counted_since = found.counted_since, unread_lsn = found.unread_lsn,
-        publication_oid = found.publication_oid, system_identifier = found.system_identifier,
-        outbox_oid = found.outbox_oid, membership_oid = found.membership_oid,
+        compared_xid = CASE WHEN public.outbox_publication_changed(r.publication_name, r.compared_xid) THEN r.compared_xid
+            ELSE greatest(r.compared_xid, pg_snapshot_xmin(pg_current_snapshot())::text::bigint) END,
         owes_events = CASE
             WHEN r.owes_events OR found.skips THEN true
             -- The slot was recreated or advanced.
             WHEN r.counted_since = found.counted_since AND found.transactions < r.transactions THEN true
             WHEN r.counted_since = found.counted_since AND found.transactions = r.transactions
                 AND found.unread_lsn > r.unread_lsn THEN true
-            -- The publication's OID cannot be compared on the first run, or with one recorded on another server.
-            WHEN r.publication_oid IS NULL THEN false
-            WHEN NOT coalesce(r.system_identifier = found.system_identifier, r.counted_since = found.counted_since, false)
-                THEN false
-            -- The publication was recreated, or the outbox was temporarily removed from it.
-            WHEN found.publication_oid <> r.publication_oid THEN true
-            WHEN found.outbox_oid = r.outbox_oid AND coalesce(found.membership_oid, 0) <> r.membership_oid THEN true
             ELSE false END
     FROM (
         SELECT r.slot_name,
-            CASE WHEN s.slot_name IS NULL OR s.wal_status = 'lost' OR p.pubinsert IS NOT TRUE THEN true
-                WHEN t.relkind = 'p' AND NOT p.pubviaroot THEN true
-                WHEN m.oid IS NOT NULL THEN false
-                -- This view covers all-table and schema publications. It is checked last, because it may lock tables.
-                ELSE NOT EXISTS (SELECT FROM pg_publication_tables v
-                    WHERE (v.pubname, v.schemaname, v.tablename) = (p.pubname, 'public', 'outbox')) END AS skips,
+            s.slot_name IS NULL OR s.wal_status IS NOT DISTINCT FROM 'lost' AS skips,
             c.total_txns AS transactions,
             concat(w.stats_reset, ' ', extract(epoch FROM c.stats_reset)) AS counted_since,
             CASE WHEN s.active_pid IS NULL AND current_setting('server_version_num')::int >= 150000
-                THEN s.confirmed_flush_lsn END AS unread_lsn,
-            p.oid AS publication_oid, w.system_identifier,
-            t.oid AS outbox_oid, m.oid AS membership_oid
+                THEN s.confirmed_flush_lsn END AS unread_lsn
         FROM public.outbox_slot r
         LEFT JOIN pg_replication_slots s ON s.slot_name = r.slot_name
         CROSS JOIN server w
         LEFT JOIN json_to_recordset(w.slot_statistics) AS c (slot_name text, total_txns bigint, stats_reset timestamptz)
-            ON c.slot_name = r.slot_name
-        LEFT JOIN pg_publication p ON p.pubname = r.publication_name
-        LEFT JOIN pg_class t ON t.oid = to_regclass('public.outbox')
-        LEFT JOIN pg_publication_rel m ON m.prpubid = p.oid AND m.prrelid = t.oid) AS found
+            ON c.slot_name = r.slot_name) AS found
     WHERE found.slot_name = r.slot_name AND (found.skips AND NOT r.owes_events
-        OR (found.counted_since, found.transactions, found.unread_lsn, found.publication_oid, found.system_identifier)
-            IS DISTINCT FROM (r.counted_since, r.transactions, r.unread_lsn, r.publication_oid, r.system_identifier)
-        OR (found.outbox_oid, found.membership_oid) IS DISTINCT FROM (r.outbox_oid, r.membership_oid))
+        OR (found.counted_since, found.transactions, found.unread_lsn) IS DISTINCT FROM (r.counted_since, r.transactions, r.unread_lsn))
 $look$;
 
 -- Suspends retention for a slot with a gap. Callers cannot resume it: only a replay clears the flag, when it registers the
@@ -415,6 +395,8 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $behind$
                     THEN 'is no logical slot of this database'
                 WHEN s.wal_status = 'lost' THEN 'is lost'
                 WHEN r.owes_events THEN 'has a replay pending'
+                WHEN public.outbox_publication_changed(r.publication_name, r.compared_xid)
+                    THEN 'has a changed publication, and its rows have not been compared with Kafka since'
                 WHEN r.listed_at = r.registered_at THEN 'has not published its recovery list'
                 WHEN public.outbox_lacks_events(r.slot_name) THEN 'has events that the audit found missing from Kafka'
                 WHEN wanted > coalesce(s.confirmed_flush_lsn, '0/0') THEN

@@ -49,6 +49,7 @@ DECLARE
     wanted_list text;
     problem text;
     membership oid;
+    unchanged name[];
     shards_setting constant text := nullif(current_setting('outbox.shards', true), '');
     reshard constant text := lower(coalesce(nullif(current_setting('outbox.reshard', true), ''), 'off'));
     base constant text := publication;
@@ -204,16 +205,16 @@ BEGIN
             membership := NULL;
         END IF;
         IF current_list <> wanted_list OR membership IS NULL THEN
+            unchanged := ARRAY(SELECT slot_name FROM public.outbox_slot WHERE publication_name = publication
+                AND membership IS NOT NULL AND NOT public.outbox_publication_changed(publication, compared_xid));
             -- SET TABLE would remove the other tables. Decoding sees both statements at once, at their commit.
             IF shared AND EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = existing.oid AND prrelid = outbox_table) THEN
                 EXECUTE format('ALTER PUBLICATION %I DROP TABLE %s', publication, outbox_table);
             END IF;
             EXECUTE format('ALTER PUBLICATION %I %s TABLE %s %s %s', publication, CASE WHEN shared THEN 'ADD' ELSE 'SET' END,
                 outbox_table, wanted_list, 'WHERE (' || row_filter || ')');
-            -- A new column list changes the OID in pg_publication_rel. Record it, so that maintenance does not report a gap.
-            UPDATE public.outbox_slot
-            SET membership_oid = (SELECT oid FROM pg_publication_rel WHERE prpubid = existing.oid AND prrelid = outbox_table)
-            WHERE membership_oid = membership;
+            -- A new column list omits no row, and so needs no comparison.
+            UPDATE public.outbox_slot SET compared_xid = pg_current_xact_id()::text::bigint + 1 WHERE slot_name = ANY (unchanged);
         END IF;
     END LOOP;
 END

@@ -17,6 +17,7 @@ DECLARE
     attempts constant int := 100;
     problem text := 'none';
     problems text;
+    unchanged name[];
     statement text;
 BEGIN
     IF to_regclass('public.outbox_next') IS NULL
@@ -59,6 +60,8 @@ BEGIN
         BEGIN
             PERFORM public.outbox_upkeep_begins();
             LOCK TABLE public.outbox IN ACCESS EXCLUSIVE MODE;
+            unchanged := ARRAY(SELECT slot_name FROM public.outbox_slot
+                WHERE NOT public.outbox_publication_changed(publication_name, compared_xid));
             ALTER TABLE public.outbox RENAME TO outbox_unpartitioned;
             ALTER TABLE public.outbox_next RENAME TO outbox;
             problem := NULL;
@@ -75,6 +78,10 @@ BEGIN
                   HINT = 'Nothing has changed. Find the open transactions: SELECT pid, state, xact_start '
                       'FROM pg_stat_activity WHERE xact_start IS NOT NULL ORDER BY xact_start. Then apply this again.';
     END IF;
+
+    -- Both tables were published, so the renaming needs no comparison. Its subtransaction has an id of its own.
+    UPDATE public.outbox_slot SET compared_xid = top::text::bigint + age(top::xid) - age(t.xmin) + 1
+    FROM pg_type t, pg_current_xact_id() AS top WHERE t.typrelid = 'public.outbox'::regclass AND slot_name = ANY (unchanged);
 
     IF EXISTS (SELECT FROM pg_constraint WHERE conrelid = 'public.outbox_unpartitioned'::regclass
             AND conname = 'outbox_pkey') THEN

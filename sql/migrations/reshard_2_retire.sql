@@ -32,7 +32,8 @@ BEGIN
     PERFORM pg_advisory_xact_lock(hashtextextended('outbox upkeep', 0));
     PERFORM public.outbox_look_at_slots();
     SELECT array_agg(pubname), string_agg('slot ' || pubname || CASE
-            WHEN closed_at IS NOT NULL AND r.owes_events THEN ' may have skipped events: run outboxctl slot recreate '
+            WHEN closed_at IS NOT NULL AND (r.owes_events OR public.outbox_publication_changed(pubname, r.compared_xid))
+                THEN ' may have skipped events: run outboxctl slot recreate '
                 '--replay-since for each new slot, then delete this one from public.outbox_slot'
             WHEN closed_at > s.confirmed_flush_lsn AND r.slot_name IS NOT NULL
                 THEN format(' has not confirmed %s: let its connector run', closed_at)

@@ -37,6 +37,7 @@ DECLARE
         'public.outbox_make_partitions', 'public.outbox_close_partition', 'public.outbox_detach_partition',
         'public.outbox_reduce_partition', 'public.outbox_drop_partitions', 'public.outbox_note_kept', 'public.outbox_maintain',
         'public.outbox_recovery_open', 'public.outbox_recovery_rows', 'public.outbox_recovery_end',
+        'public.outbox_publication_changed',
         'public.outbox_guard_publication', 'public.outbox_emit', 'public.outbox_shard_of', 'public.outbox_wake_relays'];
     events constant regclass := to_regclass('public.outbox');
     has_registry constant boolean := EXISTS (SELECT FROM pg_attribute

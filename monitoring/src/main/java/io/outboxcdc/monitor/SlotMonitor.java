@@ -72,6 +72,7 @@ public final class SlotMonitor implements AutoCloseable {
     private final AlertDetails details;
     private final UpkeepSchedule upkeep;
     private final AuditSchedule audits;
+    private final PublicationComparisons comparisons;
     private final UnresolvedWatch unresolved;
     private volatile View view = View.NONE;
     private final Inspection site;
@@ -108,6 +109,7 @@ public final class SlotMonitor implements AutoCloseable {
                 configuration.actions(), sources, configuration.alerts().holds());
         this.upkeep = new UpkeepSchedule(configuration);
         this.audits = new AuditSchedule(configuration, () -> view.healthSample());
+        this.comparisons = new PublicationComparisons(configuration);
         this.unresolved = new UnresolvedWatch(configuration.databases(), configuration.clusters());
         this.recoveryServices = new RecoveryServices(sources);
         this.stateFile = new StateFile(configuration.stateFile());
@@ -178,6 +180,7 @@ public final class SlotMonitor implements AutoCloseable {
         server.close();
         site.close();
         audits.close();
+        comparisons.close();
         upkeep.close();
         loop.shutdown();
         try {
@@ -229,6 +232,7 @@ public final class SlotMonitor implements AutoCloseable {
     }
 
     private void sample() {
+        comparisons.report(sampler);
         HealthSample healthSample = sampler.sample()
                 .withUnwatched(discovery.map(SlotDiscovery::notices).orElse(List.of()));
         samples++;
@@ -237,6 +241,7 @@ public final class SlotMonitor implements AutoCloseable {
                 .filter(notice -> !logged.contains(notice))
                 .forEach(notice -> LOG.warn("{}", notice));
         watch.take(healthSample);
+        comparisons.startDue(healthSample);
         actions.after(healthSample);
         Instant now = healthSample.time();
         List<Measurement> measurements = new ArrayList<>(Measurements.of(

@@ -97,6 +97,10 @@ public final class MaintainCommand extends PipelineCommand {
             throws InterruptedException {
         Map<String, List<String>> steps = new LinkedHashMap<>();
         List<String> failures = new ArrayList<>();
+        if (readsLetters && connector.isPresent()) {
+            new ChangedPublication(connection, database.address(), kafka.client(), output.err())
+                    .compare(connector.get());
+        }
         for (TableId outbox : outboxes) {
             TableName table = new TableName(outbox.schema(), outbox.name());
             String prefix = outboxes.size() > 1 ? table + ": " : "";

@@ -5,7 +5,9 @@ import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.arguments.TimeoutArgument;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.Interruption;
+import io.outboxcdc.delivery.audit.PublicationComparison;
 import io.outboxcdc.delivery.verify.AddressCheck;
+import io.outboxcdc.health.sample.SlotStatus;
 import io.outboxcdc.health.state.SlotState;
 import io.outboxcdc.health.verdict.StatusObserver;
 import io.outboxcdc.health.verdict.StatusRequest;
@@ -15,6 +17,7 @@ import io.outboxcdc.pipeline.binding.Access;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.pipeline.kafka.FirstContact;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
+import io.outboxcdc.pipeline.operation.ProgressLog;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -104,7 +107,7 @@ public final class StatusCommand extends PipelineCommand {
                 accepted);
         while (true) {
             try (StatusObserver observer = new StatusObserver(request)) {
-                return observe(observer, request.connector());
+                return observe(observer, request);
             } catch (UnidentifiedPipeline e) {
                 interruption.endsInOrder();
                 int exitCode = StatusReport.print(output, e);
@@ -117,10 +120,11 @@ public final class StatusCommand extends PipelineCommand {
         }
     }
 
-    private int observe(StatusObserver observer, String connector) throws InterruptedException {
+    private int observe(StatusObserver observer, StatusRequest request) throws InterruptedException {
         interruption.endsInOrder();
         int exitCode = Interruption.EXIT_CODE;
         int samples = 0;
+        boolean compared = false;
         do {
             Duration limit = watch ? Duration.ZERO : Objects.requireNonNullElse(wait, observer.defaultWait());
             if (!watch && ++samples == SAMPLES_BEFORE_NOTICE) {
@@ -134,7 +138,12 @@ public final class StatusCommand extends PipelineCommand {
                 AddressCheck.refuse(observer.misdirections().stream().findFirst());
             }
             if (status.isPresent()) {
-                confirmBeforeReportingLoss(status.get(), connector);
+                // The next status includes the result.
+                compared = !compared && compareAfterChange(observer, request, status.get());
+                if (compared) {
+                    continue;
+                }
+                confirmBeforeReportingLoss(status.get(), request.connector());
                 exitCode = StatusReport.print(output, status.get());
                 if (!watch || output.out().checkError()) {
                     break;
@@ -142,6 +151,27 @@ public final class StatusCommand extends PipelineCommand {
             }
         } while (!interruption.await(StatusObserver.INTERVAL));
         return exitCode;
+    }
+
+    /** Compares the rows that a changed publication may have omitted, and returns whether there were any. */
+    private boolean compareAfterChange(StatusObserver observer, StatusRequest request, StatusObserver.Status status)
+            throws InterruptedException {
+        boolean compared = false;
+        for (SlotStatus shard : status.slots()) {
+            Optional<Long> since = shard.observation().comparisonDue();
+            if (since.isPresent() && !request.kafka().isEmpty()) {
+                output.err().println("The publication was changed. Comparing the outbox with Kafka ...");
+                PublicationComparison comparison = new PublicationComparison(
+                        request.database(),
+                        shard.observation().connectorFacts().orElseThrow().pipeline(),
+                        shard.expected().slot(),
+                        request.kafka(),
+                        new ProgressLog(output.err()));
+                observer.compared(shard.expected(), comparison.since(since.get()));
+                compared = true;
+            }
+        }
+        return compared;
     }
 
     /** Another team's connector of the same name has an offset that fits no slot here. */

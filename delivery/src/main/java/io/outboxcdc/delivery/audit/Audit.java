@@ -36,7 +36,7 @@ public final class Audit {
     /** Tables up to this size are scanned in full in every round. */
     public static final long SMALL_TABLE_BYTES = 32L << 20;
 
-    private static final Map<String, String> SESSION = Map.of(
+    static final Map<String, String> SESSION = Map.of(
             "ApplicationName",
             "slot-monitor-audit",
             "socketTimeout",

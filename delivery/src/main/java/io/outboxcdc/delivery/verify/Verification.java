@@ -1,6 +1,7 @@
 package io.outboxcdc.delivery.verify;
 
 import io.outboxcdc.delivery.checkpoint.AuditEvidence;
+import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.topic.ContentDigest;
 import io.outboxcdc.pipeline.connect.offset.Divergence;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
@@ -11,8 +12,11 @@ import org.apache.kafka.common.KafkaException;
 import java.io.UncheckedIOException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -39,13 +43,18 @@ public record Verification(VerifyOptions options, ProgressLog progress, FindingS
         return result.withNotes(Stream.concat(result.notes().stream(), note).toList());
     }
 
+    /** Compares only the rows that meet a condition. */
+    public VerifyResult runOn(Function<MappedTable, String> rows) throws InterruptedException {
+        return runPasses(Optional.empty(), new Focus(rows, Map.of(), Instant.MIN, List.of(), Optional.empty()));
+    }
+
     /** Compares only some rows, because a recovery has found the events of all others. The focus may use its temporary tables. */
     public VerifyResult runOnRest(Connection recoverySession, Focus rest) throws InterruptedException {
         return runPasses(Optional.of(recoverySession), rest);
     }
 
     private VerifyResult runPasses(Optional<Connection> recoverySession, Focus focus) throws InterruptedException {
-        boolean looksForCheckpoint = !ignoresCheckpoints && recoverySession.isEmpty();
+        boolean looksForCheckpoint = !ignoresCheckpoints && focus.equals(Focus.ALL);
         VerificationPass.Result first = pass(recoverySession, focus, looksForCheckpoint);
         if (!first.needsAllRecords()) {
             return first.report();

@@ -114,7 +114,7 @@ public final class Measurements {
         // Independent of the state, which shows only the worst fault.
         flag(
                 Metric.PUBLICATION_INTACT,
-                sample.memory().publicationMadeAnew().isEmpty()
+                sample.omittedEvents() == 0
                         && server.map(known -> known.publications().get(name))
                                 .map(found -> found.problem().isEmpty())
                                 .orElse(true));

@@ -11,6 +11,7 @@ import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
+import io.outboxcdc.pipeline.postgres.slot.PublicationChange;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistrations;
 
 import java.sql.Connection;
@@ -49,10 +50,13 @@ final class Publications {
         if (isAnotherPipelinesDefault(connection, slot, pipeline, catalog) || isTableFree(pipeline, catalog)) {
             catalog = reader.read(pipeline);
         }
-        String mark = new ComparisonMark(connection, slot.slot())
-                .read(catalog.tables().stream().map(CatalogTable::id).toList());
-        PublicationFacts found =
-                new PublicationFacts(pipeline, catalog, slot.accepted(), writes(connection, pipeline, catalog), mark);
+        List<TableId> outboxes = catalog.tables().stream().map(CatalogTable::id).toList();
+        // The marks come first, so that none is ahead of the server's transactions.
+        ComparisonMark.Marks marks = new ComparisonMark(connection, slot.slot()).read(outboxes);
+        PublicationChange change =
+                PublicationChange.read(connection, pipeline.publication().orElse(""), outboxes);
+        PublicationFacts found = new PublicationFacts(
+                pipeline, catalog, slot.accepted(), writes(connection, pipeline, catalog), marks, change);
         latest.put(slot, found);
         return found;
     }

@@ -20,6 +20,7 @@ import io.outboxcdc.pipeline.connect.reader.SlotPosition;
 import io.outboxcdc.pipeline.connect.reader.SlotPosition.Outlook;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.ExpectedSlot.ConnectorRef;
+import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
 import io.outboxcdc.pipeline.postgres.slot.Lsn;
 
 import java.time.Clock;
@@ -95,6 +96,13 @@ public final class Sampler {
         Map<String, List<TimeSeries.Point>> all = new HashMap<>();
         evaluator.tracks().forEach(track -> track.addHistoriesTo(all));
         return all;
+    }
+
+    /** Applies the result of a comparison that {@link Observation#comparisonDue} has asked for. */
+    public void compared(ExpectedSlot slot, ComparisonResult result) {
+        evaluator.tracks().stream()
+                .filter(track -> track.expected().key().equals(slot.key()))
+                .forEach(track -> track.compared(result));
     }
 
     /** Reads, corrects what was read, and evaluates, strictly in that order. The maps are by database or cluster name. */

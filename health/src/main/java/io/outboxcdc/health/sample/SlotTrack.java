@@ -25,6 +25,7 @@ import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.connect.offset.WorkerSettings;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
 import io.outboxcdc.pipeline.postgres.slot.Lsn;
 
 import java.time.Duration;
@@ -157,6 +158,10 @@ final class SlotTrack {
                 .map(point -> new Lsn(point.value()))
                 .max(Lsn::compareTo);
         memory = memory.map(last -> last.promoted(now, promotion, stored));
+    }
+
+    void compared(ComparisonResult result) {
+        memory = memory.map(last -> last.with(result));
     }
 
     /** Adds a sample to the slot's memory, and returns the result. */

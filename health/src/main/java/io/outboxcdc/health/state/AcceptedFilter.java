@@ -48,7 +48,8 @@ public final class AcceptedFilter {
         } else {
             codes.remove(CODE);
         }
-        return new PublicationFacts(facts.pipeline(), facts.catalog(), codes, facts.writes(), facts.comparisonMark());
+        return new PublicationFacts(
+                facts.pipeline(), facts.catalog(), codes, facts.writes(), facts.marks(), facts.change());
     }
 
     /** The filters that the audit must respect; empty while the slot accepts one that has not been read. */

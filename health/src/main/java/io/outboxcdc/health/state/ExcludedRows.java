@@ -2,6 +2,7 @@ package io.outboxcdc.health.state;
 
 import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
 
 import java.util.List;
 import java.util.Optional;
@@ -9,13 +10,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Remembers that a publication or a filter has excluded rows, until a recovery has accounted for them. It stands in for
- * {@code outbox_slot} where that cannot record the pending replay, as for the user's own table. Stored in the state file.
+ * Remembers that a publication or a filter may have excluded rows, until a comparison or a recovery has accounted for them. Stored in
+ * the state file.
  *
- * @param published the tables that were seen without such a fault. A table that was never published is being set up, or misnamed
+ * @param published the tables that were seen without a fault. A table that was never published is being set up, or misnamed
+ * @param fault an exclusion that a sample has shown, and {@code outbox_slot} does not record
+ * @param compared empty while the pipeline is being set up, and in older state files
  */
-public record ExcludedRows(Set<String> published, Optional<Fault> fault) {
-    public static final ExcludedRows NONE = new ExcludedRows(Set.of(), Optional.empty());
+public record ExcludedRows(Set<String> published, Optional<Fault> fault, Optional<ComparedRows> compared) {
+
+    public static final ExcludedRows NONE = new ExcludedRows(Set.of(), Optional.empty(), Optional.empty());
 
     /**
      * An exclusion whose rows may be missing.
@@ -29,9 +33,9 @@ public record ExcludedRows(Set<String> published, Optional<Fault> fault) {
      * Adds a sample of an existing slot.
      *
      * @param hasStreamed whether the connector has stored an offset
-     * @param recreated whether the publication was replaced since the previous sample
+     * @param publishedSince the label of that offset
      */
-    ExcludedRows after(PublicationFacts facts, boolean hasStreamed, boolean recreated) {
+    ExcludedRows after(PublicationFacts facts, boolean hasStreamed, Optional<Long> publishedSince) {
         List<TableId> excluded = facts.excludedTables();
         Set<String> seen = new TreeSet<>(published);
         facts.catalog().tables().stream()
@@ -40,20 +44,65 @@ public record ExcludedRows(Set<String> published, Optional<Fault> fault) {
                 .forEach(table -> seen.add(key(facts, table)));
         boolean beganUnseen =
                 published.isEmpty() && hasStreamed && facts.pipeline().configured();
-        if (recreated || excluded.stream().anyMatch(table -> beganUnseen || published.contains(key(facts, table)))) {
-            String cause = fault.map(Fault::cause).orElseGet(facts::exclusions);
-            return new ExcludedRows(seen, Optional.of(new Fault(cause, facts.comparisonMark())));
+        boolean excludes = excluded.stream().anyMatch(table -> beganUnseen || published.contains(key(facts, table)));
+        Optional<Fault> open = excludes
+                ? Optional.of(new Fault(
+                        fault.map(Fault::cause).orElseGet(facts::exclusions),
+                        facts.marks().recovered()))
+                : fault.filter(former -> !isRecovered(former, facts) && !isAccepted(former, facts));
+        return new ExcludedRows(
+                seen,
+                open,
+                comparedAfter(facts, publishedSince, open.isPresent())
+                        .map(rows -> rows.after(facts.change(), excludes)));
+    }
+
+    private Optional<ComparedRows> comparedAfter(
+            PublicationFacts facts, Optional<Long> publishedSince, boolean hasFault) {
+        if (facts.catalog().tables().stream().allMatch(CatalogTable::ofRelay)) {
+            return Optional.empty();
         }
-        return new ExcludedRows(seen, fault.filter(open -> !isRecovered(open, facts) && !isAccepted(open, facts)));
+        // Neither the catalogs nor the records of other programs know about a fault of the connector's filters.
+        if (hasFault && fault.isPresent()) {
+            return compared.or(() -> Optional.of(ComparedRows.NO_ROW));
+        }
+        // A restore, or another server, has other transaction ids. A recovery settles all that was known.
+        Optional<ComparedRows> known = compared.filter(rows -> Math.max(rows.before(), rows.changed())
+                        <= facts.change().next())
+                .filter(rows ->
+                        fault.filter(former -> isRecovered(former, facts)).isEmpty());
+        Optional<Long> recorded = ComparedRows.recorded(facts, publishedSince);
+        if (recorded.isPresent()) {
+            return Optional.of(known.orElse(ComparedRows.NO_ROW).atLeast(recorded.get()));
+        }
+        if (hasFault) {
+            return known.or(() -> Optional.of(ComparedRows.NO_ROW));
+        }
+        return known.or(() -> Optional.of(ComparedRows.assume(facts.change()))
+                .filter(any -> facts.problem().isEmpty()));
+    }
+
+    /** The rows that await a comparison, if any do. */
+    public Optional<ComparedRows> pending() {
+        return compared.filter(ComparedRows::isPending);
+    }
+
+    /** Applies a comparison. A complete one ends a fault that was corrected before it. */
+    ExcludedRows with(ComparisonResult result) {
+        Optional<ComparedRows> next = compared.map(rows -> rows.with(result));
+        return new ExcludedRows(
+                published,
+                fault.filter(any -> next.filter(rows -> !rows.isPending()).isEmpty()),
+                next);
     }
 
     /** Hands the fault over to {@code outbox_slot}. */
     ExcludedRows recorded() {
-        return new ExcludedRows(published, Optional.empty());
+        return new ExcludedRows(published, Optional.empty(), compared);
     }
 
     private static boolean isRecovered(Fault open, PublicationFacts facts) {
-        return facts.comparisonMark().compareTo(open.mark()) > 0;
+        return facts.marks().recovered().compareTo(open.mark()) > 0;
     }
 
     /** Whether the cause remains and no longer counts, as a row filter that the operator has accepted. */

@@ -108,10 +108,34 @@ public record Observation(
     /** Whether events may have been skipped and not replayed, as {@code outbox_slot} or the slot's memory records. */
     public boolean isReplayPending() {
         return memory.excluded().flatMap(ExcludedRows::fault).isPresent()
+                || uncompared().isPresent()
                 || server.value()
                         .map(facts -> facts.registered().get(expected.slot()))
                         .filter(SlotRegistration::replayPending)
                         .isPresent();
+    }
+
+    /** The rows that await a comparison with Kafka. Empty while rows are still being excluded, which comes first. */
+    public Optional<ComparedRows> uncompared() {
+        return memory.excluded()
+                .flatMap(ExcludedRows::pending)
+                .filter(any -> expected.servesOutbox()
+                        && publication().flatMap(PublicationFacts::problem).isEmpty());
+    }
+
+    /** How many events a comparison has found that the publication omitted. */
+    public long omittedEvents() {
+        return uncompared().map(ComparedRows::missing).orElse(0L);
+    }
+
+    /** The transaction from which to compare rows now. Only a connector that reads its slot can settle a comparison. */
+    public Optional<Long> comparisonDue() {
+        return uncompared()
+                .filter(any -> isSlotActive()
+                        && isExpectedPrimary()
+                        && connectorFacts().isPresent()
+                        && recovery().isEmpty())
+                .map(ComparedRows::before);
     }
 
     /** Empty unless a recovery service watches the slot. */

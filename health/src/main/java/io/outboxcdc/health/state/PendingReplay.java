@@ -45,11 +45,7 @@ public record PendingReplay(Lsn registered, Optional<Lsn> movedTo) {
         Mismatch mismatch = sample.mismatch();
         boolean skips = mismatch.skipped().isPresent() && !sample.isConnectorStopped();
         boolean gone = sample.slot().map(SlotFacts::isLost).orElse(true);
-        boolean publicationRecreated = sample.memory()
-                .publicationMadeAnew()
-                .filter(position -> position.isAfter(registered))
-                .isPresent();
-        if (gone || skips || publicationRecreated || isUnpublished(sample)) {
+        if (gone || skips || sample.omittedEvents() > 0 || isUnpublished(sample)) {
             return Optional.of(new PendingReplay(registered, Optional.empty()));
         }
         // A stale offset still shows a gap after the events were replayed.
@@ -59,13 +55,17 @@ public record PendingReplay(Lsn registered, Optional<Lsn> movedTo) {
     }
 
     /**
-     * Whether a publication that once existed now skips the outbox's rows. A table or a publication that was never seen is more
-     * likely a wrong name in the monitor's configuration.
+     * Whether the connector's settings skip the outbox's rows. Retention notices a fault of the registered publication by itself. A
+     * table or a publication that was never seen is more likely a wrong name in the monitor's configuration.
      */
     private static boolean isUnpublished(Observation sample) {
         return sample.publication()
                 .filter(facts -> sample.memory().publication().isPresent())
                 .filter(facts -> facts.skips(sample.expected()))
+                .filter(facts -> !facts.isOnlyFaultOfPublication()
+                        || !sample.registration()
+                                .map(SlotRegistration::publication)
+                                .equals(Optional.of(facts.name())))
                 .isPresent();
     }
 }

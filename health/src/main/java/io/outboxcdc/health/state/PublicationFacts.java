@@ -10,6 +10,7 @@ import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
+import io.outboxcdc.pipeline.postgres.slot.PublicationChange;
 
 import java.util.Comparator;
 import java.util.List;
@@ -21,15 +22,14 @@ import java.util.stream.Stream;
 /**
  * A slot's pipeline, what the catalogs say about its objects, and the finding codes that the operator accepts.
  * {@code writes} is read only if the pipeline may lack heartbeats.
- *
- * @param comparisonMark see {@link ComparisonMark#read}
  */
 public record PublicationFacts(
         Pipeline pipeline,
         Catalog catalog,
         Set<String> accepted,
         Optional<OutboxWrites> writes,
-        String comparisonMark) {
+        ComparisonMark.Marks marks,
+        PublicationChange change) {
 
     static final String ROW_FILTER = "PUBLICATION_ROW_FILTER";
 
@@ -66,6 +66,11 @@ public record PublicationFacts(
     /** Whether rows of the slot's first outbox are being skipped. A fault of another table does not count. */
     boolean skips(ExpectedSlot slot) {
         return excludedTables().contains(tables(slot).get(0));
+    }
+
+    /** Whether the publication alone excludes rows, so that its correction will show in the catalogs. */
+    boolean isOnlyFaultOfPublication() {
+        return critical().allMatch(finding -> finding.code().matches("(PUBLICATION|SHARD)_.*"));
     }
 
     /** The existing outboxes whose rows are being skipped. */

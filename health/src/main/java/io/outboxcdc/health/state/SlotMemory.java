@@ -2,6 +2,7 @@ package io.outboxcdc.health.state;
 
 import io.outboxcdc.pipeline.connect.offset.Gap;
 import io.outboxcdc.pipeline.connect.offset.StoredOffset;
+import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
 import io.outboxcdc.pipeline.postgres.slot.Lsn;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
 
@@ -16,7 +17,6 @@ import java.util.stream.Stream;
  * @param seen whether the slot ever existed
  * @param lastActive unlike {@code inactive_since}, survives a server restart
  * @param progressed when slot or offset last advanced, or there was nothing to confirm
- * @param publicationMadeAnew the end of the WAL when the publication was found recreated; kept until the slot passes it
  * @param standbyWaits consecutive samples in which the walsender waited for a standby
  * @param writeWaits consecutive samples in which it waited for its client
  * @param unread the position of the inactive slot
@@ -31,7 +31,6 @@ public record SlotMemory(
         Optional<Lsn> offset,
         Instant progressed,
         Optional<PublicationId> publication,
-        Optional<Lsn> publicationMadeAnew,
         int standbyWaits,
         int writeWaits,
         Optional<Lsn> unread,
@@ -51,10 +50,6 @@ public record SlotMemory(
         private static PublicationId of(ServerFacts server, long oid) {
             return new PublicationId(server.systemIdentifier(), server.timeline(), oid);
         }
-
-        private boolean isReplacedBy(PublicationId other) {
-            return oid != other.oid && timeline == other.timeline && systemIdentifier.equals(other.systemIdentifier);
-        }
     }
 
     /** A walsender, and when it was first seen. */
@@ -67,7 +62,6 @@ public record SlotMemory(
                 Optional.empty(),
                 Optional.empty(),
                 now,
-                Optional.empty(),
                 Optional.empty(),
                 0,
                 0,
@@ -94,7 +88,7 @@ public record SlotMemory(
                 .flatMap(PublicationFacts::oid)
                 .map(oid -> PublicationId.of(server, oid))
                 .or(() -> publication);
-        Optional<Lsn> recreatedAt = publicationMadeAnew.filter(position -> isOf(server, position));
+
         // A slot that is being created has no position yet, and must not erase that of its predecessor.
         if (found.flatMap(SlotFacts::confirmed).isEmpty()) {
             Optional<Lsn> last = unread.or(() -> confirmed);
@@ -105,7 +99,6 @@ public record SlotMemory(
                     newOffset,
                     progressed,
                     id,
-                    recreatedAt,
                     0,
                     0,
                     last,
@@ -119,8 +112,6 @@ public record SlotMemory(
         SlotFacts slot = found.get();
         boolean moved = !slot.confirmed().equals(confirmed) || !newOffset.equals(offset);
         boolean nothingToDo = slot.unconfirmedBytes(server.flushed()) == 0;
-        boolean madeAnew = id.flatMap(next -> publication.filter(before -> before.isReplacedBy(next)))
-                .isPresent();
         return new SlotMemory(
                 true,
                 slot.active() ? Optional.of(now) : lastActive,
@@ -129,10 +120,6 @@ public record SlotMemory(
                 // A future time means that the clock was set back.
                 moved || nothingToDo || progressed.isAfter(now) ? now : progressed,
                 id,
-                (madeAnew ? Optional.of(server.head()) : recreatedAt)
-                        .filter(position -> slot.confirmed()
-                                .map(reached -> position.isAfter(reached))
-                                .orElse(true)),
                 waits(slot, WAITS_FOR_STANDBY::equals) ? standbyWaits + 1 : 0,
                 waits(slot, event -> event.equals("WalSenderWriteData") || event.equals("ClientWrite"))
                         ? writeWaits + 1
@@ -154,16 +141,16 @@ public record SlotMemory(
                                 .orElse(new Reader(sender.pid(), now))),
                 false,
                 slot.decoding().map(SlotFacts.Decoding::identity).or(() -> identity),
-                excludedAfter(server, slot, newOffset.isPresent(), madeAnew));
+                excludedAfter(server, slot, newOffset.isPresent(), storedOffset.flatMap(StoredOffset::publishedSince)));
     }
 
     private Optional<ExcludedRows> excludedAfter(
-            ServerFacts server, SlotFacts slot, boolean hasStreamed, boolean recreated) {
+            ServerFacts server, SlotFacts slot, boolean hasStreamed, Optional<Long> publishedSince) {
         boolean recorded = Optional.ofNullable(server.registered().get(slot.name()))
                 .filter(SlotRegistration::replayPending)
                 .isPresent();
         return Optional.ofNullable(server.publications().get(slot.name()))
-                .map(facts -> excluded.orElse(ExcludedRows.NONE).after(facts, hasStreamed, recreated))
+                .map(facts -> excluded.orElse(ExcludedRows.NONE).after(facts, hasStreamed, publishedSince))
                 .or(() -> excluded)
                 .map(rows -> recorded ? rows.recorded() : rows);
     }
@@ -182,7 +169,11 @@ public record SlotMemory(
     }
 
     public SlotMemory with(Mismatch now) {
-        return with(unread, written, Optional.of(now));
+        return with(unread, written, Optional.of(now), excluded);
+    }
+
+    public SlotMemory with(ComparisonResult result) {
+        return with(unread, written, mismatch, excluded.map(rows -> rows.with(result)));
     }
 
     /** Applies a promotion or restore, before its first sample. {@code stored} is the offset at that time. */
@@ -198,10 +189,11 @@ public record SlotMemory(
 
     /** Applies a pause in sampling, during which a connector may have advanced the slot. */
     public SlotMemory unseen() {
-        return with(Optional.empty(), Optional.empty(), mismatch);
+        return with(Optional.empty(), Optional.empty(), mismatch, excluded);
     }
 
-    private SlotMemory with(Optional<Lsn> unread, Optional<Lsn> written, Optional<Mismatch> mismatch) {
+    private SlotMemory with(
+            Optional<Lsn> unread, Optional<Lsn> written, Optional<Mismatch> mismatch, Optional<ExcludedRows> excluded) {
         return new SlotMemory(
                 seen,
                 lastActive,
@@ -209,7 +201,6 @@ public record SlotMemory(
                 offset,
                 progressed,
                 publication,
-                publicationMadeAnew,
                 standbyWaits,
                 writeWaits,
                 unread,

@@ -85,8 +85,11 @@ public record StateDecision(Thresholds thresholds) {
     private static StateFinding withPublication(Observation sample, StateFinding own) {
         Optional<StateFinding> broken =
                 sample.expected().servesOutbox() ? whyNothingIsPublished(sample) : Optional.empty();
-        if (broken.isEmpty() || own.state() == SlotState.OK) {
-            return broken.orElse(own);
+        if (own.state() == SlotState.OK) {
+            return broken.or(() -> awaitsComparison(sample)).orElse(own);
+        }
+        if (broken.isEmpty()) {
+            return own;
         }
         Remedy remedy = own.state() == SlotState.UNRESERVED
                 ? new Remedy(
@@ -114,17 +117,26 @@ public record StateDecision(Thresholds thresholds) {
         if (broken.isPresent()) {
             return broken;
         }
-        return sample.memory()
-                .publicationMadeAnew()
-                .flatMap(position -> StateFinding.of(
+        return sample.omittedEvents() == 0
+                ? Optional.empty()
+                : StateFinding.of(
                         SlotState.PUBLICATION_BROKEN,
-                        "publication "
-                                + sample.publication()
-                                        .map(PublicationFacts::name)
-                                        .orElse(sample.expected().publication())
-                                + " was dropped and recreated, and the slot has not passed position " + position
-                                + " yet: earlier rows are stuck or skipped",
-                        "Run outboxctl slot recover, which replays the missing events."));
+                        "the publication was changed, and Kafka lacks " + Words.count(sample.omittedEvents(), "event"),
+                        RecoveryAdvice.or(
+                                "Run outboxctl slot recover "
+                                        + sample.expected().slot() + ", which replays them.",
+                                sample));
+    }
+
+    /** Some teams recreate their publication at each deployment, so a change alone is no fault of the slot. */
+    private static Optional<StateFinding> awaitsComparison(Observation sample) {
+        return sample.uncompared()
+                .flatMap(rows -> StateFinding.of(
+                        SlotState.OK,
+                        "the publication was changed, and no comparison with Kafka has ruled out skipped events"
+                                + (rows.obstacle().isEmpty() ? "" : ": " + rows.obstacle()),
+                        "With access to Connect and Kafka, the monitor compares by itself. If this persists, run outboxctl slot recover "
+                                + sample.expected().slot() + "."));
     }
 
     private static Optional<StateFinding> isUnreserved(Observation sample, ServerFacts server, SlotFacts slot) {

@@ -22,6 +22,7 @@ import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
 import io.outboxcdc.pipeline.postgres.slot.InactiveSlot;
 import io.outboxcdc.pipeline.postgres.slot.InactiveSlots;
 
@@ -174,6 +175,11 @@ public final class StatusObserver implements AutoCloseable {
                 inserts.flatMap(now -> baseline.flatMap(now::perSecondSince)),
                 warnings(healthSample),
                 ServerAdvice.of(healthSample, Thresholds.USUAL.writerAge())));
+    }
+
+    /** See {@link Sampler#compared}. */
+    public void compared(ExpectedSlot slot, ComparisonResult result) {
+        sampler.compared(slot, result);
     }
 
     @Override

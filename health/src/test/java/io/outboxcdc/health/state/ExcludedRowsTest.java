@@ -1,8 +1,12 @@
 package io.outboxcdc.health.state;
 
+import io.outboxcdc.pipeline.postgres.slot.ComparisonMark.Marks;
+import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
+import io.outboxcdc.pipeline.postgres.slot.PublicationChange;
 import org.junit.jupiter.api.Test;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 import static io.outboxcdc.health.state.SampleBuilder.healthy;
@@ -37,27 +41,70 @@ class ExcludedRowsTest {
         PublicationFacts ofConnector =
                 healthy().config(Map.of()).publicationWithoutTable().publicationFacts();
 
-        assertThat(ExcludedRows.NONE.after(ofConnector, true, false).fault()).isPresent();
-        assertThat(ExcludedRows.NONE.after(ofConnector, false, false).fault()).isEmpty();
-        assertThat(ExcludedRows.NONE.after(BROKEN, true, false).fault())
+        assertThat(ExcludedRows.NONE.after(ofConnector, true, Optional.empty()).fault())
+                .isPresent();
+        assertThat(ExcludedRows.NONE.after(ofConnector, false, Optional.empty()).fault())
+                .isEmpty();
+        assertThat(ExcludedRows.NONE.after(BROKEN, true, Optional.empty()).fault())
                 .as("with assumed names")
                 .isEmpty();
     }
 
     @Test
-    void aRecreatedPublicationIsAFault() {
-        assertThat(after(INTACT)
-                        .after(INTACT, true, true)
-                        .after(INTACT, true, false)
-                        .fault())
+    void aChangeIsPendingUntilAComparisonHasPassedIt() {
+        ExcludedRows changed = after(at(10, 100), at(10, 200), at(250, 300), at(250, 400));
+
+        assertThat(changed.pending().map(ComparedRows::before)).contains(200L);
+        assertThat(changed.with(new ComparisonResult.Undecided("down")).pending())
                 .isPresent();
+        assertThat(changed.with(new ComparisonResult.Missing(2)).pending().map(ComparedRows::missing))
+                .contains(2L);
+        assertThat(changed.with(new ComparisonResult.Complete(240)).pending()).isPresent();
+        assertThat(changed.with(new ComparisonResult.Complete(400)).pending()).isEmpty();
+    }
+
+    @Test
+    void aCompleteComparisonEndsAFaultThatASampleHasShown() {
+        ExcludedRows corrected = after(at(10, 100), with(BROKEN, Marks.NONE, 10, 200), at(250, 300));
+
+        assertThat(corrected.pending().map(ComparedRows::before)).contains(100L);
+        assertThat(corrected.with(new ComparisonResult.Missing(1)).fault()).isPresent();
+        assertThat(corrected.with(new ComparisonResult.Complete(300)).fault()).isEmpty();
+    }
+
+    @Test
+    void theOffsetRevealsAChangeBeforeTheFirstSampleEvenIfConnectAnswersLate() {
+        ExcludedRows withoutOffset = after(at(250, 300));
+
+        assertThat(withoutOffset.pending()).isEmpty();
+        assertThat(withoutOffset.after(at(250, 300), true, Optional.of(100L)).pending())
+                .isPresent();
+    }
+
+    @Test
+    void aNewOffsetDoesNotHideWhatTheRegistryKnows() {
+        PublicationFacts registered = with(INTACT, new Marks("", Optional.of(100L), true), 250, 300);
+
+        assertThat(ExcludedRows.NONE.after(registered, true, Optional.of(290L)).pending())
+                .isPresent();
+    }
+
+    @Test
+    void theTransactionsOfAnotherServerHideNoChange() {
+        assertThat(after(at(10, 9000), at(20, 100)).pending()).isEmpty();
+        assertThat(after(at(10, 9000), at(20, 100), at(150, 200)).pending()).isPresent();
     }
 
     @Test
     void acceptingARowFilterEndsOnlyTheFaultThatItBegan() {
         PublicationFacts filtered = healthy().rowFilter("(id > 5)").publicationFacts();
         PublicationFacts accepted = new PublicationFacts(
-                filtered.pipeline(), filtered.catalog(), Set.of(PublicationFacts.ROW_FILTER), filtered.writes(), "");
+                filtered.pipeline(),
+                filtered.catalog(),
+                Set.of(PublicationFacts.ROW_FILTER),
+                filtered.writes(),
+                filtered.marks(),
+                filtered.change());
 
         assertThat(after(INTACT, filtered, accepted).fault()).isEmpty();
         assertThat(after(INTACT, filtered, INTACT).fault()).isPresent();
@@ -67,12 +114,21 @@ class ExcludedRowsTest {
     private static ExcludedRows after(PublicationFacts... samples) {
         ExcludedRows rows = ExcludedRows.NONE;
         for (PublicationFacts sample : samples) {
-            rows = rows.after(sample, false, false);
+            rows = rows.after(sample, false, Optional.empty());
         }
         return rows;
     }
 
     private static PublicationFacts marked(PublicationFacts facts, String mark) {
-        return new PublicationFacts(facts.pipeline(), facts.catalog(), facts.accepted(), facts.writes(), mark);
+        return with(facts, new Marks(mark, Optional.empty(), false), 0, 0);
+    }
+
+    private static PublicationFacts at(long lastChange, long next) {
+        return with(INTACT, Marks.NONE, lastChange, next);
+    }
+
+    private static PublicationFacts with(PublicationFacts facts, Marks marks, long lastChange, long next) {
+        PublicationChange change = new PublicationChange(lastChange, 0, next, next);
+        return new PublicationFacts(facts.pipeline(), facts.catalog(), facts.accepted(), facts.writes(), marks, change);
     }
 }

@@ -27,7 +27,7 @@ class PendingReplayTest {
                 named("the slot is beyond the offset", moved()),
                 named("the slot is missing", registered().slotMissing()),
                 named("the slot is lost", registered().walStatus("lost")),
-                named("the publication was made anew", registered().publicationMadeAnew(Long.MAX_VALUE)),
+                named("a changed publication has omitted events", registered().publicationChanged(2)),
                 named("a connector runs with an offset ahead", registered().offsetAgainstHead(GAP)));
     }
 
@@ -42,8 +42,9 @@ class PendingReplayTest {
                 named("all is well", registered()),
                 named("nobody reads", registered().inactive().connectDown("refused")),
                 named(
-                        "the publication was made anew before the slot",
-                        registered().publicationMadeAnew(1)),
+                        "a changed publication awaits its comparison",
+                        registered().publicationChanged(0)),
+                named("retention sees the fault itself", registered().publicationWithoutTable()),
                 named("it is noted", moved().replayPending()),
                 named("the events were sent again", moved().registered(0)),
                 named("the server is a standby", moved().inRecovery()),

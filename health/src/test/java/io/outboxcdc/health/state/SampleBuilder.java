@@ -21,7 +21,9 @@ import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.pipeline.postgres.catalog.ServerSettings;
+import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
 import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.pipeline.postgres.slot.PublicationChange;
 import io.outboxcdc.pipeline.postgres.slot.ServiceReport;
 import io.outboxcdc.pipeline.postgres.slot.SlotHarms;
 import io.outboxcdc.pipeline.postgres.slot.SlotRegistration;
@@ -105,7 +107,7 @@ public final class SampleBuilder {
     private Duration standstill = Duration.ZERO;
     private int standbyWaits;
     private int writeWaits;
-    private Optional<Lsn> madeAnew = Optional.empty();
+    private Optional<ExcludedRows> excluded = Optional.empty();
     private TimeLag lag = new TimeLag(0, false);
     private OptionalLong diskFree = OptionalLong.empty();
     private long walBytes = 64 * MB;
@@ -334,8 +336,10 @@ public final class SampleBuilder {
         return this;
     }
 
-    SampleBuilder publicationMadeAnew(long position) {
-        madeAnew = Optional.of(new Lsn(position));
+    /** A comparison after a change has found so many events missing; 0 if there was no comparison yet. */
+    SampleBuilder publicationChanged(long missing) {
+        ComparedRows rows = new ComparedRows(100, false, 200, missing, "");
+        excluded = Optional.of(new ExcludedRows(Set.of(), Optional.empty(), Optional.of(rows)));
         return this;
     }
 
@@ -709,7 +713,8 @@ public final class SampleBuilder {
                         Optional.empty(),
                         WorkerSettings.UNKNOWN,
                         Set.of(),
-                        recovery));
+                        recovery,
+                        Optional.empty()));
         Map<String, String> settings = new HashMap<>(config);
         settings.putIfAbsent("slot.name", "outbox");
         return Reading.known(Optional.of(new ConnectorFacts(
@@ -736,7 +741,6 @@ public final class SampleBuilder {
                 Optional.empty(),
                 NOW.minus(standstill),
                 publicationOid.map(oid -> new PublicationId("7000", 1, oid)),
-                madeAnew,
                 standbyWaits,
                 writeWaits,
                 Optional.empty(),
@@ -745,7 +749,7 @@ public final class SampleBuilder {
                 Optional.empty(),
                 false,
                 Optional.empty(),
-                Optional.empty());
+                excluded);
         return observation(Reading.known(server()), memory);
     }
 
@@ -806,6 +810,12 @@ public final class SampleBuilder {
                 Optional.empty(),
                 Optional.empty(),
                 List.of());
-        return new PublicationFacts(configured ? Pipeline.of(all) : assumed, catalog, accepted, writes, "");
+        return new PublicationFacts(
+                configured ? Pipeline.of(all) : assumed,
+                catalog,
+                accepted,
+                writes,
+                ComparisonMark.Marks.NONE,
+                PublicationChange.NONE);
     }
 }

@@ -91,60 +91,6 @@ class SlotMemoryTest {
     }
 
     @Test
-    void anotherPublicationOfTheSameNameIsRememberedUntilTheSlotIsPastIt() {
-        SlotMemory first = remember(SlotMemory.begin(NOW), NOW, healthy().unconfirmed(MB), Optional.empty());
-        PublicationFacts other = healthy().publicationOid(8).publicationFacts();
-        ServerFacts server = healthy().unconfirmed(MB).server();
-
-        SlotMemory recreatedAt = first.after(
-                LATER, server, Optional.of(healthy().unconfirmed(MB).slot()), Optional.empty(), Optional.of(other));
-        SlotMemory past =
-                recreatedAt.after(LATER, server, Optional.of(healthy().slot()), Optional.empty(), Optional.of(other));
-
-        assertThat(recreatedAt.publicationMadeAnew()).contains(server.head());
-        assertThat(past.publicationMadeAnew()).isEmpty();
-    }
-
-    /** A different OID there does not mean that the publication was recreated. */
-    @Test
-    void onAnotherServerOrAfterARestoreAPublicationHasAnotherNumber() {
-        SlotMemory before = remember(SlotMemory.begin(NOW), NOW, healthy().unconfirmed(MB), Optional.empty());
-
-        assertThat(remember(before, LATER, healthy().unconfirmed(MB).publicationOid(8), Optional.empty())
-                        .publicationMadeAnew())
-                .isPresent();
-        assertThat(remember(
-                                before,
-                                LATER,
-                                healthy().unconfirmed(MB).publicationOid(8).server("7001", 1),
-                                Optional.empty())
-                        .publicationMadeAnew())
-                .isEmpty();
-        assertThat(remember(
-                                before,
-                                LATER,
-                                healthy().unconfirmed(MB).publicationOid(8).server("7000", 2),
-                                Optional.empty())
-                        .publicationMadeAnew())
-                .isEmpty();
-    }
-
-    @Test
-    void aPublicationThatWasRecreatedStaysSoAfterAPromotionAndNotOnAnotherServer() {
-        SlotMemory before = remember(SlotMemory.begin(NOW), NOW, healthy().unconfirmed(MB), Optional.empty());
-        SlotMemory recreatedAt =
-                remember(before, LATER, healthy().unconfirmed(MB).publicationOid(8), Optional.empty());
-
-        SlotMemory promoted = remember(
-                recreatedAt, LATER, healthy().unconfirmed(MB).publicationOid(8).server("7000", 2), Optional.empty());
-        SlotMemory other = remember(
-                recreatedAt, LATER, healthy().unconfirmed(MB).publicationOid(8).server("7001", 1), Optional.empty());
-
-        assertThat(promoted.publicationMadeAnew()).isPresent();
-        assertThat(other.publicationMadeAnew()).isEmpty();
-    }
-
-    @Test
     void aSampleDuringTheCreationOfASlotDoesNotHideTheGapBeforeIt() {
         SlotMemory before =
                 remember(SlotMemory.begin(NOW), NOW, healthy().inactive().unconfirmed(MB), Optional.empty());

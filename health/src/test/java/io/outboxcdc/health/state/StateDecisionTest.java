@@ -53,8 +53,9 @@ class StateDecisionTest {
                         healthy().partitionedWithoutRoot()),
                 Arguments.of(
                         SlotState.PUBLICATION_BROKEN,
-                        "dropped and recreated",
-                        healthy().publicationMadeAnew(1)),
+                        "Kafka lacks 2 events",
+                        healthy().publicationChanged(2)),
+                Arguments.of(SlotState.OK, "no comparison with Kafka", healthy().publicationChanged(0)),
                 Arguments.of(
                         SlotState.PUBLICATION_BROKEN,
                         "publishes only some rows of public.outbox: WHERE (id > 5)",

@@ -77,10 +77,10 @@ class SlotMonitorIT {
         // Dead letters of the test with a poison row are news for ten minutes.
         await().atMost(SOON).untilAsserted(() -> {
             // Nobody sends again what a former test has given up.
-            watched.execute("UPDATE outbox_slot SET owes_events = false");
+            watched.execute("UPDATE outbox_slot SET owes_events = false, compared_xid = DEFAULT");
             assertThat(firing(watched.monitor())).isSubsetOf("OutboxDeadLetters", "OutboxDeadLettersUnresolved");
         });
-        watched.execute("UPDATE outbox_slot SET owes_events = false");
+        watched.execute("UPDATE outbox_slot SET owes_events = false, compared_xid = DEFAULT");
         watched.forgetTold();
     }
 

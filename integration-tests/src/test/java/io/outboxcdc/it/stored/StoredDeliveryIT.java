@@ -82,7 +82,7 @@ class StoredDeliveryIT {
                 release.json("offsets/quiet.json").requiredAt("/kafka/cluster").asText();
         database.run(
                 "DELETE FROM outbox_slot",
-                "INSERT INTO outbox_slot SELECT * FROM json_populate_record(NULL::outbox_slot, $$%s$$)"
+                "INSERT INTO outbox_slot SELECT * FROM jsonb_populate_record(NULL::outbox_slot, '{\"compared_xid\": 0}' || $$%s$$::jsonb)"
                         .formatted(release.json("moved-slot.json")));
         assertThat(recordedClusters(database)).as("the connector's").containsExactly(cluster, "next-cluster");
         database.run("ALTER TABLE outbox ALTER published_at DROP DEFAULT");
@@ -91,7 +91,9 @@ class StoredDeliveryIT {
         String comment = Files.readString(release.file("row-type-comment.txt")).strip();
         database.run("COMMENT ON TYPE app.own IS $$" + comment + "$$");
         try (Connection connection = database.connect()) {
-            assertThat(new ComparisonMark(connection, "own").read(List.of(new TableId("app", "own"))))
+            assertThat(new ComparisonMark(connection, "own")
+                            .read(List.of(new TableId("app", "own")))
+                            .recovered())
                     .isNotEmpty()
                     .isEqualTo(comment);
         }

@@ -23,6 +23,7 @@ import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.operation.ProgressLog;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.AuditFacts;
 import io.outboxcdc.pipeline.postgres.table.AuditReading;
 import io.outboxcdc.sql.internal.task.ListPosition;
@@ -74,6 +75,7 @@ public final class RecoveryPlanner {
     private @Nullable Selection selection;
     private Optional<VerifyResult> undecided = Optional.empty();
     private SlotCoverage coverage = SlotCoverage.UNCHECKED;
+    private long plannedBefore;
 
     public RecoveryPlanner(
             Connection connection, RecoveryTarget target, RecoveryOptions options, ProgressLog progress) {
@@ -117,6 +119,11 @@ public final class RecoveryPlanner {
     /** Whether the latest plan has found every row in Kafka or in the slot. */
     boolean foundAllRows() {
         return coverage == SlotCoverage.COMPLETE;
+    }
+
+    /** The first transaction that the latest plan may not have seen. */
+    long plannedBefore() {
+        return plannedBefore;
     }
 
     /** {@code stoppedByRecovery} says whether a stopped connector is the work of an unattended recovery. */
@@ -170,6 +177,7 @@ public final class RecoveryPlanner {
     private Planned plan(boolean stoppedByRecovery, Optional<Planned> confirmed)
             throws SQLException, InterruptedException {
         boolean mustReplay = confirmed.isPresent();
+        plannedBefore = Sql.number(connection, "SELECT pg_snapshot_xmax(pg_current_snapshot())");
         coverage = SlotCoverage.UNCHECKED;
         SlotConnector connector = target.connector();
         SlotConnector.Status status = connector.status();

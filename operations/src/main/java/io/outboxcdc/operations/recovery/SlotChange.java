@@ -118,10 +118,11 @@ public record SlotChange(
                 "Recreating the slot and replaying. If this is interrupted, keep the connector stopped and rerun the command.");
         try {
             String publication = plan.found().publication().orElseThrow();
+            long before = Sql.number(connection, "SELECT pg_snapshot_xmax(pg_current_snapshot())");
             database.perform(plan.operation(), now, plan.loss());
             SlotReplay.Result result = replay.get().replay().perform(publication, address, progress);
             database.register(publication);
-            database.markCompared(progress);
+            database.markCompared(before, progress);
             progress.accept(result.summary());
         } catch (SQLException e) {
             throw incomplete(slot, e, connector);

@@ -88,7 +88,7 @@ public final class SlotRecovery {
             connector.client().stop(connector.name());
         }
         if (plan.action().replays() || planner.foundAllRows()) {
-            database.markCompared(progress);
+            database.markCompared(planner.plannedBefore(), progress);
         }
         progress.accept("Resuming connector " + connector.name() + ".");
         connector.client().resume(connector.name());
@@ -106,7 +106,7 @@ public final class SlotRecovery {
     /** Records that a plan with nothing to do has found every event. */
     public void recordComparison() {
         if (planner.foundAllRows()) {
-            database.markCompared(progress);
+            database.markCompared(planner.plannedBefore(), progress);
         }
     }
 

@@ -188,11 +188,13 @@ public final class SlotDatabase {
         registry.register(publication);
     }
 
-    /** Ends the pending replay that a monitor may remember. A failure must not interrupt the recovery. */
-    public void markCompared(Consumer<String> progress) {
+    /** Records that the rows of the transactions before this one are accounted for. A failure must not interrupt the recovery. */
+    public void markCompared(long before, Consumer<String> progress) {
         for (TableId outbox : outboxes) {
             try {
-                new ComparisonMark(connection, name).write(outbox);
+                ComparisonMark mark = new ComparisonMark(connection, name);
+                mark.writeCompared(outbox, before);
+                mark.writeRecovered(outbox);
             } catch (SQLException e) {
                 progress.accept("The recovery of " + outbox + " is not recorded: " + SqlErrors.firstLine(e)
                         + ". If OutboxEventsOwed keeps firing, rerun the command as the table's owner.");

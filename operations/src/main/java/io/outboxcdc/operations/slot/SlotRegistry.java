@@ -23,7 +23,7 @@ public record SlotRegistry(Connection connection, String slot, List<TableId> out
             SELECT slot_name, ?, confirmed_flush_lsn FROM pg_replication_slots WHERE slot_name = ?
             ON CONFLICT (slot_name) DO UPDATE SET publication_name = excluded.publication_name,
                 registered_lsn = excluded.registered_lsn, registered_at = now(), owes_events = false,
-                counted_since = NULL, transactions = NULL, unread_lsn = NULL, publication_oid = NULL""";
+                counted_since = NULL, transactions = NULL, unread_lsn = NULL, %s""";
 
     private static final String MAY_NOTE_ADVANCE =
             "SELECT has_column_privilege(attrelid, attnum, 'UPDATE') FROM pg_attribute WHERE attrelid = ?::regclass AND attname = 'unread_lsn'";
@@ -80,8 +80,11 @@ public record SlotRegistry(Connection connection, String slot, List<TableId> out
     }
 
     void register(String publication) throws SQLException {
-        for (String table : tables()) {
-            Sql.execute(connection, REGISTER.formatted(table), publication, slot);
+        for (TableId outbox : outboxes) {
+            TableId table = Sql.related(outbox, "slot");
+            String compared =
+                    Sql.exists(connection, table, "compared_xid") ? "compared_xid = DEFAULT" : "publication_oid = NULL";
+            Sql.execute(connection, REGISTER.formatted(table.sql(), compared), publication, slot);
         }
     }
 

@@ -30,7 +30,9 @@ import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.pipeline.postgres.catalog.ServerSettings;
+import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
 import io.outboxcdc.pipeline.postgres.slot.Lsn;
+import io.outboxcdc.pipeline.postgres.slot.PublicationChange;
 import io.outboxcdc.pipeline.postgres.slot.SlotHarms;
 import org.postgresql.replication.LogSequenceNumber;
 
@@ -259,7 +261,12 @@ final class Engine {
                 Optional.empty(),
                 List.of());
         return new PublicationFacts(
-                PIPELINE, catalog, Set.of(), Optional.of(new OutboxWrites(sample.events(), sample.events())), "");
+                PIPELINE,
+                catalog,
+                Set.of(),
+                Optional.of(new OutboxWrites(sample.events(), sample.events())),
+                ComparisonMark.Marks.NONE,
+                PublicationChange.NONE);
     }
 
     private static Evaluator evaluator() {

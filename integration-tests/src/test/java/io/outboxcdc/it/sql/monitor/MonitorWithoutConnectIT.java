@@ -63,8 +63,8 @@ class MonitorWithoutConnectIT extends EachPostgresVersion {
                                     .toString())
                             .contains("[PUBLICATION_WITHOUT_TABLE]", "billing.events"));
             await().atMost(SOON)
-                    .until(() -> database.one("SELECT owes_events FROM billing.events_slot")
-                            .equals("t"));
+                    .until(() -> database.one("SELECT billing.events_slots_behind(NULL)")
+                            .contains("changed publication"));
         } finally {
             database.run("DROP SCHEMA billing CASCADE");
         }

@@ -221,7 +221,9 @@ class PlainRetentionIT extends EachPostgresVersion {
 
         assertThat(upkeep.round())
                 .singleElement()
-                .hasToString("kept outbox: no rows deleted: slot outbox has a replay pending");
+                .asString()
+                .startsWith("kept outbox: no rows deleted: slot outbox has a changed publication");
+        assertThat(rows()).isOne();
     }
 
     @Test
@@ -229,13 +231,13 @@ class PlainRetentionIT extends EachPostgresVersion {
         upkeep.round();
         database.apply(SqlScripts.inFolder(TestDatabase.SCRIPTS).with("outbox.publish_created_at", "on"));
         upkeep.round();
-        assertThat(database.one("SELECT owes_events FROM outbox_slot")).isEqualTo("f");
+        assertThat(database.one("SELECT outbox_slots_behind(NULL)")).isEqualTo("null");
 
         database.run("ALTER PUBLICATION outbox DROP TABLE outbox", OLD, "ALTER PUBLICATION outbox ADD TABLE outbox");
         database.apply();
         upkeep.round();
 
-        assertThat(database.one("SELECT owes_events FROM outbox_slot")).isEqualTo("t");
+        assertThat(database.one("SELECT outbox_slots_behind(NULL)")).contains("changed publication");
     }
 
     /** A crash resets the counts by which upkeep knows a slot. */
@@ -246,7 +248,7 @@ class PlainRetentionIT extends EachPostgresVersion {
         database.apply();
         upkeep.round();
 
-        assertThat(database.one("SELECT owes_events FROM outbox_slot")).isEqualTo("t");
+        assertThat(database.one("SELECT outbox_slots_behind(NULL)")).contains("changed publication");
     }
 
     @Test

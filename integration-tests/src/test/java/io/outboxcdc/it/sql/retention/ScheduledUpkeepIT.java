@@ -173,7 +173,7 @@ class ScheduledUpkeepIT extends EachPostgresVersion {
         removeWhatMayGo();
         assertThat(upkeep.exists(old)).isTrue();
 
-        database.run("UPDATE outbox_slot SET owes_events = false");
+        database.run("UPDATE outbox_slot SET owes_events = false, compared_xid = DEFAULT");
         removeWhatMayGo();
         assertThat(upkeep.exists(old)).isFalse();
     }

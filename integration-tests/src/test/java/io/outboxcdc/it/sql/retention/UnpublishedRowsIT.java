@@ -2,77 +2,126 @@ package io.outboxcdc.it.sql.retention;
 
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Events;
-import io.outboxcdc.it.sql.fixture.PublicationGuard;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.outboxcdc.it.sql.fixture.Upkeep;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.slot.ComparisonMark;
+import io.outboxcdc.pipeline.postgres.slot.PublicationChange;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-import java.util.stream.Stream;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.params.provider.Arguments.arguments;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
-/** A slot confirms past rows that its publication leaves out. Upkeep knows that they are owed, also without a monitor. */
+/** A slot confirms past rows that its publication leaves out. Retention and the tools notice that from the catalogs alone. */
 @Tag("ci")
 class UnpublishedRowsIT extends EachPostgresVersion {
 
-    private static final String OWES = "SELECT owes_events FROM outbox_slot";
+    private static final TableId OUTBOX = new TableId("public", "outbox");
 
-    static Stream<Arguments> faults() {
-        return Stream.of(
-                arguments("none", "ALTER PUBLICATION outbox SET (publish = 'update')"),
-                arguments("none", "ALTER PUBLICATION outbox DROP TABLE outbox"),
-                arguments("none", PublicationGuard.dropAnyway("outbox")),
-                arguments(
-                        "day",
-                        "ALTER PUBLICATION outbox SET TABLE outbox;"
-                                + " ALTER PUBLICATION outbox SET (publish_via_partition_root = false)"));
-    }
-
+    /** Each line has the partitioning, what the slot's publication is for, the first version, a fault, and its correction. */
     @ParameterizedTest
-    @MethodSource("faults")
-    void aPublicationThatOmitsRowsIsDetectedAtOnceAndRemembered(String partitionBy, String fault) throws Exception {
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            none | TABLE outbox            | 14 | ALTER PUBLICATION p DROP TABLE outbox | ALTER PUBLICATION p ADD TABLE outbox
+            none | TABLE outbox            | 14 | ALTER PUBLICATION p SET (publish = 'update') | ALTER PUBLICATION p SET (publish = 'insert')
+            none | TABLE outbox            | 15 | ALTER PUBLICATION p SET TABLE outbox WHERE (false) | ALTER PUBLICATION p SET TABLE outbox
+            none | TABLE outbox            | 15 | ALTER PUBLICATION p SET TABLE outbox (id) | ALTER PUBLICATION p SET TABLE outbox
+            none | ALL TABLES              | 14 | DROP PUBLICATION p | CREATE PUBLICATION p FOR ALL TABLES
+            none | TABLES IN SCHEMA public | 15 | ALTER PUBLICATION p DROP TABLES IN SCHEMA public | ALTER PUBLICATION p ADD TABLES IN SCHEMA public
+            none | TABLES IN SCHEMA public | 15 | CREATE SCHEMA away; ALTER TABLE outbox SET SCHEMA away | ALTER TABLE away.outbox SET SCHEMA public
+            day  | TABLE outbox            | 14 | ALTER PUBLICATION p SET (publish_via_partition_root = false) | ALTER PUBLICATION p SET (publish_via_partition_root = true)
+            """)
+    void aChangeBetweenTwoRoundsIsRememberedUntilTheRowsWereCompared(
+            String partitionBy, String scope, int since, String fault, String correction) throws Exception {
+        assumeThat(version.isAtLeast(since)).isTrue();
         Upkeep upkeep = Upkeep.of(database, partitionBy);
-        if (!partitionBy.equals("none")) {
-            upkeep.pastPartition(30);
+        database.run(
+                "CREATE PUBLICATION p FOR " + scope + " WITH (publish = 'insert', publish_via_partition_root = true)",
+                "UPDATE outbox_slot SET publication_name = 'p', compared_xid = DEFAULT");
+        upkeep.round();
+        assertPending(false);
+
+        database.run(fault, correction);
+        upkeep.round();
+        assertPending(true);
+
+        try (Connection monitor = database.connect("outbox_monitor")) {
+            long now = Long.parseLong(database.one("SELECT pg_current_xact_id()"));
+            new ComparisonMark(monitor, "outbox").writeCompared(OUTBOX, now);
         }
-        database.run(fault, Events.INSERT);
-
-        upkeep.round();
-        database.apply(SqlScripts.inFolder(TestDatabase.SCRIPTS).with("outbox.partition_by", partitionBy));
-        upkeep.round();
-
-        assertThat(database.one(OWES)).isEqualTo("t");
+        assertPending(false);
     }
 
     @Test
-    void aPublicationOfAllTablesLeavesNothingOut() throws Exception {
+    void retentionWaitsWhileThePublicationOmitsTheOutbox() throws Exception {
         Upkeep upkeep = Upkeep.of(database, "none");
-        database.run(
-                "CREATE PUBLICATION everything FOR ALL TABLES WITH (publish = 'insert')",
-                "UPDATE outbox_slot SET publication_name = 'everything'");
+        database.run("ALTER PUBLICATION outbox DROP TABLE outbox", Events.INSERT);
+        String compared = database.one("SELECT compared_xid FROM outbox_slot");
 
         upkeep.round();
 
-        assertThat(database.one(OWES)).isEqualTo("f");
+        assertThat(database.one("SELECT outbox_slots_behind(NULL)")).contains("changed publication");
+        assertThat(database.one("SELECT compared_xid FROM outbox_slot")).isEqualTo(compared);
+    }
+
+    @Test
+    void otherTablesAndRoutineWorkAreNoChange() throws Exception {
+        Upkeep upkeep = Upkeep.of(database, "day");
+
+        database.run(
+                "CREATE TABLE other (id int)",
+                "ALTER PUBLICATION outbox ADD TABLE other",
+                "ALTER PUBLICATION outbox DROP TABLE other",
+                "ALTER TABLE outbox ADD tenant text",
+                "GRANT SELECT ON outbox TO outbox_monitor",
+                "VACUUM FULL outbox",
+                "VACUUM (FULL, FREEZE) pg_publication, pg_publication_rel",
+                "UPDATE outbox_upkeep SET make_ahead = '10 days'");
+        upkeep.pastPartition(3);
+        database.apply();
+        upkeep.round();
+
+        assertPending(false);
     }
 
     @Test
     @Tag("smoke")
-    void otherColumnsDoNotHideThatTheOutboxWasTakenOutBeforeTheNextRound() throws Exception {
-        Upkeep upkeep = Upkeep.of(database, "none");
-        upkeep.round();
-
+    void otherColumnsDoNotHideThatTheOutboxWasTakenOut() throws Exception {
+        Upkeep.of(database, "none").round();
         database.apply(SqlScripts.inFolder(TestDatabase.SCRIPTS).with("outbox.publish_created_at", "on"));
-        database.run("ALTER PUBLICATION outbox DROP TABLE outbox", Events.INSERT);
-        database.apply();
-        upkeep.round();
+        assertPending(false);
 
-        assertThat(database.one(OWES)).isEqualTo("t");
+        database.run(
+                "ALTER PUBLICATION outbox DROP TABLE outbox",
+                Events.INSERT,
+                "ALTER PUBLICATION outbox ADD TABLE outbox");
+        database.apply(SqlScripts.inFolder(TestDatabase.SCRIPTS).with("outbox.publish_created_at", "off"));
+
+        assertPending(true);
+    }
+
+    private void assertPending(boolean expected) throws SQLException {
+        assertThat(database.one("SELECT outbox_slots_behind(NULL)").contains("changed publication"))
+                .as("for retention")
+                .isEqualTo(expected);
+        try (Connection monitor = database.connect("outbox_monitor")) {
+            long compared = new ComparisonMark(monitor, "outbox")
+                    .read(List.of(OUTBOX))
+                    .before()
+                    .orElseThrow();
+            String publication = database.one("SELECT publication_name FROM outbox_slot");
+            assertThat(PublicationChange.read(monitor, publication, List.of(OUTBOX))
+                                    .last()
+                            >= compared)
+                    .as("for the tools")
+                    .isEqualTo(expected);
+        }
     }
 }

@@ -4,6 +4,7 @@ import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.Transactions;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.slot.PublicationChange;
 import io.outboxcdc.sql.internal.task.PassedTransactions;
 
 import java.sql.Connection;
@@ -40,20 +41,6 @@ record PassedRange(
             WITH outbox AS (SELECT unnest(?::text[])::regclass AS root),
             relation AS (SELECT root AS relid FROM outbox UNION SELECT relid FROM outbox, pg_partition_tree(root))
             """;
-
-    /** The stream may have omitted the rows from before a change of the publication, a renaming, or the attachment of their table. */
-    private static final String LAST_CHANGE = TABLES + """
-            , publication AS (SELECT oid, xmin AS xact FROM pg_publication WHERE pubname = ?),
-            change AS (
-                SELECT xact FROM publication
-                UNION ALL SELECT r.xmin FROM pg_publication_rel r JOIN publication p ON p.oid = prpubid JOIN relation ON relid = prrelid
-                UNION ALL SELECT d.xmin FROM pg_depend d JOIN publication p ON p.oid = refobjid
-                    WHERE refclassid = 'pg_publication'::regclass AND classid = to_regclass('pg_publication_namespace')
-                UNION ALL SELECT t.xmin FROM pg_type t JOIN outbox ON typrelid = root
-                UNION ALL SELECT i.xmin FROM relation JOIN pg_inherits i ON inhrelid = relid
-                    JOIN pg_attribute a ON attrelid = relid AND attnum = -1 WHERE i.xmin <> a.xmin)
-            SELECT greatest(max(%s), pg_snapshot_xmax(pg_current_snapshot())::text::bigint - ?, 2)
-            FROM change WHERE age(xact) >= 0""".formatted(Transactions.full("xact"));
 
     private static final String REWRITES =
             TABLES + "SELECT DISTINCT c.xmin::text FROM pg_class c JOIN relation ON relid = c.oid";
@@ -94,7 +81,10 @@ record PassedRange(
     /** The first transaction whose rows the publication has included in its present form. */
     static long firstPublished(SelectionScope scope) throws SQLException {
         String publication = scope.outbox().pipeline().publication().orElse("");
-        return Sql.number(scope.connection(), LAST_CHANGE, tables(scope), publication, Transactions.MAX_AGE) + 1;
+        PublicationChange change =
+                PublicationChange.read(scope.connection(), publication, MappedTable.ids(scope.tables()));
+        long oldest = Math.max(2, change.next() - Transactions.MAX_AGE);
+        return Math.max(oldest, Math.max(change.last(), change.attached())) + 1;
     }
 
     private static Object tables(SelectionScope scope) {

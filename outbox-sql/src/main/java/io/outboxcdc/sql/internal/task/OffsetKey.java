@@ -126,6 +126,11 @@ public enum OffsetKey {
             Type.NUMBER,
             "0.8.0",
             "Present while an open transaction holds that range back. Transactions with a lower id may have been delivered too."),
+    PUBLISHED_SINCE(
+            "outbox_published_since",
+            Type.NUMBER,
+            "0.12.0",
+            "The oldest running transaction when the connector first streamed. A later [change of the publication](recovery.md#excluded-rows) may have omitted rows."),
     HOLD_STEP(
             "outbox_hold_step",
             Type.NUMBER,

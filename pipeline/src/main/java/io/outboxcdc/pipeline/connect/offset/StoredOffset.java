@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param divergence kept by the task for seven days
  * @param deliveryGuard whether the task had installed its delivery guard
  * @param recovery empty unless the task still has a recovery's events to publish
+ * @param publishedSince the transaction with which the connector first streamed
  */
 public record StoredOffset(
         Optional<Lsn> committed,
@@ -32,7 +33,8 @@ public record StoredOffset(
         Optional<String> systemIdentifier,
         WorkerSettings worker,
         Set<Safeguard> safeguardsOff,
-        Optional<RecoveryProgress> recovery) {
+        Optional<RecoveryProgress> recovery,
+        Optional<Long> publishedSince) {
 
     /** An offset of a task that streams. */
     public StoredOffset(
@@ -57,6 +59,7 @@ public record StoredOffset(
                 systemIdentifier,
                 worker,
                 safeguardsOff,
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -72,7 +72,8 @@ public record ConnectorOffsets(JsonNode entries) {
                 facts.safeguardsOff(),
                 Optional.of(new RecoveryProgress(
                                 OffsetKey.LIST_PUBLISHED.number(offset), OffsetKey.LIST_EVENTS.number(offset)))
-                        .filter(progress -> progress.published() < progress.events()));
+                        .filter(progress -> progress.published() < progress.events()),
+                OffsetKey.PUBLISHED_SINCE.findNumber(offset));
     }
 
     private static Optional<Divergence> divergence(Map<String, ?> offset) {

@@ -3,16 +3,20 @@ package io.outboxcdc.pipeline.postgres.slot;
 import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
- * When a recovery last accounted for every row of a slot's outboxes. The mark is a line in the comment on each table's row type,
- * because any role can read that, and it needs no object in the user's schema.
+ * When a recovery last accounted for every row of a slot's outboxes, and up to which transaction any comparison has. The mark is a
+ * line in the comment on each table's row type, because any role can read that, and it needs no object in the user's schema. The
+ * transaction of a registered slot is in {@code outbox_slot} instead, where retention reads it.
  */
 public record ComparisonMark(Connection connection, String slot) {
     private static final AdvisoryLock LOCK = new AdvisoryLock("outboxctl comparison mark");
@@ -24,27 +28,74 @@ public record ComparisonMark(Connection connection, String slot) {
     private static final String NOW =
             "SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI:SS.US \"UTC\"')";
 
-    /** The latest mark, as text that sorts by time. Empty text if there is none. */
-    public String read(List<TableId> outboxes) throws SQLException {
-        List<String> lines = new ArrayList<>();
-        for (TableId outbox : outboxes) {
-            lines.addAll(lines(outbox));
-        }
-        return lines.stream()
-                .filter(line -> line.startsWith(prefix()))
-                .max(Comparator.naturalOrder())
-                .orElse("");
+    /**
+     * The marks of a slot.
+     *
+     * @param recovered the latest recovery, as text that sorts by time. Empty text if there was none
+     * @param before the rows of earlier transactions are accounted for; empty unless that is recorded for each outbox
+     * @param registered whether each outbox has a registry, which then records that from the start
+     */
+    public record Marks(String recovered, Optional<Long> before, boolean registered) {
+        public static final Marks NONE = new Marks("", Optional.empty(), false);
     }
 
-    /** Needs the privileges of the table's owner, and a connection in auto-commit mode. Other lines of the comment are kept. */
-    public void write(TableId outbox) throws SQLException {
+    public Marks read(List<TableId> outboxes) throws SQLException {
+        List<String> recoveries = new ArrayList<>();
+        List<Long> compared = new ArrayList<>();
+        boolean registered = true;
+        for (TableId outbox : outboxes) {
+            List<String> lines = lines(outbox);
+            lines.stream().filter(line -> line.startsWith(recoveredPrefix())).forEach(recoveries::add);
+            Optional<Long> ofRegistry = registered(outbox);
+            registered &= ofRegistry.isPresent();
+            ofRegistry.or(() -> comparedIn(lines)).ifPresent(compared::add);
+        }
+        return new Marks(
+                recoveries.stream().max(Comparator.naturalOrder()).orElse(""),
+                compared.stream().min(Long::compare).filter(any -> compared.size() == outboxes.size()),
+                registered);
+    }
+
+    /** Needs the privileges of the table's owner, and a connection in auto-commit mode. */
+    public void writeRecovered(TableId outbox) throws SQLException {
+        replaceLine(outbox, recoveredPrefix(), Sql.text(connection, NOW));
+    }
+
+    /** For a registered slot, the monitor's privileges suffice. Otherwise it needs what {@link #writeRecovered} does. */
+    public void writeCompared(TableId outbox, long before) throws SQLException {
+        if (registered(outbox).isPresent()) {
+            String update = "UPDATE %s SET compared_xid = greatest(compared_xid, ?) WHERE slot_name = ?";
+            Sql.execute(connection, update.formatted(Sql.related(outbox, "slot").sql()), before, slot);
+        } else {
+            replaceLine(outbox, comparedPrefix(), Long.toString(before));
+        }
+    }
+
+    private Optional<Long> registered(TableId outbox) throws SQLException {
+        TableId registry = Sql.related(outbox, "slot");
+        if (!new CatalogReader(connection).isReadable(registry) || !Sql.exists(connection, registry, "compared_xid")) {
+            return Optional.empty();
+        }
+        String query = "SELECT compared_xid FROM " + registry.sql() + " WHERE slot_name = ?";
+        return Sql.first(connection, query, row -> row.getLong(1), slot);
+    }
+
+    private Optional<Long> comparedIn(List<String> lines) {
+        return lines.stream()
+                .filter(line -> line.matches(Pattern.quote(comparedPrefix()) + "[0-9]{1,18}"))
+                .map(line -> Long.parseLong(line.substring(comparedPrefix().length())))
+                .findFirst();
+    }
+
+    /** Other lines of the comment are kept. */
+    private void replaceLine(TableId outbox, String prefix, String value) throws SQLException {
         connection.setAutoCommit(false);
         try {
             // Shards share the comment.
             LOCK.acquireForTransaction(connection);
             List<String> lines = new ArrayList<>(lines(outbox));
-            lines.removeIf(line -> line.startsWith(prefix()));
-            lines.add(prefix() + Sql.text(connection, NOW));
+            lines.removeIf(line -> line.startsWith(prefix));
+            lines.add(prefix + value);
             Sql.execute(connection, "COMMENT ON TYPE " + outbox.sql() + " IS " + Sql.literal(String.join("\n", lines)));
             connection.commit();
         } finally {
@@ -58,7 +109,11 @@ public record ComparisonMark(Connection connection, String slot) {
                 .toList();
     }
 
-    private String prefix() {
+    private String comparedPrefix() {
+        return "outboxctl compared slot " + slot + " before transaction ";
+    }
+
+    private String recoveredPrefix() {
         return "outboxctl recovered slot " + slot + " at ";
     }
 }

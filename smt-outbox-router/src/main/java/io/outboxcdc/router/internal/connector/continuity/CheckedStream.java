@@ -6,6 +6,7 @@ import io.outboxcdc.router.internal.connector.offset.RecordOffset;
 import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
 import io.outboxcdc.sql.internal.task.OffsetKey;
+import io.outboxcdc.sql.internal.task.PassedTransactions;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -50,7 +52,7 @@ final class CheckedStream {
         this.quiet = quiet;
         this.sampler = sampler;
         this.receipts = receipts;
-        this.labels = labels;
+        this.labels = new ConcurrentHashMap<>(labels);
         this.start = start;
     }
 
@@ -79,10 +81,19 @@ final class CheckedStream {
                 start = slot.confirmed();
             }
             if (streams) {
+                labelFirstStream(session);
                 sampler.start(session, start);
                 receipts.start(session, start);
                 verified = true;
             }
+        }
+    }
+
+    /** Not at the start, because Debezium may create the publication after that. */
+    private void labelFirstStream(Session session) throws SQLException {
+        if (!OffsetKey.PUBLISHED_SINCE.isIn(labels)) {
+            session.ifAllowed("SELECT " + PassedTransactions.OLDEST_RUNNING, row -> row.getLong(1))
+                    .ifPresent(xid -> OffsetKey.PUBLISHED_SINCE.put(labels, xid));
         }
     }
 

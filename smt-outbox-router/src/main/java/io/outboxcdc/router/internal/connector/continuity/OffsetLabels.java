@@ -1,5 +1,6 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
+import io.outboxcdc.sql.internal.task.OffsetFacts;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 
 import java.time.Duration;
@@ -21,6 +22,7 @@ record OffsetLabels(Map<String, ?> offset) {
             OffsetKey.STREAM,
             OffsetKey.SLOT_MAY_LEAD,
             OffsetKey.ACKS,
+            OffsetKey.PUBLISHED_SINCE,
             OffsetKey.PASSED,
             OffsetKey.PASSED_XMAX);
     private static final Duration REPORTED_FOR = Duration.ofDays(7);
@@ -59,6 +61,9 @@ record OffsetLabels(Map<String, ?> offset) {
         }
         if (settings.slotMayLead()) {
             OffsetKey.SLOT_MAY_LEAD.put(labels, true);
+        }
+        if (!new OffsetFacts(offset).isOfAnotherSystem(server.systemId())) {
+            OffsetKey.PUBLISHED_SINCE.findNumber(offset).ifPresent(xid -> OffsetKey.PUBLISHED_SINCE.put(labels, xid));
         }
         long nowMillis = server.nowMicros() / 1000;
         if (abandoned.isPresent()) {
