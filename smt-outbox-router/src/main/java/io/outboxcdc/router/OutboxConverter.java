@@ -4,6 +4,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
+import org.apache.kafka.connect.json.DecimalFormat;
 import org.apache.kafka.connect.json.JsonConverter;
 import org.apache.kafka.connect.json.JsonConverterConfig;
 import org.apache.kafka.connect.storage.Converter;
@@ -19,8 +20,8 @@ import java.util.Map;
  * Writes strings as UTF-8, bytes unchanged, and null as a tombstone. A JSON payload therefore reaches Kafka without
  * being parsed or quoted. Other values, such as heartbeats and transaction records, are written as JSON.
  *
- * <p>Accepts the options of {@link JsonConverter} for those values, except that {@code schemas.enable} is always false.
- * Thread-safe once configured.
+ * <p>Accepts the options of {@link JsonConverter} for those values, except that {@code schemas.enable} is always false, and
+ * a value's {@code decimal.format} defaults to {@code NUMERIC}. Thread-safe once configured.
  */
 public final class OutboxConverter implements Converter {
 
@@ -33,6 +34,10 @@ public final class OutboxConverter implements Converter {
     public void configure(Map<String, ?> configs, boolean isKey) {
         Map<String, Object> options = new HashMap<>(configs);
         options.put(JsonConverterConfig.SCHEMAS_ENABLE_CONFIG, false);
+        // A key keeps its form, which selects its partition.
+        if (!isKey) {
+            options.putIfAbsent(JsonConverterConfig.DECIMAL_FORMAT_CONFIG, DecimalFormat.NUMERIC.name());
+        }
         json.configure(options, isKey);
     }
 

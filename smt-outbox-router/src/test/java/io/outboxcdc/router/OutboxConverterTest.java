@@ -68,6 +68,17 @@ class OutboxConverterTest {
     void numbersAndLogicalBytesAreJsonToo() {
         assertThat(converter.fromConnectData("t", Schema.INT64_SCHEMA, 42L)).isEqualTo("42".getBytes(UTF_8));
         assertThat(converter.fromConnectData("t", Decimal.schema(1), new BigDecimal("1.5")))
+                .isEqualTo("1.5".getBytes(UTF_8));
+    }
+
+    @Test
+    void aDecimalKeepsEveryDigitAndIsBase64OnlyOnRequest() {
+        assertThat(converter.fromConnectData("t", Decimal.schema(20), new BigDecimal("1.00000000000000000001")))
+                .isEqualTo("1.00000000000000000001".getBytes(UTF_8));
+
+        converter.configure(Map.of("decimal.format", "BASE64"), false);
+
+        assertThat(converter.fromConnectData("t", Decimal.schema(1), new BigDecimal("1.5")))
                 .isEqualTo("\"Dw==\"".getBytes(UTF_8));
     }
 

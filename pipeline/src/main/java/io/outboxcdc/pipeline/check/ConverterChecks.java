@@ -195,8 +195,8 @@ final class ConverterChecks {
 
     private static void decimals(Pipeline pipeline, Findings out) {
         String key = "value.converter.decimal.format";
-        boolean json = EnumSet.of(ConverterKind.JSON, ConverterKind.OUTBOX, ConverterKind.WORKER_DEFAULT)
-                .contains(pipeline.converter("value"));
+        boolean json =
+                EnumSet.of(ConverterKind.JSON, ConverterKind.WORKER_DEFAULT).contains(pipeline.converter("value"));
         boolean exact = pipeline.routers().stream().anyMatch(router -> !router.stock() && router.expandsPayload());
         if (json && exact && !pipeline.settings().keyword(key, "base64").equals("numeric")) {
             out.warn(

@@ -167,8 +167,10 @@ class SettingChecksTest {
     @Test
     void anExpandedPayloadIsForAConverterThatWritesStructures() throws IOException {
         Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector.json"));
-        settings.put("value.converter", "org.apache.kafka.connect.json.JsonConverter");
         settings.put("transforms.outbox.table.expand.json.payload", "True");
+        assertThat(findings(settings)).isEmpty();
+
+        settings.put("value.converter", "org.apache.kafka.connect.json.JsonConverter");
         assertThat(findings(settings))
                 .extracting(Finding::code, Finding::blocksDeployment)
                 .containsExactly(tuple("value.converter.decimal.format", false));

@@ -105,7 +105,7 @@ public enum RouterOption {
             MEDIUM,
             "Whether to parse a json, jsonb or text payload into structured data with a schema. A document"
                     + " that no Connect schema represents exactly becomes a dead letter. A number that INT64 and FLOAT64"
-                    + " would round becomes a Decimal, which JSON converters write as base64 unless"
+                    + " would round becomes a Decimal, which Kafka's JsonConverter writes as base64 unless"
                     + " value.converter.decimal.format is NUMERIC."),
     NULL_MEMBERS(
             "table.json.payload.null.behavior",
