@@ -105,6 +105,8 @@ BEGIN
             'Write the id of the aggregate: it becomes the key, and events of one key keep their order.'),
         ('outbox_headers_object', 'headers', 'headers is not a JSON object', format('It is of type %s.', actual),
             'Write an object such as {"tenant": "a"}, or NULL for no headers.'),
+        ('outbox_headers_reserved', 'headers', 'a header has a reserved name', 'The router would drop it.',
+            'Rename or omit it. Reserved in any letter case: id, eventType, outbox.* and __debezium.*'),
         ('outbox_payload_not_null', 'payload', 'payload is NULL', 'Only tombstones have no payload.',
             'Write it in the INSERT itself, since an UPDATE is not published. For tombstones see '
             'outbox.allow_null_payload in sql/README.md.'),
@@ -146,7 +148,8 @@ BEGIN
             RETURN true;
         ELSIF jsonb_typeof(headers) = 'object' AND pg_catalog.pg_column_compression(headers) IS NULL
                 AND pg_catalog.pg_column_size(payload) + pg_catalog.pg_column_size(headers)
-                    <= max_record_bytes / 500 - max_type_length THEN
+                    <= max_record_bytes / 500 - max_type_length
+                AND headers::text COLLATE "C" !~* '"(id"|eventtype"|outbox[.]|__debezium[.])' THEN
             RETURN true;
         END IF;
     END IF;
@@ -172,6 +175,14 @@ BEGIN
     END IF;
     IF jsonb_typeof(headers) NOT IN ('object', 'null') THEN
         RETURN public.outbox_refuse('outbox_headers_object', jsonb_typeof(headers));
+    END IF;
+    -- A stored event may have such a name, so a replay and the restore of a dump, which turns that setting off, are exempt.
+    IF jsonb_typeof(headers) = 'object' AND NOT jsonb_exists(headers, 'outbox-replay')
+            AND current_setting('check_function_bodies')::boolean THEN
+        IF EXISTS (SELECT FROM jsonb_object_keys(headers) AS header
+                WHERE header COLLATE "C" ~* '^(id$|eventtype$|outbox[.]|__debezium[.])') THEN
+            RETURN public.outbox_refuse('outbox_headers_reserved', NULL);
+        END IF;
     END IF;
     IF payload IS NULL AND NOT null_payload THEN
         RETURN public.outbox_refuse('outbox_payload_not_null', NULL);

@@ -14,7 +14,7 @@ final class ScriptRenderer {
      * and files.
      */
     private static final String FIXED =
-            "outbox_(?:aggregate_\\w+|headers_object|payload_not_null|record_size|text_encoding"
+            "outbox_(?:aggregate_\\w+|headers_\\w+|payload_not_null|record_size|text_encoding"
                     + "|sealed|event_legal|wake_relays|oid|table|nth|written|script|to_partitions\\w+)"
                     + "|inbox_(?:\\w+_not_blank|message_state)";
 

@@ -61,6 +61,7 @@ class RelayContractIT extends OnSharedPipeline {
         for (OutboxRow row : events()) {
             expected.put(outbox.insert(row), "outbox.event." + row.aggregateType());
         }
+        expected.put(outbox.insertUnchecked(OutboxRow.of("plain").headers("{\"id\": \"mine\"}")), "outbox.event.plain");
         for (OutboxRow row : poison()) {
             expected.put(outbox.insertUnchecked(row), "outbox.dead-letter");
         }
@@ -105,7 +106,7 @@ class RelayContractIT extends OnSharedPipeline {
                 plain.payload("\"" + "x".repeat(300_000) + "\""),
                 plain.headers("null"),
                 plain.headers("{\"tenant\": \"acme\", \"n\": 42, \"d\": 0.10, \"b\": true, \"none\": null,"
-                        + " \"o\": {\"k\": [1, 2]}, \"ü\": \"é\", \"empty\": \"\", \"id\": \"mine\"}"),
+                        + " \"o\": {\"k\": [1, 2]}, \"ü\": \"é\", \"empty\": \"\"}"),
                 plain.headers("{\"traceparent\": \"" + TRACE + "\", \"tracestate\": \"a=1\", \"baggage\": \"k=v\"}"),
                 plain.headers("{\"traceparent\": \"00-0-0-00\", \"tracestate\": \"a=1\"}"),
                 OutboxRow.of("Other_type-1.x")));

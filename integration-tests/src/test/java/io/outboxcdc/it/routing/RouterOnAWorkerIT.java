@@ -119,7 +119,7 @@ class RouterOnAWorkerIT extends OnSharedPipeline {
             assertThat(metric(metrics, ",rule=snapshot", "dropped-total")).isZero();
 
             outbox.insertUnchecked(OutboxRow.of("no/topic"));
-            outbox.insert(OutboxRow.of("counted").headers("{\"ID\": \"x\"}"));
+            outbox.insertUnchecked(OutboxRow.of("counted").headers("{\"ID\": \"x\"}"));
 
             await().atMost(SOON).untilAsserted(() -> {
                 assertThat(metric(metrics, "", "published-total")).isGreaterThan(published);

@@ -43,6 +43,10 @@ class OutboxChecksIT extends EachPostgresVersion {
             new Refused("headers", "'[]'::jsonb", "outbox_headers_object"),
             new Refused("headers", "'\"text\"'::jsonb", "outbox_headers_object"),
             new Refused("headers", "'1'::jsonb", "outbox_headers_object"),
+            new Refused("headers", "jsonb_build_object('ID', 1)", "outbox_headers_reserved"),
+            new Refused("headers", "jsonb_build_object('a', 1, 'eventType', 1)", "outbox_headers_reserved"),
+            new Refused("headers", "jsonb_build_object('outbox.error', 1)", "outbox_headers_reserved"),
+            new Refused("headers", "jsonb_build_object('__Debezium.x', 1)", "outbox_headers_reserved"),
             new Refused("payload", "NULL", "outbox_payload_not_null"),
             new Refused("payload", "to_jsonb(repeat('x', 1000000))", "outbox_record_size"),
             new Refused("aggregate_id", "repeat('x', 1000000)", "outbox_record_size"),
@@ -60,6 +64,7 @@ class OutboxChecksIT extends EachPostgresVersion {
             Events.insertWith("event_type", "NULL"),
             Events.insertWith("headers", "'{}'::jsonb"),
             Events.insertWith("headers", "'null'::jsonb"),
+            Events.insertWith("headers", "jsonb_build_object('ids', 'id', 'user', jsonb_build_object('id', 1))"),
             Events.insertWith("payload", "'null'::jsonb"),
             Events.insertWith("payload", "'[1, 2]'::jsonb"),
             Events.insertWith("payload", "to_jsonb(repeat('x', 999900))"));
@@ -108,6 +113,15 @@ class OutboxChecksIT extends EachPostgresVersion {
         assertThat(refusal(Events.insertWith("headers", "(SELECT headers FROM stage)"))
                         .getConstraint())
                 .isEqualTo("outbox_record_size");
+    }
+
+    @Test
+    void aStoredEventWithAReservedHeaderCanBeRestoredAndReplayed() throws SQLException {
+        database.run(
+                Events.insertWith("headers", "jsonb_build_object('id', 1, 'outbox-replay', 'r')"),
+                "SET check_function_bodies = false; " + Events.insertWith("headers", "jsonb_build_object('id', 1)"));
+
+        assertThat(database.insertsInSlot()).isEqualTo(2);
     }
 
     @Test
