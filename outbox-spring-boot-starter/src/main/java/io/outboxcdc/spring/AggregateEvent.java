@@ -9,9 +9,10 @@ import java.lang.annotation.Target;
 /**
  * Marks a class as an event. {@link OutboxPublisher#publish(Object)}, {@code ApplicationEventPublisher} and Spring Data's
  * {@code @DomainEvents} write its instances to the outbox in the current transaction, or throw. An inbox listener method
- * with such a parameter receives only messages of that event type.
+ * with such a parameter receives only messages of that aggregate type and event type.
  *
- * <p>Attributes that are not set are inherited from interfaces and superclasses. A class that is only consumed needs none.
+ * <p>Attributes that are not set are inherited from interfaces and superclasses. A class that is only consumed needs none,
+ * unless its listener reads several topics.
  */
 @Documented
 @Target(ElementType.TYPE)

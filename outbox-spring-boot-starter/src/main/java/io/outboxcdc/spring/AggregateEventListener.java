@@ -1,5 +1,6 @@
 package io.outboxcdc.spring;
 
+import io.outboxcdc.client.outbox.OutboxEvent;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
@@ -65,9 +66,10 @@ final class AggregateEventListener implements ApplicationListener<ApplicationEve
         boolean routed =
                 descriptor.filter(each -> !each.aggregateType().isEmpty()).isPresent();
         if (!routed && MODULITH && externalized.obtain().selects(event)) {
-            publisher.obtain().publishTyped(externalized.obtain().toEvent(event));
+            OutboxEvent mapped = externalized.obtain().toEvent(event);
+            EventOrigins.raise(event, () -> publisher.obtain().publishTyped(event, mapped));
         } else if (descriptor.isPresent()) {
-            publisher.obtain().publish(event);
+            EventOrigins.raise(event, () -> publisher.obtain().publish(event));
         }
     }
 

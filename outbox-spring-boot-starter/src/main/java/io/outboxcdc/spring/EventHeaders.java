@@ -50,9 +50,11 @@ final class EventHeaders extends MessageHeaders {
         methods.forEach(method -> declared.putAll(method.headers()));
         MethodInterceptor replaceHeaders = call -> {
             Object result = call.proceed();
-            return result instanceof Message<?> message
-                    ? new GenericMessage<>(message.getPayload(), new EventHeaders(message.getHeaders(), declared))
-                    : result;
+            if (!(result instanceof Message<?> message)) {
+                return result;
+            }
+            EventOrigins.RECEIVED.set(message.getPayload());
+            return new GenericMessage<>(message.getPayload(), new EventHeaders(message.getHeaders(), declared));
         };
         ProxyFactory proxy = new ProxyFactory(RecordMessageConverter.class, replaceHeaders);
         proxy.setTarget(converter);

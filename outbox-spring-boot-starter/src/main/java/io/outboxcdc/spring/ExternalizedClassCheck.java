@@ -60,7 +60,7 @@ record ExternalizedClassCheck(ApplicationContext context) {
                     + "::#{id}\")." + UNLESS_ROUTED);
         } else if (isConstant(route) && locks()) {
             LOG.warn("MODULITH_KEY_CONSTANT: " + type.getName()
-                    + " has a constant routing key. The key is locked until the commit, so"
+                    + " has a constant routing key. Where the starter locks keys,"
                     + " the transactions that raise it run one at a time. Use a key per aggregate, or set outbox.lock=never."
                     + UNLESS_ROUTED + ModulithKafkaSwitch.MANUAL);
         }

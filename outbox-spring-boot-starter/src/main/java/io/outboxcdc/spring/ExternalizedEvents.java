@@ -14,6 +14,7 @@ import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -102,16 +103,18 @@ final class ExternalizedEvents {
         if (replacesKafka) {
             kafkaFormat.obtain();
         }
+        List<String> unsafe = new ArrayList<>();
         try {
             boolean annotated = new ExternalizedClassCheck(context).run();
             boolean configured = context.getBeanNamesForType(EventExternalizationConfiguration.class).length > 0;
             if (KAFKA && (annotated || configured)) {
-                new PlainListenerCheck(context.getBeanFactory(), replacesKafka).run();
+                new PlainListenerCheck(context.getBeanFactory(), replacesKafka, unsafe).run();
             }
         } catch (RuntimeException | LinkageError e) {
             // A class that cannot be inspected must not stop the application.
             LOG.info("The checks of @Externalized events and their listeners are incomplete: " + e);
         }
+        Assert.state(unsafe.isEmpty(), () -> String.join("\n", unsafe));
     }
 
     OutboxEvent toEvent(Object event) {

@@ -1,5 +1,6 @@
 package io.outboxcdc.spring;
 
+import io.outboxcdc.client.outbox.internal.AggregateLocks;
 import io.outboxcdc.sql.internal.task.Jdbc;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The aggregate locks that one open transaction has taken. They keep a thread from waiting for a transaction that it has
@@ -28,7 +30,7 @@ final class HeldLocks {
     /** Finds a lock that the given backend holds, or that any other backend holds if the pid is 0. */
     private static final String CONFLICT = """
             SELECT name FROM unnest(?::text[]) AS name, pg_locks
-            WHERE locktype = 'advisory' AND granted AND objsubid = 1
+            WHERE locktype = 'advisory' AND granted AND mode = 'ExclusiveLock' AND objsubid = 1
                 AND (classid::bigint << 32 | objid::bigint) = hashtextextended(name, 0)
                 AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
                 AND pid <> pg_backend_pid() AND ? IN (pid, 0)
@@ -43,7 +45,7 @@ final class HeldLocks {
     }
 
     /** Throws if another transaction of this thread holds one of the locks that {@code transaction} is about to take. */
-    static void requireNoSelfWait(ConnectionHolder transaction, List<String> wanted) throws SQLException {
+    static void requireNoSelfWait(ConnectionHolder transaction, AggregateLocks wanted) throws SQLException {
         Map<ConnectionHolder, HeldLocks> open = OF_THREAD.get();
         if (open == null) {
             return;
@@ -77,12 +79,19 @@ final class HeldLocks {
                 .addAll(taken);
     }
 
+    /** The number of locks that the transaction would hold with these. */
+    static int countWith(ConnectionHolder transaction, List<String> wanted) {
+        Set<String> held = of(transaction).map(locks -> locks.names).orElse(Set.of());
+        return held.size()
+                + (int) wanted.stream().filter(name -> !held.contains(name)).count();
+    }
+
     static void savepointSet(ConnectionHolder transaction) {
-        Map<ConnectionHolder, HeldLocks> open = OF_THREAD.get();
-        HeldLocks held = open == null ? null : open.get(transaction);
-        if (held != null) {
-            held.precedeSavepoint = true;
-        }
+        of(transaction).ifPresent(held -> held.precedeSavepoint = true);
+    }
+
+    private static Optional<HeldLocks> of(ConnectionHolder transaction) {
+        return Optional.ofNullable(OF_THREAD.get()).map(open -> open.get(transaction));
     }
 
     static void completed(ConnectionHolder transaction) {
@@ -95,8 +104,10 @@ final class HeldLocks {
         }
     }
 
-    private Optional<String> conflict(Connection waiter, List<String> wanted) throws SQLException {
-        String[] shared = wanted.stream().filter(names::contains).toArray(String[]::new);
+    private Optional<String> conflict(Connection waiter, AggregateLocks wanted) throws SQLException {
+        String[] shared = Stream.concat(wanted.names().stream(), wanted.types().stream())
+                .filter(names::contains)
+                .toArray(String[]::new);
         if (shared.length == 0) {
             return Optional.empty();
         }

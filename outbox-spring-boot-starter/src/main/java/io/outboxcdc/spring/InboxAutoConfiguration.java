@@ -28,6 +28,8 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.function.SingletonSupplier;
 
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
 /**
@@ -84,15 +86,17 @@ public final class InboxAutoConfiguration {
             ListableBeanFactory beans,
             Environment environment) {
         ListenerSettings settings = new ListenerSettings(Binder.get(environment), beans);
+        Map<String, Pattern> topics = settings.topicsByAggregateType();
         RecordHandlers handlers = new RecordHandlers(
                 settings.unique(converter, RecordMessageConverter.class).orElseGet(() -> new PayloadConverter(mapper)),
                 // Resolve the interceptor and the filter lazily, because they may depend on the listener bean that is
                 // being created.
                 SingletonSupplier.of(() -> settings.unique(interceptor, RecordInterceptor.class)),
                 SingletonSupplier.of(() -> settings.unique(filter, RecordFilterStrategy.class)),
-                properties.inbox().unhandled());
+                properties.inbox().unhandled(),
+                topics);
         ListenerRules rules =
-                new ListenerRules(new TransactionRules(beans, database.manager()), settings.batchByDefault());
+                new ListenerRules(new TransactionRules(beans, database.manager()), settings.batchByDefault(), topics);
         InboxContainerFactory factory = new InboxContainerFactory(kafkaConsumerFactory, groups, rules, handlers);
         settings.applyTo(factory);
         return factory;

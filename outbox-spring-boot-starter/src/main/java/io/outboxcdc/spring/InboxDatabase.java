@@ -1,7 +1,5 @@
 package io.outboxcdc.spring;
 
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.PropertyAccessorFactory;
@@ -17,7 +15,6 @@ import javax.sql.DataSource;
 /** The data source and transaction manager of the inbox. If the application names only one, the other follows from it. */
 record InboxDatabase(DataSource dataSource, PlatformTransactionManager manager) {
 
-    private static final Log LOG = LogFactory.getLog(InboxDatabase.class);
     private static final String DATA_SOURCE = "outbox.inbox.data-source";
     private static final String MANAGER = "outbox.inbox.transaction-manager";
 
@@ -31,12 +28,10 @@ record InboxDatabase(DataSource dataSource, PlatformTransactionManager manager) 
         PlatformTransactionManager manager = chosenManager(properties, beans)
                 .or(() -> chosen.flatMap(each -> onlyManagerOf(each, beans)))
                 .orElseGet(defaultManager);
-        if (sourceOf(manager).isPresent() && !manages(manager, source)) {
-            String problem = "The inbox's transaction manager does not manage its data source. Set " + MANAGER + " and "
-                    + DATA_SOURCE + " to beans that belong together.";
-            Assert.state(chosen.isEmpty(), problem);
-            LOG.warn(problem);
-        }
+        Assert.state(
+                sourceOf(manager).isEmpty() || manages(manager, source),
+                "The inbox's transaction manager does not manage its data source. Set " + MANAGER + " and "
+                        + DATA_SOURCE + " to beans that belong together.");
         return new InboxDatabase(source, manager);
     }
 

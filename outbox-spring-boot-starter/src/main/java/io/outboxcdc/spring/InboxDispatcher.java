@@ -1,6 +1,7 @@
 package io.outboxcdc.spring;
 
 import io.micrometer.observation.ObservationRegistry;
+import io.outboxcdc.client.inbox.Inbox;
 import io.outboxcdc.client.inbox.InboxMessage;
 import io.outboxcdc.client.inbox.MessageHandler;
 import io.outboxcdc.client.internal.Admission;
@@ -26,6 +27,7 @@ final class InboxDispatcher implements MessageHandler, Admission, MessageTrace.S
     final LongAdder skipped = new LongAdder();
     final LongAdder filtered = new LongAdder();
 
+    private final Inbox inbox;
     private final String group;
     private final ObservationRegistry observations;
     private final Supplier<MessageTrace> unsampled;
@@ -33,11 +35,12 @@ final class InboxDispatcher implements MessageHandler, Admission, MessageTrace.S
     private final List<InboxEndpoint> endpoints = new CopyOnWriteArrayList<>();
 
     InboxDispatcher(
-            String group,
+            Inbox inbox,
             ObservationRegistry observations,
             Supplier<MessageTrace> unsampled,
             WorkerConnections connections) {
-        this.group = group;
+        this.inbox = inbox;
+        this.group = inbox.consumer();
         this.observations = observations;
         this.unsampled = unsampled;
         this.connections = connections;
@@ -105,10 +108,10 @@ final class InboxDispatcher implements MessageHandler, Admission, MessageTrace.S
         connections.watchForNesting();
         // The source of the GROUP_ID header, which the container sets on its own threads only.
         KafkaUtils.setConsumerGroupId(group);
-        switch (endpoint.invoke(message)) {
-            case HANDLED -> {}
-            case SKIPPED -> countOnCommit(skipped);
-            case FILTERED -> countOnCommit(filtered);
+        RecordHandler.Outcome outcome = endpoint.invoke(message);
+        if (outcome != RecordHandler.Outcome.HANDLED) {
+            inbox.release(connection, message);
+            countOnCommit(outcome == RecordHandler.Outcome.SKIPPED ? skipped : filtered);
         }
     }
 

@@ -82,9 +82,10 @@ final class InboxGroups implements DisposableBean {
 
     private Group create(String name) {
         TableName table = TableName.parse(properties.table());
-        InboxDispatcher dispatcher = new InboxDispatcher(name, observations, unsampled, connections);
-        InboxReceiver receiver = InboxReceiver.of(
-                transactions, Inbox.of(name, table), properties.retry().policy(), dispatcher);
+        Inbox inbox = Inbox.of(name, table);
+        InboxDispatcher dispatcher = new InboxDispatcher(inbox, observations, unsampled, connections);
+        InboxReceiver receiver =
+                InboxReceiver.of(transactions, inbox, properties.retry().policy(), dispatcher);
         String subject = "Inbox consumer '" + name + "' cannot ";
         if (properties.workers() > 0) {
             workers.add(receiver.startWorkers(properties.workers(), dispatcher::isActive));
@@ -100,9 +101,7 @@ final class InboxGroups implements DisposableBean {
         OutboxProperties.Retention retention = properties.retention();
         if (retention.enabled()) {
             InboxRetention claims = InboxRetention.of(transactions, name, retention.window(), table);
-            String failure = subject
-                    + "delete old claims. That needs the inbox's owner role; outbox.inbox.retention.enabled=false turns it off.";
-            schedule(retention.interval(), LATEST_FIRST_RUN_MILLIS, failure, () -> {
+            schedule(retention.interval(), LATEST_FIRST_RUN_MILLIS, subject + "delete old claims.", () -> {
                 if (dispatcher.isActive()) {
                     forget(claims, dispatcher);
                 }

@@ -1,5 +1,6 @@
 package io.outboxcdc.spring;
 
+import io.outboxcdc.client.inbox.InboxGap;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.util.ClassUtils;
 
@@ -58,9 +59,17 @@ final class InboxHealth implements FactoryBean<Object> {
         Map<String, Object> details = new TreeMap<>();
         for (InboxGroups.Group group : groups.get()) {
             Map<String, Object> detail = new TreeMap<>();
-            group.stored()
-                    .counts()
-                    .ifPresent(counts -> detail.putAll(Map.of("waiting", counts.waiting(), "parked", counts.parked())));
+            group.stored().counts().ifPresent(counts -> {
+                detail.put("waiting", counts.waiting());
+                detail.put("parked", counts.parked());
+                if (counts.overdue() > 0) {
+                    detail.put("overdue", counts.overdue());
+                }
+            });
+            List<InboxGap> gaps = group.receiver().gaps();
+            if (!gaps.isEmpty()) {
+                detail.put("gaps", gaps.stream().map(InboxGap::advice).toList());
+            }
             problem(group).ifPresent(text -> detail.put("error", text));
             worst = Collections.max(List.of(worst, status(group)));
             details.put(group.name(), detail);
@@ -83,7 +92,11 @@ final class InboxHealth implements FactoryBean<Object> {
                 || (!group.stored().isReadable() && group.dispatcher().isActive())) {
             return Status.DOWN;
         }
-        return group.stored().counts().filter(counts -> counts.parked() > 0).isPresent() ? Status.DEGRADED : Status.UP;
+        boolean stuck = group.stored()
+                .counts()
+                .filter(counts -> counts.parked() > 0 || counts.overdue() > 0)
+                .isPresent();
+        return stuck || !group.receiver().gaps().isEmpty() ? Status.DEGRADED : Status.UP;
     }
 
     private static Class<?> type(String name) {

@@ -51,7 +51,7 @@ final class JacksonPayloadMapper implements PayloadMapper, SmartInitializingSing
                         + ", but that version of Jackson is not on the class path. Add it, or remove the property."));
     }
 
-    /** Reports an ambiguous choice at startup. It fails nothing, since an application that publishes only text needs no mapper. */
+    /** Chooses the version at startup. Several beans of it only cause a warning, because no conversion guesses between them. */
     @Override
     public void afterSingletonsInstantiated() {
         try {
@@ -88,6 +88,9 @@ final class JacksonPayloadMapper implements PayloadMapper, SmartInitializingSing
     private JsonLibrary choose() {
         List<JsonLibrary> withBean = present.stream().filter(this::hasBean).toList();
         List<JsonLibrary> candidates = withBean.isEmpty() ? present : withBean;
+        if (candidates.size() == 1) {
+            return candidates.get(0);
+        }
         Map<String, String> preferences = JsonLibrary.preferences(properties);
         List<JsonLibrary> preferred = candidates.stream()
                 .filter(library -> preferences.values().stream().allMatch(library::isCalled))
@@ -95,14 +98,11 @@ final class JacksonPayloadMapper implements PayloadMapper, SmartInitializingSing
         if (preferred.size() == 1) {
             return preferred.get(0);
         }
-        JsonLibrary fallback = candidates.get(0);
-        LOG.warn("JSON_MAPPER_AMBIGUOUS: payloads are written and read with " + fallback.propertyValue() + ", but "
-                + (preferences.isEmpty()
-                        ? "the application has both Jackson 2 and Jackson 3, and prefers neither"
-                        : "the application sets " + preferences)
+        throw new IllegalStateException("JSON_MAPPER_AMBIGUOUS: the application has both Jackson 2 and Jackson 3, which"
+                + " write different payloads, and "
+                + (preferences.isEmpty() ? "prefers neither" : "sets " + preferences)
                 + ". Set " + JsonLibrary.PROPERTY + " to jackson2 or jackson3, or define a PayloadMapper bean."
                 + MANUAL);
-        return fallback;
     }
 
     private ObjectProvider<?> beansOf(JsonLibrary library) {

@@ -12,7 +12,6 @@ import java.util.Optional;
 
 /** The versions of Jackson, and the properties by which an application chooses between them. */
 enum JsonLibrary {
-    /** First, because it is the default where both are equally available. */
     JACKSON3("tools.jackson.databind.ObjectMapper"),
     JACKSON2("com.fasterxml.jackson.databind.ObjectMapper");
 

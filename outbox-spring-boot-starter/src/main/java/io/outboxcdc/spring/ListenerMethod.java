@@ -20,14 +20,20 @@ import org.springframework.util.ClassUtils;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The signature of a {@code @KafkaListener} or {@code @KafkaHandler} method. */
 record ListenerMethod(Object bean, Method method, boolean isDefault) {
+
+    private static final Pattern LIBRARY_CLASS =
+            Pattern.compile("(java|org.apache.kafka|com.fasterxml|tools.jackson|com.google.gson)\\.");
 
     static List<ListenerMethod> of(KafkaListenerEndpoint endpoint) {
         if (endpoint instanceof MultiMethodKafkaListenerEndpoint<?, ?> multiple) {
@@ -65,7 +71,11 @@ record ListenerMethod(Object bean, Method method, boolean isDefault) {
 
     /** Whether the payload is an {@link AggregateEvent}, or a sealed type that permits one. */
     boolean isTyped() {
-        return payloadClasses().anyMatch(type -> EventDescriptor.of(type).isPresent());
+        return events().findAny().isPresent();
+    }
+
+    Stream<EventDescriptor> events() {
+        return payloadClasses().flatMap(type -> EventDescriptor.of(type).stream());
     }
 
     Stream<Class<?>> payloadClasses() {
@@ -87,14 +97,34 @@ record ListenerMethod(Object bean, Method method, boolean isDefault) {
     }
 
     /**
-     * Whether the payload is a concrete application class and no parameter takes the event type header. Such a method would
-     * receive every event type deserialized as that class.
+     * The application class as which a method without dispatch would read every event type. Empty if the method asks for every
+     * type, by being the default handler or by taking the event type header.
      */
-    boolean assumesOneEventType() {
-        Class<?> type = payload().toClass();
-        return !Modifier.isAbstract(type.getModifiers())
-                && !type.getName().startsWith("java.")
-                && !headers().containsKey(EventTypeRouter.HEADER);
+    Optional<Class<?>> assumedClass() {
+        if (isDefault || headers().containsKey(EventTypeRouter.HEADER)) {
+            return Optional.empty();
+        }
+        Stream<ResolvableType> recordValues = parameters()
+                .filter(each -> each.getParameterType() == ConsumerRecord.class)
+                .map(each -> ResolvableType.forMethodParameter(each).getGeneric(1));
+        return Stream.concat(Stream.of(payload()), recordValues)
+                .flatMap(ListenerMethod::applicationClasses)
+                .findFirst();
+    }
+
+    /** An abstract class does not count, because the payload itself must select its subclass. */
+    private static Stream<Class<?>> applicationClasses(ResolvableType type) {
+        Class<?> raw = type.toClass();
+        if (type.isArray()) {
+            return applicationClasses(type.getComponentType());
+        }
+        if (raw == Optional.class || Collection.class.isAssignableFrom(raw)) {
+            return applicationClasses(type.getGeneric());
+        }
+        return Modifier.isAbstract(raw.getModifiers())
+                        || LIBRARY_CLASS.matcher(raw.getName()).lookingAt()
+                ? Stream.empty()
+                : Stream.of(raw);
     }
 
     /** The types of the {@code @Header} parameters, by header name. */

@@ -23,16 +23,16 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Rejects, at startup, listeners whose effect could not share a transaction with the claim or be retried from the table. */
-record ListenerRules(TransactionRules transactions, boolean batchByDefault) {
+record ListenerRules(TransactionRules transactions, boolean batchByDefault, Map<String, Pattern> topics) {
 
     static final Map<String, String> REQUIRED = Map.of(
             ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed", ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, "false");
@@ -52,7 +52,16 @@ record ListenerRules(TransactionRules transactions, boolean batchByDefault) {
         checkEndpoint(endpoint, config, problems);
         if (methods.stream().anyMatch(ListenerMethod::isTyped)) {
             checkEventTypes(methods, problems);
-        } else if (methods.size() > 1 && methods.stream().anyMatch(ListenerMethod::isDefault)) {
+            EventTopics.of(endpoint, topics).check(methods, problems);
+        } else if (methods.size() == 1) {
+            methods.get(0)
+                    .assumedClass()
+                    .ifPresent(
+                            type -> problems.add(
+                                    "annotate " + type.getName() + " with @AggregateEvent and take it"
+                                            + " directly, or every event type would be read as that class. To receive every type, add the"
+                                            + " parameter @Header(\"eventType\") String, with required = false if records can lack it"));
+        } else if (methods.stream().anyMatch(ListenerMethod::isDefault)) {
             problems.add("remove isDefault or annotate the payloads with @AggregateEvent, because Spring picks a"
                     + " @KafkaHandler before it converts JSON, and the default one would consume every message");
         }
@@ -101,7 +110,6 @@ record ListenerRules(TransactionRules transactions, boolean batchByDefault) {
     }
 
     private static void checkEventTypes(List<ListenerMethod> methods, Set<String> problems) {
-        Set<String> eventTypes = new HashSet<>();
         for (ListenerMethod method : methods) {
             if (method.isDefault()) {
                 if (method.isTyped()) {
@@ -111,14 +119,11 @@ record ListenerRules(TransactionRules transactions, boolean batchByDefault) {
                 continue;
             }
             method.payloadClasses().forEach(type -> {
-                Optional<String> name = EventDescriptor.of(type).map(EventDescriptor::eventType);
-                if (name.isEmpty()) {
+                if (EventDescriptor.of(type).isEmpty()) {
                     problems.add("annotate " + type.getName() + " with @AggregateEvent, or set isDefault on " + method);
                 } else if (Modifier.isAbstract(type.getModifiers())) {
                     problems.add("make " + type.getName()
                             + " sealed or handle its subclasses, so that their event types are known");
-                } else if (!eventTypes.add(name.get())) {
-                    problems.add("keep only one handler and one class for event type '" + name.get() + "'");
                 }
             });
         }

@@ -16,9 +16,13 @@ import org.springframework.kafka.transaction.KafkaAwareTransactionManager;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 
 /** Applies the application's listener configuration to the inbox's factory, and reports what does not apply. */
 record ListenerSettings(Binder binder, ListableBeanFactory beans) {
@@ -39,6 +43,23 @@ record ListenerSettings(Binder binder, ListableBeanFactory beans) {
                 .equalsIgnoreCase(binder.bind(PREFIX + ".type", String.class)
                         .map(String::strip)
                         .orElse(""));
+    }
+
+    /** Ignores the case of an aggregate type, which an environment variable cannot keep. */
+    Map<String, Pattern> topicsByAggregateType() {
+        Map<String, Pattern> topics = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        binder.bind(EventTopics.PROPERTY, Bindable.mapOf(String.class, String.class))
+                .ifBound(values -> values.forEach((type, regex) -> topics.put(type, pattern(type, regex))));
+        return topics;
+    }
+
+    private static Pattern pattern(String type, String regex) {
+        try {
+            return Pattern.compile(regex.strip());
+        } catch (PatternSyntaxException e) {
+            throw new IllegalStateException(
+                    EventTopics.PROPERTY + "." + type + " must be a topic name or a regular expression.", e);
+        }
     }
 
     void applyTo(InboxContainerFactory factory) {

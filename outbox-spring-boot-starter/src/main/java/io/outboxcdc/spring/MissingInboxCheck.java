@@ -1,31 +1,32 @@
 package io.outboxcdc.spring;
 
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.kafka.annotation.KafkaHandler;
 import org.springframework.kafka.annotation.KafkaListener;
+import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
 
 import java.lang.reflect.AnnotatedElement;
+import java.util.List;
 import java.util.stream.Stream;
 
-/** Warns about a listener of typed events that names no container factory. Spring's default one skips a message that fails. */
+/** Refuses a listener of typed events that names no container factory. Spring's default one skips a message that fails. */
 final class MissingInboxCheck implements BeanPostProcessor {
 
-    private static final Log LOG = LogFactory.getLog(MissingInboxCheck.class);
+    static final String OPT_OUT =
+            " To accept that instead, name Spring's factory: containerFactory = \"kafkaListenerContainerFactory\".";
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        onDefaultFactory(bean)
-                .filter(ListenerMethod::isTyped)
-                .forEach(
-                        listener -> LOG.warn(
-                                listener
-                                        + " takes an @AggregateEvent without the inbox, so event types are not dispatched and failed"
-                                        + " messages are skipped. Add containerFactory = \"inboxContainerFactory\" to its @KafkaListener."));
+        List<ListenerMethod> typed =
+                onDefaultFactory(bean).filter(ListenerMethod::isTyped).toList();
+        Assert.state(
+                typed.isEmpty(),
+                () -> "The listener " + typed + " takes an @AggregateEvent without the inbox, so it would receive every"
+                        + " event type and skip failed messages. Add containerFactory = \"inboxContainerFactory\" to its"
+                        + " @KafkaListener." + OPT_OUT);
         return bean;
     }
 

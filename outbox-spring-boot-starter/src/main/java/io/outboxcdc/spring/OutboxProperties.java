@@ -30,7 +30,7 @@ public record OutboxProperties(
         @DefaultValue("1000000B") DataSize maxRecordSize,
         @DefaultValue Sql sql,
         @DefaultValue Inbox inbox,
-        @DefaultValue("typed") Lock lock) {
+        @DefaultValue("auto") Lock lock) {
 
     @ConstructorBinding
     public OutboxProperties {
@@ -41,7 +41,7 @@ public record OutboxProperties(
 
     /** Uses the default {@code lock}. */
     public OutboxProperties(String name, String table, DataSize maxRecordSize, Sql sql, Inbox inbox) {
-        this(name, table, maxRecordSize, sql, inbox, Lock.TYPED);
+        this(name, table, maxRecordSize, sql, inbox, Lock.AUTO);
     }
 
     /** Which events lock their aggregate until the transaction ends, so that replays keep their order. */
@@ -51,12 +51,14 @@ public record OutboxProperties(
         /** All events. */
         ALWAYS,
         /** None, for applications that lock their aggregates themselves. */
-        NEVER
+        NEVER,
+        /** As {@link #TYPED}, unless commit timestamps or the polling relay's trigger record the commit order. */
+        AUTO
     }
 
     /** What happens to a message whose event type has no handler. */
     public enum Unhandled {
-        /** It is claimed and counted. */
+        /** It is counted and keeps no claim, so a replay can handle it. */
         SKIP,
         /** It is parked, and blocks its key until it is retried or discarded. */
         PARK
@@ -174,7 +176,7 @@ public record OutboxProperties(
     /**
      * Deletion of old claims.
      *
-     * @param enabled Whether this application deletes old claims. Needs membership in the inbox's owner role.
+     * @param enabled Whether this application deletes old claims.
      * @param window How long duplicates are recognized, in days if no unit is given. Must exceed the topics' retention.
      * @param interval How often old claims are deleted.
      */

@@ -3,12 +3,14 @@ package io.outboxcdc.spring;
 import io.outboxcdc.client.outbox.Outbox;
 import io.outboxcdc.client.outbox.OutboxEvent;
 import io.outboxcdc.client.outbox.internal.AggregateLocks;
+import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.util.Assert;
-import org.springframework.util.function.SingletonSupplier;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,31 +23,34 @@ import javax.sql.DataSource;
  */
 public class OutboxPublisher {
 
+    /** A transaction with fewer locks need not ask the server for its limit. */
+    private static final int FEW_LOCKS = 200;
+
     private final Outbox outbox;
-    private final SingletonSupplier<Outbox> typedOutbox;
+    private final OutboxProperties.Lock lock;
+    private final ServerOrder server = new ServerOrder();
     private final DataSource dataSource;
     private final JdbcTemplate jdbc;
 
     /** Creates a publisher for an additional outbox or data source. The data source's transaction manager must be a bean. */
     public OutboxPublisher(Outbox outbox, DataSource dataSource) {
-        this(outbox, dataSource, OutboxProperties.Lock.TYPED);
+        this(outbox, dataSource, OutboxProperties.Lock.AUTO);
     }
 
     /** As {@link #OutboxPublisher(Outbox, DataSource)}, with {@code lock} selecting which events lock their aggregate. */
     public OutboxPublisher(Outbox outbox, DataSource dataSource, OutboxProperties.Lock lock) {
-        this.outbox = lock == OutboxProperties.Lock.ALWAYS ? outbox.withAggregateLocks() : outbox;
-        // Lazy, because test doubles that extend this class pass no outbox.
-        this.typedOutbox =
-                SingletonSupplier.of(() -> lock == OutboxProperties.Lock.NEVER ? outbox : outbox.withAggregateLocks());
+        this.outbox = outbox;
+        this.lock = lock;
         this.dataSource = dataSource;
         this.jdbc = new JdbcTemplate(dataSource);
     }
 
     /**
-     * Publishes an {@link AggregateEvent} as JSON and returns its id. By default, it first {@linkplain #lock locks} the
-     * aggregate. Also throws as {@link #publish(OutboxEvent)} does.
+     * Publishes an {@link AggregateEvent} as JSON and returns its id. It first {@linkplain #lock locks} the aggregate if
+     * the order {@linkplain OutboxProperties.Lock#AUTO needs that}. Also throws as {@link #publish(OutboxEvent)} does.
      *
      * @throws IllegalArgumentException if the annotation or the aggregate id is missing
+     * @throws IllegalStateException if the transaction has also raised this object as an application event
      */
     public UUID publish(Object event) {
         return event instanceof OutboxEvent untyped ? publish(untyped) : publish(event, Map.of());
@@ -61,11 +66,19 @@ public class OutboxPublisher {
         for (Map.Entry<String, ?> header : headers.entrySet()) {
             described = described.withHeader(header.getKey(), header.getValue());
         }
-        return publishTyped(described);
+        return publishTyped(event, described);
     }
 
-    UUID publishTyped(OutboxEvent event) {
-        return append(typedOutbox.obtain(), List.of(event)).get(0);
+    UUID publishTyped(Object source, OutboxEvent event) {
+        return inTransaction((transaction, connection) -> {
+            EventOrigins.beforeWrite(transaction, source);
+            boolean locking = switch (lock) {
+                case AUTO -> !server.of(connection, outbox.table()).recordsCommitOrder();
+                case TYPED, ALWAYS -> true;
+                case NEVER -> false;
+            };
+            return append(transaction, connection, List.of(event), locking).get(0);
+        });
     }
 
     /**
@@ -95,7 +108,8 @@ public class OutboxPublisher {
 
     /** Publishes events in order, in one round trip, and returns their ids. Throws as {@link #publish(OutboxEvent)} does. */
     public List<UUID> publishAll(List<OutboxEvent> events) {
-        return append(outbox, events);
+        return inTransaction((transaction, connection) ->
+                append(transaction, connection, events, lock == OutboxProperties.Lock.ALWAYS));
     }
 
     /**
@@ -105,30 +119,50 @@ public class OutboxPublisher {
     public void lock(String aggregateType, Object aggregateId) {
         Assert.notNull(aggregateId, "aggregateId is null.");
         String id = AggregateIds.text(aggregateId, "aggregateId");
-        inTransaction(List.of(AggregateLocks.name(aggregateType, id)), connection -> {
+        var locks = new AggregateLocks(List.of(AggregateLocks.name(aggregateType, id)));
+        inTransaction((transaction, connection) -> {
+            HeldLocks.requireNoSelfWait(transaction, locks);
             outbox.lock(connection, aggregateType, id);
+            HeldLocks.add(transaction, locks.names());
             return true;
         });
     }
 
-    private List<UUID> append(Outbox writer, List<OutboxEvent> events) {
-        List<String> locks = writer.locksAggregates()
-                ? events.stream()
-                        .map(event -> AggregateLocks.name(event.aggregateType(), event.aggregateId()))
-                        .toList()
-                : List.of();
-        return inTransaction(locks, connection -> writer.append(connection, events));
+    private List<UUID> append(
+            ConnectionHolder transaction, Connection connection, List<OutboxEvent> events, boolean locking)
+            throws SQLException {
+        if (!locking && !outbox.locksAggregates()) {
+            return outbox.append(connection, events);
+        }
+        var locks = new AggregateLocks(events.stream()
+                .map(event -> AggregateLocks.name(event.aggregateType(), event.aggregateId()))
+                .toList());
+        HeldLocks.requireNoSelfWait(transaction, locks);
+        int total = HeldLocks.countWith(transaction, locks.names());
+        if (total > FEW_LOCKS && total > server.of(connection, outbox.table()).lockLimit()) {
+            // Locked again for each event, because a rollback to a savepoint may have released the types.
+            locks.acquireTypes(connection);
+            HeldLocks.add(transaction, locks.types());
+            return outbox.withoutAggregateLocks().append(connection, events);
+        }
+        List<UUID> ids = outbox.withAggregateLocks().append(connection, events);
+        HeldLocks.add(transaction, locks.names());
+        return ids;
     }
 
-    /** Runs {@code work}, which takes the named aggregate locks. */
-    private <T> T inTransaction(List<String> locks, ConnectionCallback<T> work) {
+    private interface Work<T> {
+        T run(ConnectionHolder transaction, Connection connection) throws SQLException;
+    }
+
+    private <T> T inTransaction(Work<T> work) {
         ConnectionHolder transaction = TransactionTracker.requireWritable(dataSource);
-        ConnectionCallback<T> guarded = connection -> {
-            HeldLocks.requireNoSelfWait(transaction, locks);
-            return work.doInConnection(connection);
-        };
-        T result = Objects.requireNonNull(jdbc.execute(guarded));
-        HeldLocks.add(transaction, locks);
-        return result;
+        ConnectionCallback<T> callback = connection -> work.run(transaction, connection);
+        try {
+            return Objects.requireNonNull(jdbc.execute(callback));
+        } catch (BadSqlGrammarException e) {
+            // Spring's message for a missing table or privilege omits the cause, which has the advice.
+            SQLException cause = Objects.requireNonNull(e.getSQLException());
+            throw new BadSqlGrammarException(String.valueOf(cause.getMessage()), "INSERT", cause);
+        }
     }
 }

@@ -11,15 +11,17 @@ import org.springframework.kafka.config.ConcurrentKafkaListenerContainerFactory;
 import org.springframework.kafka.config.KafkaListenerConfigUtils;
 import org.springframework.kafka.core.ConsumerFactory;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Warns at startup about a Modulith application's ordinary listeners, which can depend on its Kafka module without naming it. */
-record PlainListenerCheck(ConfigurableListableBeanFactory beans, boolean replacesKafka) {
+/** Checks a Modulith application's ordinary listeners, which can depend on its Kafka module without naming it. */
+record PlainListenerCheck(ConfigurableListableBeanFactory beans, boolean replacesKafka, List<String> unsafe) {
     private static final Log LOG = LogFactory.getLog(PlainListenerCheck.class);
     private static final String KEEP_MODULE = " Keep the dependency spring-modulith-events-kafka, and set "
             + ModulithKafkaSwitch.PROPERTY + "=true." + ModulithKafkaSwitch.MANUAL;
 
+    /** Adds what can skip or repeat an effect to {@code unsafe}. */
     void run() {
         Stream.of(beans.getSingletonNames())
                 .map(beans::getSingleton)
@@ -49,15 +51,15 @@ record PlainListenerCheck(ConfigurableListableBeanFactory beans, boolean replace
         if (!listener.payload().toClass().getPackageName().startsWith("java.")
                 && deliversRawValues(consumers)
                 && new DirectFieldAccessor(factory).getPropertyValue("recordMessageConverter") == null) {
-            LOG.warn("MODULITH_NO_CONVERTER: " + listener
+            unsafe.add("MODULITH_NO_CONVERTER: " + listener
                     + " has no JSON converter or deserializer, and Spring skips the records that it cannot convert."
-                    + KEEP_MODULE);
+                    + KEEP_MODULE + MissingInboxCheck.OPT_OUT);
         }
         Object isolation = consumers.getConfigurationProperties().get(ConsumerConfig.ISOLATION_LEVEL_CONFIG);
         if (replacesKafka && !"read_committed".equalsIgnoreCase(String.valueOf(isolation))) {
-            LOG.warn(
-                    "MODULITH_READ_UNCOMMITTED: " + listener
-                            + " also receives aborted copies of outbox events. Set spring.kafka.consumer.isolation-level=read_committed.");
+            unsafe.add("MODULITH_READ_UNCOMMITTED: " + listener
+                    + " also receives aborted copies of outbox events. Set spring.kafka.consumer.isolation-level=read_committed."
+                    + MissingInboxCheck.OPT_OUT);
         }
     }
 

@@ -6,7 +6,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 @FunctionalInterface
 interface RecordHandler {
 
-    /** What happened to a record. Its message is claimed in each case. */
+    /** What happened to a record. Only a handled one keeps its claim. */
     enum Outcome {
         HANDLED,
         /** No method handles its event type. */

@@ -14,19 +14,21 @@ import org.springframework.kafka.support.converter.RecordMessageConverter;
 import org.springframework.messaging.handler.annotation.support.MessageHandlerMethodFactory;
 
 import java.lang.reflect.Type;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /** Builds the steps that every attempt takes: interceptor, filter, dispatch on the event type, conversion and method. */
 record RecordHandlers(
         RecordMessageConverter converter,
         Supplier<Optional<RecordInterceptor<Object, Object>>> interceptor,
         Supplier<Optional<RecordFilterStrategy<Object, Object>>> filter,
-        OutboxProperties.Unhandled unhandled) {
+        OutboxProperties.Unhandled unhandled,
+        Map<String, Pattern> topics) {
 
     /** {@code listener} is the adapter that Spring created for the endpoint. */
     @SuppressWarnings("unchecked") // Every record listener that an endpoint creates has these types.
@@ -44,7 +46,7 @@ record RecordHandlers(
                 : converter;
         RecordHandler handler = methods.stream().anyMatch(ListenerMethod::isTyped)
                 ? typed(endpoint, methods, configured)
-                : untyped((AcknowledgingConsumerAwareMessageListener<Object, Object>) adapter, methods, configured);
+                : calling((AcknowledgingConsumerAwareMessageListener<Object, Object>) adapter, methods, configured);
         RecordHandler filtered = strategy == null ? handler : filtering(strategy, handler);
         return interceptor
                 .get()
@@ -56,34 +58,22 @@ record RecordHandlers(
         return record -> strategy.filter(record) ? RecordHandler.Outcome.FILTERED : handler.handle(record);
     }
 
-    private static RecordHandler untyped(
-            AcknowledgingConsumerAwareMessageListener<Object, Object> adapter,
-            List<ListenerMethod> methods,
-            RecordMessageConverter converter) {
-        RecordHandler handler = calling(adapter, methods, converter);
-        return methods.size() == 1 && methods.get(0).assumesOneEventType()
-                ? EventTypeRouter.warningOfMixedTypes(methods.get(0), handler)
-                : handler;
-    }
-
     private RecordHandler typed(
             KafkaListenerEndpoint endpoint, List<ListenerMethod> methods, RecordMessageConverter converter) {
-        Map<String, RecordHandler> routes = new HashMap<>();
+        List<EventTypeRouter.Route> routes = new ArrayList<>();
         RecordHandler fallback = null;
         for (ListenerMethod method : methods) {
             if (method.isDefault()) {
                 fallback = calling(adapter(endpoint, method, null), List.of(method), converter);
             } else {
-                method.payloadClasses()
-                        .forEach(type -> routes.put(
-                                EventDescriptor.of(type).orElseThrow().eventType(),
-                                calling(
-                                        adapter(endpoint, method, method.genericType(type)),
-                                        List.of(method),
-                                        converter)));
+                for (EventDescriptor event : method.events().toList()) {
+                    var adapter = adapter(endpoint, method, method.genericType(event.type()));
+                    routes.add(new EventTypeRouter.Route(event, calling(adapter, List.of(method), converter)));
+                }
             }
         }
-        return new EventTypeRouter(methods.get(0).beanClass().getName(), routes, fallback, unhandled);
+        return new EventTypeRouter(
+                methods.get(0).beanClass().getName(), routes, EventTopics.of(endpoint, topics), fallback, unhandled);
     }
 
     /** Calls one method with the application's argument resolvers and validator. */
@@ -110,7 +100,11 @@ record RecordHandlers(
             messaging.setMessageConverter(EventHeaders.decorate(converter, methods));
         }
         return record -> {
-            adapter.onMessage(record, null, null);
+            try {
+                adapter.onMessage(record, null, null);
+            } finally {
+                EventOrigins.RECEIVED.remove();
+            }
             return RecordHandler.Outcome.HANDLED;
         };
     }

@@ -1,5 +1,6 @@
 package io.outboxcdc.spring;
 
+import io.outboxcdc.client.inbox.WaitingMessages;
 import io.outboxcdc.client.internal.DatabaseError;
 import io.outboxcdc.sql.TableName;
 import org.jspecify.annotations.Nullable;
@@ -24,9 +25,11 @@ final class StoredMessages {
             FROM %s WHERE consumer = ? ORDER BY state <> 'parked', attempts = 0, seq LIMIT 100""";
 
     private static final String COUNT = """
-            SELECT count(*) FILTER (WHERE state = 'waiting'), count(*) FILTER (WHERE state = 'parked') FROM %s WHERE consumer = ?""";
+            SELECT count(*) FILTER (WHERE state = 'waiting'), count(*) FILTER (WHERE state = 'parked'),
+                count(*) FILTER (WHERE stored_at < now() - ? * interval '1 second')
+            FROM %s WHERE consumer = ?""";
 
-    record Counts(long waiting, long parked) {}
+    record Counts(long waiting, long parked, long overdue) {}
 
     private final JdbcTemplate jdbc;
     private final String group;
@@ -54,7 +57,10 @@ final class StoredMessages {
     void refresh() {
         try {
             counts = jdbc.query(
-                            COUNT.formatted(table), (row, number) -> new Counts(row.getLong(1), row.getLong(2)), group)
+                            COUNT.formatted(table),
+                            (row, number) -> new Counts(row.getLong(1), row.getLong(2), row.getLong(3)),
+                            WaitingMessages.OVERDUE_AFTER.toSeconds(),
+                            group)
                     .get(0);
             readable = true;
         } catch (RuntimeException e) {

@@ -34,6 +34,7 @@ final class Broker {
                 "transaction.state.log.num.partitions", "1",
                 "transaction.state.log.replication.factor", "1",
                 "transaction.state.log.min.isr", "1",
+                "log.cleaner.backoff.ms", "200",
                 "group.initial.rebalance.delay.ms", "0"));
         broker.setAdminTimeout(120);
         broker.afterPropertiesSet();

@@ -41,7 +41,8 @@ class ConfigurationIT {
 
     private final DataSource dataSource = new DriverManagerDataSource();
     private final ApplicationContextRunner application = new ApplicationContextRunner()
-            .withConfiguration(AutoConfigurations.of(OutboxAutoConfiguration.class, InboxAutoConfiguration.class));
+            .withConfiguration(AutoConfigurations.of(OutboxAutoConfiguration.class, InboxAutoConfiguration.class))
+            .withPropertyValues("outbox.json-mapper=jackson2");
     private final ApplicationContextRunner consuming = application
             .withPropertyValues("spring.kafka.listener.auto-startup=false")
             .withBean(DataSource.class, () -> dataSource)

@@ -60,6 +60,18 @@ class InboxPrivilegesIT extends ListenerFixture {
     }
 
     @Test
+    void theConsumerRoleSufficesToDeleteOldClaims() throws SQLException {
+        install("outbox", "inbox");
+        database.execute("GRANT inbox_consumer TO \"" + role + "\"");
+        place("k", "a");
+
+        startAsRole("outbox.inbox.retention.window=1s", "outbox.inbox.retention.interval=100ms");
+
+        awaitEffects("a");
+        eventually(() -> assertThat(column("SELECT message_id FROM inbox")).isEmpty());
+    }
+
+    @Test
     void aListenerThatDoesNotStartNeedsNoPrivileges() throws SQLException {
         install("outbox", "inbox");
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -50,28 +51,39 @@ class JsonMapperIT {
 
     @ParameterizedTest
     @CsvSource({
-        PREFER_JACKSON2 + ", order-id, false",
-        "spring.http.codecs.preferred-json-mapper=JACKSON2, order-id, false",
-        "spring.rsocket.preferredMapper=jackson2, order-id, false",
-        "spring.http.converters.preferred-json-mapper=jackson, order_id, false",
-        "outbox.json-mapper=jackson2, order-id, false",
-        PREFER_JACKSON2 + " outbox.json-mapper=jackson3, order_id, false",
-        "no.preference=true, order_id, true",
-        PREFER_JACKSON2 + " spring.http.codecs.preferred-json-mapper=jackson, order_id, true",
-        "spring.http.converters.preferred-json-mapper=gson, order_id, true"
+        PREFER_JACKSON2 + ", order-id",
+        "spring.http.codecs.preferred-json-mapper=JACKSON2, order-id",
+        "spring.rsocket.preferredMapper=jackson2, order-id",
+        "spring.http.converters.preferred-json-mapper=jackson, order_id",
+        "outbox.json-mapper=jackson2, order-id",
+        PREFER_JACKSON2 + " outbox.json-mapper=jackson3, order_id"
     })
-    void withBothJacksonsThePreferredOneWritesAndReads(
-            String properties, String member, boolean ambiguous, CapturedOutput output) {
+    void withBothJacksonsThePreferredOneWritesAndReads(String properties, String member) {
         assumeTrue(Application.IS_BOOT_4, "Boot 3.5 configures only Jackson 2.");
 
         slice.withPropertyValues(OptionalLibraries.WITH_JACKSON2)
                 .withPropertyValues(properties.split(" "))
                 .run(context -> {
-                    assertThat(output.getAll().contains(AMBIGUOUS)).isEqualTo(ambiguous);
                     String json = "{\"" + member + "\":7}";
                     assertThat(mapper(context).write(new Shipped(7))).isEqualTo(json);
                     assertThat(mapper(context).read(json, Shipped.class)).isEqualTo(new Shipped(7));
                 });
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "no.preference=true",
+                PREFER_JACKSON2 + " spring.http.codecs.preferred-json-mapper=jackson",
+                "spring.http.converters.preferred-json-mapper=gson"
+            })
+    void withBothJacksonsAndNoClearPreferenceTheApplicationDoesNotStart(String properties) {
+        assumeTrue(Application.IS_BOOT_4, "Boot 3.5 configures only Jackson 2.");
+
+        slice.withPropertyValues(OptionalLibraries.WITH_JACKSON2)
+                .withPropertyValues(properties.split(" "))
+                .run(context ->
+                        assertThat(context).getFailure().hasMessageContainingAll(AMBIGUOUS, "outbox.json-mapper"));
     }
 
     @Test
@@ -83,7 +95,7 @@ class JsonMapperIT {
     }
 
     @Test
-    void withoutAMapperBeanBothJacksonsOnTheClassPathAreAmbiguousUntilOneIsPreferred(CapturedOutput output) {
+    void withoutAMapperBeanBothJacksonsOnTheClassPathAreAmbiguousUntilOneIsPreferred() {
         assumeTrue(Application.IS_BOOT_4, "Boot 3.5 has only Jackson 2.");
         var bare =
                 new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(OutboxAutoConfiguration.class));
@@ -91,10 +103,7 @@ class JsonMapperIT {
         bare.withPropertyValues(PREFER_JACKSON2)
                 .run(context ->
                         assertThat(mapper(context).write(new Shipped(7))).isEqualTo("{\"order-id\":7}"));
-        assertThat(output).doesNotContain(AMBIGUOUS);
-
-        bare.run(context -> assertThat(mapper(context).write(new Shipped(7))).isEqualTo("{\"orderId\":7}"));
-        assertThat(output).containsOnlyOnce(AMBIGUOUS);
+        bare.run(context -> assertThat(context).getFailure().hasMessageContaining(AMBIGUOUS));
     }
 
     @Test

@@ -123,7 +123,7 @@ class ListenerConfigurationIT extends ListenerFixture {
         }
 
         @KafkaListener(topics = TOPIC, containerFactory = INBOX, filter = "noPens")
-        void on(Unannotated event) {
+        void on(Unannotated event, @Header("eventType") String type) {
             effect(event.item());
         }
     }
@@ -140,7 +140,11 @@ class ListenerConfigurationIT extends ListenerFixture {
 
     static class ReadsHeaders extends Recording {
         @KafkaListener(topics = TOPIC, containerFactory = INBOX)
-        void on(Message<Unannotated> message, @Header("id") UUID id, @Header("tenant") int tenant) {
+        void on(
+                Message<Unannotated> message,
+                @Header("id") UUID id,
+                @Header("tenant") int tenant,
+                @Header("eventType") String type) {
             effect(message.getPayload().item() + " " + tenant);
             effect(id);
             effect(message.getHeaders().getId());

@@ -153,8 +153,15 @@ abstract class ListenerFixture {
     }
 
     UUID send(String key, @Nullable String eventType, @Nullable String value) {
-        UUID id = UUID.randomUUID();
-        var record = new ProducerRecord<>(topic, key, value);
+        return sendTo(topic, key, eventType, value);
+    }
+
+    UUID sendTo(String target, String key, @Nullable String eventType, @Nullable String value) {
+        return sendTo(target, UUID.randomUUID(), key, eventType, value);
+    }
+
+    <T> T sendTo(String target, T id, String key, @Nullable String eventType, @Nullable String value) {
+        var record = new ProducerRecord<>(target, key, value);
         record.headers().add("id", id.toString().getBytes(StandardCharsets.UTF_8));
         record.headers().add("tenant", "1234".getBytes(StandardCharsets.UTF_8));
         if (eventType != null) {
@@ -183,6 +190,12 @@ abstract class ListenerFixture {
                 .get("outbox.inbox." + name)
                 .functionCounter()
                 .count();
+    }
+
+    /** The status and details of the health component, whose classes differ between Boot versions. */
+    String health() throws ReflectiveOperationException {
+        Object indicator = context.getBean("inboxHealthIndicator");
+        return indicator.getClass().getMethod("health").invoke(indicator).toString();
     }
 
     static void eventually(ThrowingRunnable assertion) {

@@ -3,8 +3,11 @@ package io.outboxcdc.boot;
 import io.outboxcdc.spring.AggregateEvent;
 import io.outboxcdc.spring.InboxAutoConfiguration;
 import io.outboxcdc.spring.OutboxAutoConfiguration;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -19,6 +22,7 @@ import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 import org.springframework.kafka.listener.DefaultErrorHandler;
 import org.springframework.kafka.listener.adapter.RecordFilterStrategy;
+import org.springframework.messaging.handler.annotation.Header;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Transactional;
@@ -123,11 +127,148 @@ class ListenerRulesIT {
         void plain(String value) {}
     }
 
-    @Test
-    void aTypedListenerWithoutTheInboxGetsAWarning(CapturedOutput log) {
-        starts(WithoutInbox.class);
+    static class WithoutInboxByChoice {
+        @KafkaListener(topics = "a", containerFactory = "kafkaListenerContainerFactory")
+        void typed(ListenerFixture.OrderPlaced event) {}
 
-        assertThat(log).containsPattern("WithoutInbox.typed.*" + INBOX).doesNotContain("WithoutInbox.plain");
+        @KafkaListener(topics = "b")
+        void plain(ListenerFixture.Unannotated value) {}
+    }
+
+    @EnableKafka
+    static class UnnamedType {
+        @KafkaListener(topics = "a", containerFactory = INBOX)
+        void on(ListenerFixture.Unannotated event) {}
+    }
+
+    @EnableKafka
+    static class UnnamedTypeInRecord {
+        @KafkaListener(topics = "a", containerFactory = INBOX)
+        void on(ConsumerRecord<String, ListenerFixture.OrderPlaced> record) {}
+    }
+
+    @EnableKafka
+    static class UnnamedTypeInList {
+        @KafkaListener(topics = "a", containerFactory = INBOX)
+        void on(List<ListenerFixture.Unannotated> array) {}
+    }
+
+    @EnableKafka
+    @KafkaListener(topics = "a", containerFactory = INBOX)
+    static class EveryType {
+        @KafkaHandler(isDefault = true)
+        void byDefault(ListenerFixture.Unannotated event) {}
+
+        @KafkaListener(topics = "b", containerFactory = INBOX)
+        void withTheHeader(ListenerFixture.Unannotated event, @Header("eventType") String type) {}
+
+        @KafkaListener(topics = "c", containerFactory = INBOX)
+        void asMap(Map<String, Object> event) {}
+
+        @KafkaListener(topics = "d", containerFactory = INBOX)
+        void asBytes(ConsumerRecord<String, byte[]> record) {}
+    }
+
+    @EnableKafka
+    static class NoAggregateType {
+        @KafkaListener(topics = "#{'${topics}'.split(',')}", containerFactory = INBOX)
+        void on(ListenerFixture.OrderPlaced event) {}
+    }
+
+    @EnableKafka
+    static class NoAggregateTypeOnAPattern {
+        @KafkaListener(topicPattern = "outbox.event.*", containerFactory = INBOX)
+        void on(ListenerFixture.OrderPlaced event) {}
+    }
+
+    @EnableKafka
+    static class Orders {
+        @KafkaListener(topics = "#{'${topics}'.split(',')}", containerFactory = INBOX)
+        void on(AggregateTypesIT.Order.Cancelled event) {}
+    }
+
+    @EnableKafka
+    @KafkaListener(topics = "#{'${topics}'.split(',')}", containerFactory = INBOX)
+    static class SameEventType {
+        @KafkaHandler
+        void on(AggregateTypesIT.Order.Cancelled event) {}
+
+        @KafkaHandler
+        void on(AggregateTypesIT.Invoice.Cancelled event) {}
+    }
+
+    @Test
+    void aTypedListenerWithoutTheInboxIsRefusedUnlessItNamesAnotherFactory() {
+        assertThat(failure(WithoutInbox.class))
+                .contains("WithoutInbox.typed", INBOX, "kafkaListenerContainerFactory")
+                .doesNotContain("WithoutInbox.plain");
+
+        starts(WithoutInboxByChoice.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {UnnamedType.class, UnnamedTypeInRecord.class, UnnamedTypeInList.class})
+    void aListenerThatWouldReadEveryEventTypeAsOneClassIsRefused(Class<?> listener) {
+        assertThat(failure(listener)).contains(listener.getName(), "@AggregateEvent", "@Header(\"eventType\")");
+    }
+
+    @Test
+    void aListenerCanAskForEveryEventType() {
+        starts(EveryType.class);
+    }
+
+    @Test
+    void anEventWithoutAnAggregateTypeNeedsASingleTopic() {
+        starts(NoAggregateType.class, "topics=outbox.event.order");
+
+        assertThat(failure(NoAggregateType.class, "topics=outbox.event.order,outbox.event.invoice"))
+                .contains("aggregateType", "$OrderPlaced");
+        assertThat(failure(NoAggregateTypeOnAPattern.class)).contains("aggregateType", "$OrderPlaced");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"outbox.event.order", "orders", "order,shop.event.invoice", "eu.a.event.order,b.event.order"})
+    void topicsThatShowTheirAggregateTypeNeedNoProperty(String topics) {
+        starts(Orders.class, "topics=" + topics);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shop.event.orders", "orders,outbox.event.invoice", "outbox.event.order,old-orders"})
+    void otherTopicsAreRefusedUntilAPropertyNamesThem(String topics) {
+        assertThat(failure(Orders.class, "topics=" + topics)).contains("outbox.inbox.topics.");
+
+        starts(Orders.class, "topics=" + topics, "outbox.inbox.topics.order=.*orders");
+    }
+
+    @Test
+    void twoClassesOfOneEventTypeNeedSeparateTopics() {
+        starts(SameEventType.class, "topics=outbox.event.order,outbox.event.invoice");
+
+        assertThat(failure(SameEventType.class, "topics=all")).contains("outbox.inbox.topics.");
+        assertThat(failure(
+                        SameEventType.class,
+                        "topics=all",
+                        "outbox.inbox.topics.order=all",
+                        "outbox.inbox.topics.invoice=all"))
+                .contains("'Cancelled'");
+    }
+
+    @Test
+    void aMalformedTopicPatternIsRefused() {
+        application
+                .withUserConfiguration(Orders.class)
+                .withPropertyValues("topics=orders", "outbox.inbox.topics.order=*orders")
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("outbox.inbox.topics.order"));
+    }
+
+    @Test
+    void aDefaultTransactionManagerOfAnotherDataSourceIsRefused() {
+        application
+                .withBean("other", DataSource.class, DriverManagerDataSource::new, bean -> bean.setPrimary(true))
+                .withUserConfiguration(Batch.class)
+                .run(context ->
+                        assertThat(context).getFailure().hasStackTraceContaining("outbox.inbox.transaction-manager"));
     }
 
     @Test

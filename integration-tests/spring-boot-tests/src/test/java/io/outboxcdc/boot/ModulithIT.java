@@ -242,14 +242,18 @@ class ModulithIT {
         String withoutKafka = Application.WITHOUT_JPA
                 + ",org.springframework.boot.kafka.autoconfigure.KafkaAutoConfiguration,org.springframework.boot.autoconfigure.kafka.KafkaAutoConfiguration";
 
-        start(JsonListener.class, OptionalLibraries.WITH_MODULITH_KAFKA, replace)
-                .close();
-        assertThat(log)
-                .containsPattern("MODULITH_READ_UNCOMMITTED.*JsonListener")
-                .doesNotContain("MODULITH_NO_CONVERTER", "MODULITH_LISTENER_NOT_STARTED");
+        assertThatThrownBy(() -> start(JsonListener.class, OptionalLibraries.WITH_MODULITH_KAFKA, replace))
+                .hasMessageContainingAll("MODULITH_READ_UNCOMMITTED", "JsonListener");
+        assertThatThrownBy(() -> start(JsonListener.class))
+                .hasMessageContainingAll("MODULITH_NO_CONVERTER", "JsonListener");
 
-        start(JsonListener.class).close();
-        assertThat(log).containsPattern("MODULITH_NO_CONVERTER.*JsonListener");
+        start(
+                        JsonListener.class,
+                        OptionalLibraries.WITH_MODULITH_KAFKA,
+                        replace,
+                        "spring.kafka.consumer.isolation-level=read_committed")
+                .close();
+        assertThat(log).doesNotContain("MODULITH_LISTENER_NOT_STARTED");
 
         start(JsonListener.class, withoutKafka).close();
         assertThat(log).containsPattern("MODULITH_LISTENER_NOT_STARTED.*JsonListener");

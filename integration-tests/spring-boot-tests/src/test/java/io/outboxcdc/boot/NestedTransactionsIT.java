@@ -46,7 +46,8 @@ class NestedTransactionsIT {
         context = Application.on(
                         RoundTripSockets.url(url, Duration.ZERO),
                         Application.WITHOUT_JPA,
-                        "outbox.sql.init=without-slot")
+                        "outbox.sql.init=without-slot",
+                        "outbox.lock=typed")
                 .sources(PublisherContract.Phases.class)
                 .run();
         outbox = context.getBean(OutboxPublisher.class);

@@ -153,6 +153,6 @@ class SqlInstallationIT {
         return new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(OutboxAutoConfiguration.class))
                 .withBean(DataSource.class, () -> new DriverManagerDataSource(url))
-                .withPropertyValues("outbox.sql.init=" + mode);
+                .withPropertyValues("outbox.sql.init=" + mode, "outbox.json-mapper=jackson2");
     }
 }

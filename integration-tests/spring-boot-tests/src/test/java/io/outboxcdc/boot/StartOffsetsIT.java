@@ -12,6 +12,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.annotation.TopicPartition;
 import org.springframework.kafka.config.KafkaListenerEndpointRegistry;
+import org.springframework.messaging.handler.annotation.Header;
 
 import java.sql.PreparedStatement;
 import java.util.Map;
@@ -30,7 +31,7 @@ class StartOffsetsIT extends ListenerFixture {
 
     static class Orders extends Recording {
         @KafkaListener(topicPattern = TOPIC + ".*", containerFactory = INBOX, concurrency = "2")
-        void on(OrderPlaced event) {
+        void on(Unannotated event, @Header("eventType") String type) {
             effect(event.item());
         }
     }

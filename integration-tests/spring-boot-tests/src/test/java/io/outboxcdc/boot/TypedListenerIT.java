@@ -7,7 +7,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.kafka.annotation.KafkaHandler;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.messaging.Message;
@@ -59,6 +59,16 @@ class TypedListenerIT extends ListenerFixture {
         }
     }
 
+    static class Raising {
+        @Autowired
+        ApplicationEventPublisher events;
+
+        @KafkaListener(topics = TOPIC, containerFactory = INBOX)
+        void on(Account.Renamed event) {
+            events.publishEvent(event);
+        }
+    }
+
     static class WithDefault extends Handlers {
         @KafkaHandler(isDefault = true)
         void other(ConsumerRecord<String, String> record) {
@@ -75,7 +85,7 @@ class TypedListenerIT extends ListenerFixture {
 
     static class Untyped extends Recording {
         @KafkaListener(topics = TOPIC, containerFactory = INBOX)
-        void ship(Unannotated event) {
+        void ship(Unannotated event, @Header("eventType") String type) {
             effect("shipped " + event.item());
         }
     }
@@ -135,17 +145,22 @@ class TypedListenerIT extends ListenerFixture {
     }
 
     @Test
-    void anUnannotatedPayloadStillReceivesEveryTypeWithOneWarning(CapturedOutput log) {
+    void aMethodThatTakesTheEventTypeReceivesEveryType() {
         start(Untyped.class);
 
         place("k", "book");
-        place("k", "pen");
-        awaitEffects("shipped book", "shipped pen");
-        assertThat(log).doesNotContain("@AggregateEvent");
-        cancel("k");
         cancel("k");
 
-        awaitEffects("shipped book", "shipped pen", "shipped null", "shipped null");
-        assertThat(log).containsOnlyOnce("@AggregateEvent").contains("Untyped.ship", "order.cancelled");
+        awaitEffects("shipped book", "shipped null");
+    }
+
+    @Test
+    void aReceivedEventCannotBeRaised() {
+        start(Raising.class, "outbox.sql.init=without-slot", "outbox.inbox.retry.max-attempts=1");
+
+        send("k", "Renamed", "{\"id\": 7}");
+
+        eventually(() -> assertThat(parked()).singleElement().asString().contains("EVENT_PUBLISHED_TWICE"));
+        assertThat(column("SELECT id FROM outbox")).isEmpty();
     }
 }

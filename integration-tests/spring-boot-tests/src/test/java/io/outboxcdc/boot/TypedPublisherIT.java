@@ -135,6 +135,31 @@ class TypedPublisherIT {
     }
 
     @Test
+    void oneObjectCannotBeBothRaisedAndPublished() {
+        Runnable raise = () -> context.publishEvent(EVENT);
+        Runnable publish = () -> outbox.publish(EVENT);
+
+        for (List<Runnable> steps : List.of(List.of(raise, publish), List.of(publish, raise))) {
+            assertThatThrownBy(() -> transaction.executeWithoutResult(status -> steps.forEach(Runnable::run)))
+                    .hasMessageContainingAll("EVENT_PUBLISHED_TWICE", "Renamed");
+        }
+
+        assertThat(events()).isEmpty();
+    }
+
+    @Test
+    void anEqualObjectARepeatedCallAndALaterTransactionGiveFurtherEvents() {
+        transaction.executeWithoutResult(status -> {
+            outbox.publish(EVENT);
+            outbox.publish(EVENT);
+            context.publishEvent(new Account.Renamed(1, "a"));
+        });
+        transaction.executeWithoutResult(status -> context.publishEvent(EVENT));
+
+        assertThat(events()).hasSize(4);
+    }
+
+    @Test
     void throwsWithoutATransaction() {
         assertThatThrownBy(() -> context.publishEvent(EVENT)).isInstanceOf(IllegalTransactionStateException.class);
         assertThatThrownBy(() -> outbox.lock("account", 1)).isInstanceOf(IllegalTransactionStateException.class);
@@ -157,7 +182,7 @@ class TypedPublisherIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"typed, 2", "always, 3", "never, 1"})
+    @CsvSource({"auto, 2", "typed, 2", "always, 3", "never, 1"})
     void thePropertyChoosesWhichEventsLock(String lock, int locks) {
         DataSource source = context.getBean(DataSource.class);
         starter()
@@ -169,13 +194,16 @@ class TypedPublisherIT {
                     publisher.publish("account", 2, "Renamed", EVENT);
                     publisher.lock("account", 3);
 
-                    assertThat(database.queryForList("SELECT 1 FROM pg_locks WHERE locktype = 'advisory'"))
+                    assertThat(database.queryForList(
+                                    "SELECT 1 FROM pg_locks WHERE locktype = 'advisory' AND mode = 'ExclusiveLock'"))
                             .hasSize(locks);
                 }));
     }
 
     private static ApplicationContextRunner starter() {
-        return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(OutboxAutoConfiguration.class));
+        return new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(OutboxAutoConfiguration.class))
+                .withPropertyValues("outbox.json-mapper=jackson2");
     }
 
     private static void assertWrittenOnce() {

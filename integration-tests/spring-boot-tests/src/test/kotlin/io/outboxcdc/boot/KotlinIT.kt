@@ -57,7 +57,7 @@ class KotlinIT {
             outbox.publish(CartEmptied(BareId(7)))
             outbox.publish("cart", CartId(7), "Viewed", 1)
             outbox.lock("cart", CartId(7))
-            assertThat(test.column("SELECT objid FROM pg_locks WHERE locktype = 'advisory'")).hasSize(1)
+            assertThat(test.column("SELECT objid FROM pg_locks WHERE locktype = 'advisory' AND mode = 'ExclusiveLock'")).hasSize(1)
 
             listOf(
                 { outbox.publish("cart", BareId(7), "Viewed", 1) },

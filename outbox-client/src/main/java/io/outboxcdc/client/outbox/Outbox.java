@@ -46,6 +46,16 @@ public final class Outbox {
         return new Outbox(table, rows, true, writer);
     }
 
+    /** Returns a copy that takes no locks. */
+    public Outbox withoutAggregateLocks() {
+        return new Outbox(table, rows, false, writer);
+    }
+
+    /** The table's name, quoted for SQL. */
+    public String table() {
+        return table;
+    }
+
     /** Whether {@code append} locks aggregates, as after {@link #withAggregateLocks()}. */
     public boolean locksAggregates() {
         return locking;

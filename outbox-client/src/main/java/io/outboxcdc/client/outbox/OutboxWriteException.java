@@ -32,6 +32,13 @@ public final class OutboxWriteException extends SQLException {
     }
 
     private static String remedy(SQLException server) {
+        if ("42P01".equals(server.getSQLState()) || "3F000".equals(server.getSQLState())) {
+            return ". Check the database and the table's name, or install the table with outboxctl schema apply."
+                    + " With Spring Boot, outbox.sql.init installs it at startup.";
+        }
+        if ("42501".equals(server.getSQLState())) {
+            return ". The application's role needs INSERT on the table, as the role outbox_writer has.";
+        }
         // The server's hint names the setting in every language.
         return "53200".equals(server.getSQLState())
                         && String.valueOf(server.getMessage()).contains("max_locks_per_transaction")
