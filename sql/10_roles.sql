@@ -13,6 +13,7 @@
 -- Settings (SET before this script, or see README.md):
 --   outbox.replication  on (default) or off; off is for application tests: no slot, no publication, nothing is published
 --   outbox.polling      as in 65_polling.sql; when it is on, outbox_cdc does not need REPLICATION
+--   outbox.shared_roles off (default); on allows the roles of an outbox in another database
 --
 -- Run as:   a superuser, or see "Without a superuser" in sql/README.md.
 
@@ -20,17 +21,24 @@
 DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
 DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
+-- Roles belong to the whole server. If two databases shared them, their members could use both.
 DO $shared$
 DECLARE
-    databases text;
+    databases constant text[] := ARRAY(
+        SELECT DISTINCT datname FROM pg_shdepend JOIN pg_database d ON d.oid = dbid
+        WHERE refobjid = to_regrole('outbox_owner') AND deptype = 'o' ORDER BY 1);
+    others constant text := array_to_string(array_remove(databases, current_database()::text), ', ');
 BEGIN
-    SELECT string_agg(DISTINCT datname, ', ') INTO databases
-    FROM pg_shdepend JOIN pg_database d ON d.oid = dbid
-    WHERE refobjid = to_regrole('outbox_owner') AND deptype = 'o' AND datname <> current_database();
-    IF databases IS NOT NULL THEN
-        RAISE WARNING 'the roles of this outbox are also used in database %, so their members can access both. '
-            'To isolate services, generate scripts for each with outboxctl init --name.', databases;
+    IF others = '' OR lower(current_setting('outbox.shared_roles', true)) = 'on' THEN
+        RETURN;
+    ELSIF current_database() <> ALL (databases) THEN
+        RAISE EXCEPTION 'role outbox_owner and its related roles serve database %', others
+            USING ERRCODE = 'object_not_in_prerequisite_state',
+                  HINT = 'Give this installation its own roles with the --name of outboxctl schema apply or init. '
+                      'See docs/how-to/your-own-names.md#shared-roles.';
     END IF;
+    RAISE WARNING 'the roles of this outbox also serve database %, so their members can use both. '
+        'Separate them with migrations/own_roles.sql: see docs/how-to/your-own-names.md#shared-roles.', others;
 END
 $shared$;
 

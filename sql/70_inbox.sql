@@ -13,13 +13,36 @@
 --   inbox_consumer  NOLOGIN  claims and processes messages, and deletes claims; GRANT inbox_consumer TO the login roles of
 --                            the consumers
 --
--- Settings: none.
+-- Settings (SET before this script, or see README.md):
+--   outbox.shared_roles  off (default); on allows the roles of an inbox in another database
+--
 -- Run as:   a role with CREATEROLE, or the owner of the database when the two roles exist and it is a member of
 --           inbox_owner.
 
 -- Use a safe search_path and restore the caller's at the end. Inside a transaction, both changes are local to it.
 DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_path'), false), set_config('outbox_script.local', 'on', true); END $$;
 DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
+
+-- Roles belong to the whole server. If two databases shared them, their members could use both.
+DO $shared$
+DECLARE
+    databases constant text[] := ARRAY(
+        SELECT DISTINCT datname FROM pg_shdepend JOIN pg_database d ON d.oid = dbid
+        WHERE refobjid = to_regrole('inbox_owner') AND deptype = 'o' ORDER BY 1);
+    others constant text := array_to_string(array_remove(databases, current_database()::text), ', ');
+BEGIN
+    IF others = '' OR lower(current_setting('outbox.shared_roles', true)) = 'on' THEN
+        RETURN;
+    ELSIF current_database() <> ALL (databases) THEN
+        RAISE EXCEPTION 'role inbox_owner and its related roles serve database %', others
+            USING ERRCODE = 'object_not_in_prerequisite_state',
+                  HINT = 'Give this installation its own roles with the --name of outboxctl schema apply or init. '
+                      'See docs/how-to/your-own-names.md#shared-roles.';
+    END IF;
+    RAISE WARNING 'the roles of this inbox also serve database %, so their members can use both. '
+        'Separate them with migrations/own_roles.sql: see docs/how-to/your-own-names.md#shared-roles.', others;
+END
+$shared$;
 
 DO $roles$
 DECLARE

@@ -36,6 +36,7 @@ final class ScriptSource {
             "migrations/inbox_keyed_by_message_id.sql",
             "migrations/outbox_to_partitions_1_prepare.sql",
             "migrations/outbox_to_partitions_2_swap.sql",
+            "migrations/own_roles.sql",
             "migrations/reshard_1_switch.sql",
             "migrations/reshard_2_retire.sql",
             "migrations/uninstall.sql");

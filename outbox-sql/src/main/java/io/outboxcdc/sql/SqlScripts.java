@@ -97,9 +97,9 @@ public final class SqlScripts {
         return plus(setting, value);
     }
 
-    /** For application tests: creates no slot or publication, so any {@code wal_level} works and nothing is published. */
+    /** For application tests: creates no slot or publication, so any {@code wal_level} works and nothing is published. Test databases may share roles. */
     public SqlScripts withoutSlot() {
-        return plus("outbox.replication", "off");
+        return plus("outbox.replication", "off").plus("outbox.shared_roles", "on");
     }
 
     /** The SQL by file name, in order, with the settings as its defaults. Run each script in its own transaction. */

@@ -7,6 +7,7 @@ import io.outboxcdc.operations.schema.Logins;
 import io.outboxcdc.operations.schema.SchemaPlan;
 import io.outboxcdc.operations.schema.SchemaUpgrade;
 import io.outboxcdc.operations.schema.SchemaVersion;
+import io.outboxcdc.operations.schema.SharedRoles;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +75,7 @@ final class SchemaApplyCommand extends DatabaseCommand {
             plan.requireNoDowngrade();
             upgrade.requireCompatibleTable(plan);
             Logins logins = logins(plan);
+            new SharedRoles(connection, plan.passed()).requireOwn(plan, logins.changesRoles(connection));
             List<String> loginSteps = logins.plan(connection);
             output.put("scripts", plan.scripts());
             if (only == null && !plan.includesOutbox()) {

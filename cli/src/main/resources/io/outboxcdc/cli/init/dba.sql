@@ -12,6 +12,16 @@ SELECT pg_get_userbyid(datdba) AS owner FROM pg_database WHERE datname = current
 \endif
 
 BEGIN;
+-- Roles belong to the whole server, so this script would change another installation's members and passwords.
+DO $$ BEGIN
+    IF lower(current_setting('outbox.shared_roles', true)) IS DISTINCT FROM 'on' AND EXISTS (
+        SELECT FROM pg_shdepend JOIN pg_database d ON d.oid = dbid
+        WHERE refobjid IN (to_regrole('@owner@'), to_regrole('@inbox_owner@')) AND deptype = 'o' AND datname <> current_database())
+    THEN
+        RAISE EXCEPTION 'the roles of the pipeline @name@ serve another database'
+            USING HINT = 'Run outboxctl init with another --name. See docs/how-to/your-own-names.md#shared-roles.';
+    END IF;
+END $$;
 SELECT format('CREATE ROLE %I %s', name, login) FROM (VALUES
     ('@owner@', 'NOLOGIN'),
     ('@writer@', 'NOLOGIN'),

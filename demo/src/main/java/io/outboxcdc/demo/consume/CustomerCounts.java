@@ -27,7 +27,10 @@ public final class CustomerCounts implements MessageHandler {
     /** Creates the inbox, from the folder {@code sql/}, and the table if they are missing. */
     public static void prepare(Connection connection, Supplier<Path> scripts) throws SQLException {
         if (!Sql.isTrue(connection, "SELECT to_regclass('public.inbox') IS NOT NULL")) {
-            SqlScripts.inFolder(scripts.get()).only(INBOX_SCRIPT).applyTo(connection);
+            SqlScripts.inFolder(scripts.get())
+                    .only(INBOX_SCRIPT)
+                    .with("outbox.shared_roles", "on")
+                    .applyTo(connection);
         }
         if (!Sql.isTrue(connection, "SELECT has_table_privilege('public.inbox', 'INSERT')")) {
             throw new SQLException("the role has no access to the inbox. Grant it inbox_consumer.");

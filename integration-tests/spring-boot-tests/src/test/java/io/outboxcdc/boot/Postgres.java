@@ -21,6 +21,7 @@ final class Postgres {
         try {
             return EmbeddedPostgres.builder()
                     .setServerConfig("wal_level", walLevel)
+                    .setServerConfig("outbox.shared_roles", "on")
                     .setPGStartupWait(Duration.ofMinutes(2))
                     .start();
         } catch (IOException e) {

@@ -83,7 +83,9 @@ class DatabaseEncodingIT extends ConsumerFixture {
         stack.execute("CREATE DATABASE " + database + " ENCODING 'LATIN1' LOCALE 'C' TEMPLATE template0");
         HikariDataSource pool = InboxStack.pool(stack.jdbcUrl().replaceFirst("(//[^/]+/)[^?]+", "$1" + database));
         try (Connection connection = pool.getConnection()) {
-            ScriptFolder.only(folder, "70_inbox.sql").applyTo(connection);
+            ScriptFolder.only(folder, "70_inbox.sql")
+                    .with("outbox.shared_roles", "on")
+                    .applyTo(connection);
         }
         return pool;
     }

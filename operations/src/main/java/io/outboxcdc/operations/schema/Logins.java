@@ -76,6 +76,11 @@ public final class Logins {
         return steps;
     }
 
+    /** Whether {@link #apply} would set a password or add a writer. */
+    public boolean changesRoles(Connection connection) throws SQLException {
+        return !passwords.isEmpty() || !newWriters(connection).isEmpty();
+    }
+
     /** Fails with the statements for an administrator, if the login may not manage these roles */
     public void apply(Connection connection, DatabaseAddress address) throws SQLException {
         try {

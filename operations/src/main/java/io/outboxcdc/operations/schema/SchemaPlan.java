@@ -41,7 +41,7 @@ public record SchemaPlan(
      * Plans the installation or upgrade of the outbox and the inbox, and changes nothing.
      *
      * @param connection in auto-commit mode
-     * @param only if empty, both parts, except in a consumer's database or where another table has the inbox's name
+     * @param only if empty, both parts, except in a consumer's database or where the inbox's table name or roles are taken
      * @param hasWriters whether an application is to write events here, so that this is not only a consumer's database
      */
     public static SchemaPlan read(
@@ -92,7 +92,11 @@ public record SchemaPlan(
         if (only.map(Part.OUTBOX::equals).orElse(hasWriters || outbox.exists() || !inbox.exists())) {
             scripts.addAll(reader.scripts(names.outbox(), relay));
         }
-        if (only.map(Part.INBOX::equals).orElse(inbox.exists() || reader.isUnused(names.inbox()))) {
+        boolean inboxFits = reader.isUnused(names.inbox())
+                && new SharedRoles(reader.connection(), passed)
+                        .otherDatabases(names.inboxRole("owner"))
+                        .isEmpty();
+        if (only.map(Part.INBOX::equals).orElse(inbox.exists() || inboxFits)) {
             scripts.add(SchemaReader.INBOX_SCRIPT);
         }
         return new SchemaPlan(names, outbox, inbox, scripts, installed, passed);

@@ -34,7 +34,7 @@ record BenchDatabase(PostgresAddress address) {
         PostgresAddress other =
                 new PostgresAddress(address.host(), address.port(), name, address.user(), address.password());
         try (Connection connection = other.connect()) {
-            scripts.applyTo(connection);
+            scripts.with("outbox.shared_roles", "on").applyTo(connection);
         }
         return new BenchDatabase(other);
     }

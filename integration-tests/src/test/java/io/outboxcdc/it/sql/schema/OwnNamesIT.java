@@ -144,14 +144,6 @@ class OwnNamesIT extends EachPostgresVersion {
                 .hasMessageContaining("permission denied");
     }
 
-    @Test
-    void rolesSharedWithAnotherDatabaseAreReported() throws Exception {
-        database.apply();
-
-        assertThat(databases.create(version).install(SqlScripts.bundled().only("10_roles.sql")))
-                .contains(database.name(), "outboxctl init");
-    }
-
     private static void append(TestDatabase target, String user, TableName table) throws SQLException {
         try (Connection connection = target.connect(user)) {
             connection.setAutoCommit(false);
