@@ -1,18 +1,18 @@
 -- 65  The outbox for the polling relay, which needs no replication slot. PostgreSQL 14 to 18. May be applied again at any
 -- time. Does nothing unless the setting outbox.polling is on or its objects are already installed.
 --
---   outbox.seq           insert order, which is an aggregate's commit order if writers lock its row. Existing rows
+--   outbox.seq           commit order: a trigger numbers each row while its transaction commits. Existing rows
 --                        are numbered in transaction order
 --   outbox.published_at  when the relay published the event; NULL if pending, infinity while it is held
 --   outbox.attempts      number of failed publish attempts
 --   outbox_shard         shards and their leases; batch is the last batch marked as published, and kafka_cluster
---                        the id of the cluster that the events go to
+--                        and kafka_topics identify the cluster that the events go to
 --   outbox_kept_row      events with an unresolved dead letter, whose rows retention keeps
 --   public.outbox_relay  running instances, which divide the shards among themselves
 --   outbox_relay, role   LOGIN: reads the outbox, marks its rows and, while it is the publisher, deletes them; cannot insert
 --
 -- This script also grants INSERT to writers. Events wait in the table until a relay runs.
--- For on.invalid.event=hold, apply 55_holds.sql before it.
+-- Apply 55_holds.sql before it, because the relay holds the events that follow a dead letter.
 --
 -- The default of published_at selects the publisher: without a default, the relay publishes. If a slot is registered
 -- when the column is added, the default is now(), and the connector keeps publishing until you follow
@@ -151,6 +151,11 @@ BEGIN
     IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_shard'::regclass AND attname = 'kafka_cluster') THEN
         ALTER TABLE public.outbox_shard ADD COLUMN kafka_cluster text;
     END IF;
+    -- Clusters can have the same id, so it also records a topic's. installation is part of its transactional ids, so that the
+    -- relays of different outboxes do not fence each other.
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_shard'::regclass AND attname = 'installation') THEN
+        ALTER TABLE public.outbox_shard ADD COLUMN IF NOT EXISTS kafka_topics jsonb, ADD COLUMN installation text;
+    END IF;
     -- The same objects as in 25_upkeep.sql, so that the relay does not depend on that script.
     IF to_regclass('public.outbox_kept_row') IS NULL THEN
         CREATE TABLE public.outbox_kept_row (
@@ -189,7 +194,7 @@ BEGIN
 END
 $polling$;
 
--- The relay's index, its notification trigger and its privileges.
+-- The relay's index, its triggers and its privileges.
 DO $access$
 DECLARE
     installed constant jsonb := current_setting('outbox_script.installed');
@@ -197,6 +202,7 @@ DECLARE
     shards int;
     trigger_shards text;
     existing text;
+    exemptions text;
 BEGIN
     IF lower(coalesce(nullif(current_setting('outbox.polling', true), ''), installed ->> 'polling', 'off')) = 'off' THEN
         RETURN;
@@ -231,6 +237,26 @@ BEGIN
     END
     $wake$;
 
+    -- Renumbers a row during COMMIT or PREPARE TRANSACTION, while its writer holds all its row locks. Of two writers that
+    -- conflict, the later one therefore gets the higher numbers. It finds the row by ctid, because any other scan takes
+    -- predicate locks under SERIALIZABLE. That fails only if the writer has updated or deleted the row.
+    CREATE OR REPLACE FUNCTION public.outbox_number_at_commit() RETURNS trigger
+    LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET enable_seqscan = off AS $number$
+    BEGIN
+        UPDATE ONLY public.outbox SET seq = DEFAULT WHERE ctid = NEW.ctid;
+        IF NOT FOUND THEN
+            UPDATE ONLY public.outbox SET seq = DEFAULT WHERE id = NEW.id;
+        END IF;
+        RETURN NULL;
+    END
+    $number$;
+    REVOKE ALL ON FUNCTION public.outbox_number_at_commit() FROM PUBLIC;
+    IF NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = 'public.outbox'::regclass AND tgname = 'outbox_number_at_commit') THEN
+        PERFORM public.outbox_lock();
+        CREATE CONSTRAINT TRIGGER outbox_number_at_commit AFTER INSERT ON public.outbox DEFERRABLE INITIALLY DEFERRED
+            FOR EACH ROW WHEN (NEW.published_at IS NULL) EXECUTE FUNCTION public.outbox_number_at_commit();
+    END IF;
+
     SELECT count(*) INTO shards FROM public.outbox_shard;
     IF to_regclass('public.outbox_unpublished') IS NULL THEN
         PERFORM public.outbox_lock();
@@ -240,15 +266,18 @@ BEGIN
         ALTER TABLE public.outbox SET (autovacuum_vacuum_scale_factor = 0.02, autovacuum_analyze_scale_factor = 0.02);
     END IF;
 
-    -- Exempt the relay from the check constraint, which PostgreSQL evaluates at every UPDATE. The relay must be able to
-    -- mark invalid rows that predate the constraint, and valid rows need no second check. This is safe because it
-    -- cannot insert.
+    -- Exempt the relay and the numbering from the check constraint, which PostgreSQL evaluates at every UPDATE. The relay
+    -- must be able to mark invalid rows that predate the constraint, and valid rows need no second check. This is safe
+    -- because neither inserts.
     SELECT pg_get_constraintdef(oid) INTO existing FROM pg_constraint
     WHERE conrelid = 'public.outbox'::regclass AND conname = 'outbox_event_legal';
-    IF position('''outbox_relay''' IN existing) = 0 THEN
+    exemptions := concat(
+        CASE WHEN position('''outbox_relay''' IN existing) = 0 THEN 'current_user = ''outbox_relay'' OR ' END,
+        CASE WHEN position('pg_trigger_depth' IN existing) = 0 THEN 'current_user = ''outbox_owner'' AND pg_trigger_depth() > 0 OR ' END);
+    IF exemptions <> '' THEN
         PERFORM public.outbox_lock();
         EXECUTE format('ALTER TABLE public.outbox DROP CONSTRAINT outbox_event_legal, ADD CONSTRAINT outbox_event_legal '
-            'CHECK (current_user = ''outbox_relay'' OR %s) %s',
+            'CHECK (%s%s) %s', exemptions,
             regexp_replace(existing, '^CHECK (.*?)( NOT VALID)?$', '\1'),
             CASE WHEN EXISTS (SELECT FROM public.outbox) THEN 'NOT VALID' END);
     END IF;
@@ -269,7 +298,7 @@ BEGIN
 
     CALL public.outbox_adopt(
         ARRAY['public.outbox_shard', 'public.outbox_relay'],
-        ARRAY['public.outbox_shard_of(text, int)', 'public.outbox_wake_relays()']);
+        ARRAY['public.outbox_shard_of(text, int)', 'public.outbox_wake_relays()', 'public.outbox_number_at_commit()']);
     IF NOT has_schema_privilege('outbox_relay', 'public', 'USAGE') THEN
         GRANT USAGE ON SCHEMA public TO outbox_relay;
     END IF;

@@ -33,7 +33,8 @@ BEGIN
                   HINT = 'To switch to the connector, see docs/how-to/run-the-polling-relay.md#switch-between-polling-and-cdc.';
     END IF;
     SELECT string_agg(format('trigger %s', tgname), '; ') INTO problems
-    FROM pg_trigger WHERE tgrelid = 'public.outbox'::regclass AND NOT tgisinternal AND tgname <> 'outbox_wake_relays';
+    FROM pg_trigger WHERE tgrelid = 'public.outbox'::regclass AND NOT tgisinternal
+        AND tgname NOT IN ('outbox_wake_relays', 'outbox_number_at_commit');
     IF problems IS NOT NULL AND to_regclass('public.outbox_next') IS NULL THEN
         RAISE WARNING 'not copied to public.outbox_next: %', problems
             USING HINT = 'Create them on public.outbox_next before the swap.';

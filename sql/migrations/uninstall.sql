@@ -38,7 +38,8 @@ DECLARE
         'public.outbox_reduce_partition', 'public.outbox_drop_partitions', 'public.outbox_note_kept', 'public.outbox_maintain',
         'public.outbox_recovery_open', 'public.outbox_recovery_rows', 'public.outbox_recovery_end',
         'public.outbox_publication_changed',
-        'public.outbox_guard_publication', 'public.outbox_emit', 'public.outbox_shard_of', 'public.outbox_wake_relays'];
+        'public.outbox_guard_publication', 'public.outbox_emit', 'public.outbox_shard_of', 'public.outbox_wake_relays',
+        'public.outbox_number_at_commit'];
     events constant regclass := to_regclass('public.outbox');
     has_registry constant boolean := EXISTS (SELECT FROM pg_attribute
         WHERE attrelid = to_regclass('public.outbox_slot') AND attname = 'registered_lsn');
@@ -143,7 +144,7 @@ BEGIN
         SELECT 2, format('DROP PUBLICATION %I', pubname) FROM pg_publication p WHERE pubname = ANY (publications)
         UNION ALL
         SELECT 3, format('DROP TRIGGER %I ON %s', tgname, tgrelid::regclass) FROM pg_trigger
-        WHERE tgfoid = to_regproc('public.outbox_wake_relays')
+        WHERE tgfoid IN (to_regproc('public.outbox_wake_relays'), to_regproc('public.outbox_number_at_commit'))
         UNION ALL
         SELECT 3, 'DROP INDEX IF EXISTS public.outbox_unpublished' WHERE has_relay
         UNION ALL

@@ -172,11 +172,12 @@ class RelayFaultsIT extends OnRelayStack {
             await().atMost(LATER)
                     .until(() -> stack.number("SELECT count(*) FROM outbox WHERE published_at IS NULL") == 0);
             first.stop();
-            // As after a restore of the database to the moment before: other events get the same numbers.
+            // As after a restore of the database to the moment before: other events get the same numbers. Each draws
+            // two.
             long seq = stack.number("SELECT seq FROM outbox WHERE aggregate_type = 'restored'");
             outbox.execute("DELETE FROM outbox WHERE aggregate_type = 'restored'");
             outbox.execute("UPDATE outbox_shard SET batch = greatest(batch - 1, 0)");
-            outbox.execute("SELECT setval('outbox_seq_seq', " + seq + ", false)");
+            outbox.execute("SELECT setval('outbox_seq_seq', " + (seq - 1) + ", false)");
             UUID other = outbox.insert(OutboxRow.of("restored"));
 
             RelayProcess second = stack.relay("after-restore", Map.of()).awaitReady();

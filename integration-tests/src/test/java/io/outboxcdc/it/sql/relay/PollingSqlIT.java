@@ -99,7 +99,7 @@ class PollingSqlIT extends EachPostgresVersion {
         database.runAs("shop", Events.INSERT);
 
         assertThat(database.query("SELECT seq FROM outbox WHERE published_at IS NULL AND attempts = 0"))
-                .containsExactly("1");
+                .containsExactly("2");
     }
 
     @Test

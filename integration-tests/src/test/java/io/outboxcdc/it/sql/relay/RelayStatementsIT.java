@@ -99,7 +99,7 @@ class RelayStatementsIT extends EachPostgresVersion {
             assertThat(new ShardRows(connection, Integer.parseInt(shard), layout)
                             .read(ShardRows.START, Set.of(), Set.of(), 40, 100_000, 1_000_000))
                     .extracting(EventRow::seq)
-                    .isEqualTo(LongStream.rangeClosed(1, expected).boxed().toList());
+                    .isEqualTo(LongStream.rangeClosed(51, 50 + expected).boxed().toList());
         }
     }
 
@@ -118,18 +118,19 @@ class RelayStatementsIT extends EachPostgresVersion {
                     .orElseThrow();
             ShardRows rows = new ShardRows(connection, Integer.parseInt(shard), layout);
 
-            assertThat(rows.failed()).isEqualTo(Map.of(a, 3L, b, 4L));
-            assertThat(rows.firstOf(Set.of(a, b, new AggregateKey("d", "7")), 5))
-                    .isEqualTo(Map.of(a, 2L, b, 4L));
-            assertThat(rows.readBySeqs(List.of(4L, 1L, 2L), 1_000, 1_000))
+            // At the commit, the five unpublished rows have got the numbers 7 to 11.
+            assertThat(rows.failed()).isEqualTo(Map.of(a, 8L, b, 9L));
+            assertThat(rows.firstOf(Set.of(a, b, new AggregateKey("d", "7")), 10))
+                    .isEqualTo(Map.of(a, 7L, b, 9L));
+            assertThat(rows.readBySeqs(List.of(9L, 1L, 7L), 1_000, 1_000))
                     .extracting(EventRow::seq)
-                    .containsExactly(4L, 2L);
+                    .containsExactly(9L, 7L);
             assertThat(rows.read(ShardRows.START, Set.of(a, b), Set.of(), 10, 1_000, 1_000))
                     .extracting(EventRow::seq)
-                    .containsExactly(5L, 6L);
+                    .containsExactly(10L, 11L);
             assertThat(rows.read(ShardRows.START, Set.of(b), Set.of("a", "d"), 10, 1_000, 1_000))
                     .extracting(EventRow::seq)
-                    .containsExactly(5L);
+                    .containsExactly(10L);
         }
     }
 
