@@ -4,6 +4,7 @@ import io.outboxcdc.health.sample.HealthSample.ClusterStatus;
 import io.outboxcdc.health.state.ServerFacts;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.binding.ConnectorSearch;
+import io.outboxcdc.pipeline.binding.FoundCluster;
 import io.outboxcdc.pipeline.binding.Misdirection;
 import io.outboxcdc.pipeline.binding.PipelineIdentity;
 import io.outboxcdc.pipeline.binding.RecordedCluster;
@@ -33,11 +34,11 @@ final class IdentityWatch {
     /** A database, and whether this sample has read it. */
     private record Database(String name, boolean answers) {}
 
-    private record Brokers(String cluster, List<String> recorded) {}
+    private record Brokers(String cluster, String subject, List<String> recorded) {}
 
     private final Sources sources;
     private final Map<Login, RepeatedQuestion<WorkerAnswer>> servers = new HashMap<>();
-    private final Map<Brokers, RepeatedQuestion<String>> clusterIds = new HashMap<>();
+    private final Map<Brokers, RepeatedQuestion<FoundCluster>> clusterIds = new HashMap<>();
     private final Map<String, ServerIdentity> own = new HashMap<>();
     private final Map<String, Optional<RecordedCluster>> records = new HashMap<>();
 
@@ -126,11 +127,16 @@ final class IdentityWatch {
         }
         Map<String, String> client = target(cluster).kafka();
         return records.getOrDefault(slot.pipelineKey(), Optional.empty()).flatMap(recorded -> {
-            Supplier<Optional<String>> source = () -> PipelineIdentity.clusterId(client);
+            Supplier<Optional<FoundCluster>> source = () -> FoundCluster.ask(client, recorded);
             boolean reachable = cluster.kafkaFailure().isEmpty();
             // An address can come to mean another cluster.
-            return ask(clusterIds, new Brokers(cluster.name(), recorded.ids()), reachable, any -> false, source)
-                    .flatMap(id -> PipelineIdentity.ofKafka(recorded, id, client));
+            return ask(
+                            clusterIds,
+                            new Brokers(cluster.name(), recorded.subject(), recorded.ids()),
+                            reachable,
+                            any -> false,
+                            source)
+                    .flatMap(found -> PipelineIdentity.ofKafka(recorded, found, client));
         });
     }
 

@@ -2,18 +2,16 @@ package io.outboxcdc.pipeline.binding;
 
 import io.outboxcdc.pipeline.binding.Misdirection.Kind;
 import io.outboxcdc.pipeline.connect.WorkerAnswer;
-import io.outboxcdc.pipeline.kafka.KafkaClients;
 import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.internal.task.ServerIdentity;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
-import org.apache.kafka.common.KafkaException;
 
 import java.net.URI;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,20 +28,29 @@ public final class PipelineIdentity {
     public static Optional<Misdirection> ofKafka(
             Connection connection, List<String> slots, List<TableId> tables, Map<?, ?> client) throws SQLException {
         return RecordedCluster.read(connection, slots, tables)
-                .flatMap(recorded -> clusterId(client).flatMap(id -> ofKafka(recorded, id, client)));
+                .flatMap(recorded ->
+                        FoundCluster.ask(client, recorded).flatMap(found -> ofKafka(recorded, found, client)));
     }
 
-    public static Optional<Misdirection> ofKafka(RecordedCluster recorded, String clusterId, Map<?, ?> client) {
-        if (recorded.ids().contains(clusterId)) {
+    /** A container image can give every cluster the same id, so the cluster must also have one of the recorded topic ids. */
+    public static Optional<Misdirection> ofKafka(RecordedCluster recorded, FoundCluster found, Map<?, ?> client) {
+        String clusterId = found.id();
+        boolean lacksTopics = clusterId.equals(recorded.ids().get(0))
+                && !recorded.topics().isEmpty()
+                && found.absentTopicIds().containsAll(recorded.topics().values());
+        if (recorded.ids().contains(clusterId) && !lacksTopics) {
             return Optional.empty();
         }
+        String own = lacksTopics
+                ? "a cluster of that id whose topics, such as "
+                        + Collections.max(recorded.topics().keySet()) + ", are missing here or have other ids"
+                : "cluster " + recorded.ids().get(0);
         return Optional.of(new Misdirection(
                 Kind.KAFKA,
                 "this is not the pipeline's Kafka: " + client.get(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG)
-                        + " is cluster " + clusterId + ", but the events of " + recorded.subject() + " go to cluster "
-                        + recorded.ids().get(0),
+                        + " is cluster " + clusterId + ", but the events of " + recorded.subject() + " go to " + own,
                 "Check --bootstrap-servers and --jdbc-url, or those settings in the configuration file."
-                        + " Only if you have moved the pipeline or recreated its broker, run this as the outbox's owner: "
+                        + " Only if you have moved the pipeline or recreated its broker or topics, run this as the outbox's owner: "
                         + recorded.recordMove().replace(RecordedCluster.NEW_ID, Sql.literal(clusterId))
                         + " See docs/how-to/recover-from-kafka-data-loss.md#move-to-another-kafka-cluster."));
     }
@@ -60,24 +67,5 @@ public final class PipelineIdentity {
                         "Check --connect-url and --jdbc-url, or those settings in the configuration file, and the name"
                                 + " in --connector or OUTBOX_CONNECTOR. "
                                 + WorkerAnswer.afterMove(answer.connector())));
-    }
-
-    /** Empty if Kafka does not answer. */
-    public static Optional<String> clusterId(Map<?, ?> client) {
-        try {
-            Admin admin = Admin.create(KafkaClients.withTimeout(
-                    KafkaClients.settings(client), KafkaClients.timeout(client).orElse(TIMEOUT)));
-            try {
-                // As the task records it, also for a broker that reports none.
-                return KafkaClients.answer(admin.describeCluster().clusterId().thenApply(String::valueOf));
-            } finally {
-                admin.close(Duration.ZERO);
-            }
-        } catch (KafkaException e) {
-            return Optional.empty();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Optional.empty();
-        }
     }
 }

@@ -9,7 +9,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -17,9 +19,10 @@ import java.util.stream.Stream;
  * records it in a <em>receipt</em>, a JSON value in its slot's row of the slot registry. Immutable; {@link #read} changes nothing.
  *
  * @param ids the clusters that count as the pipeline's own: that of the last delivery and, during a move, the new one
+ * @param topics the ids of topics by name, of which the first cluster must have one; empty if they prove nothing
  * @param recordMove the statement that records another cluster, with {@link #NEW_ID} for its id
  */
-public record RecordedCluster(String subject, List<String> ids, String recordMove) {
+public record RecordedCluster(String subject, List<String> ids, Map<String, String> topics, String recordMove) {
 
     static final String NEW_ID = "<cluster>";
 
@@ -47,6 +50,15 @@ public record RecordedCluster(String subject, List<String> ids, String recordMov
                 AND j #>> '{receipt,cluster}' <> '' AND j -> 'receipt' ->> key <> ''
             ORDER BY place, 1""";
 
+    private static final String TOPICS_OF_RELAY = """
+            SELECT key, id FROM %s s, jsonb_each_text(nullif(to_jsonb(s) -> 'kafka_topics', 'null')), split_part(value, ' ', 1) id
+            WHERE shard = 0 AND id <> ''""";
+
+    /** After a move to a cluster of the same id, the topics no longer count. */
+    private static final String TOPICS_OF_RECEIPT = """
+            SELECT key, id FROM %s, jsonb_each_text(receipt -> 'topics'), split_part(value, ' ', 1) id
+            WHERE slot_name = ? AND id <> '' AND receipt -> 'moved_to' IS DISTINCT FROM receipt -> 'cluster'""";
+
     /** The record of whichever publishes the tables: the relay, or the connector of these slots and their shards. */
     public static Optional<RecordedCluster> read(Connection connection, List<String> slots, List<TableId> tables)
             throws SQLException {
@@ -55,10 +67,12 @@ public record RecordedCluster(String subject, List<String> ids, String recordMov
             TableId shards = Sql.related(table, "shard");
             if (catalog.isReadable(shards) && Sql.hasRows(connection, IS_RELAYED, table.schema(), table.name())) {
                 List<String> ids = Sql.texts(connection, OF_RELAY.formatted(shards.sql()));
-                String recordMove = "UPDATE " + shards.sql() + " SET kafka_cluster = " + NEW_ID + ";";
+                Map<String, String> topics = topics(connection, TOPICS_OF_RELAY.formatted(shards.sql()));
+                String recordMove = "UPDATE " + shards.sql() + " SET kafka_cluster = " + NEW_ID
+                        + (topics.isEmpty() ? ";" : ", kafka_topics = NULL;");
                 return ids.isEmpty()
                         ? Optional.empty()
-                        : Optional.of(new RecordedCluster("table " + table, ids, recordMove));
+                        : Optional.of(new RecordedCluster("table " + table, ids, topics, recordMove));
             }
         }
         // The slot of an outbox without a registry may be registered in the default one.
@@ -88,11 +102,22 @@ public record RecordedCluster(String subject, List<String> ids, String recordMov
                 ids.add(row.getString(2));
             }
         });
+        if (slotsWithReceipt.isEmpty()) {
+            return Optional.empty();
+        }
         // The ids of all shards count, so it is enough to record a move in one slot's receipt.
-        return slotsWithReceipt.stream().findFirst().map(slot -> {
-            String recordMove = "UPDATE " + registry.sql() + " SET receipt = receipt || jsonb_build_object('moved_to', "
-                    + NEW_ID + ") WHERE slot_name = " + Sql.literal(slot) + ";";
-            return new RecordedCluster("slot " + slot, ids.stream().distinct().toList(), recordMove);
-        });
+        String slot = slotsWithReceipt.get(0);
+        String recordMove = "UPDATE " + registry.sql() + " SET receipt = receipt || jsonb_build_object('moved_to', "
+                + NEW_ID + ") WHERE slot_name = " + Sql.literal(slot) + ";";
+        Map<String, String> topics = topics(connection, TOPICS_OF_RECEIPT.formatted(registry.sql()), slot);
+        // One topic can be deleted by accident, and its recovery must not be refused. The heartbeats have a second one.
+        return Optional.of(new RecordedCluster(
+                "slot " + slot, ids.stream().distinct().toList(), topics.size() > 1 ? topics : Map.of(), recordMove));
+    }
+
+    private static Map<String, String> topics(Connection connection, String query, Object... parameters)
+            throws SQLException {
+        return Sql.list(connection, query, row -> Map.entry(row.getString(1), row.getString(2)), parameters).stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 }

@@ -9,6 +9,7 @@ import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
+import io.outboxcdc.pipeline.binding.FoundCluster;
 import io.outboxcdc.pipeline.binding.Misdirection;
 import io.outboxcdc.pipeline.binding.PipelineIdentity;
 import io.outboxcdc.pipeline.binding.RecordedCluster;
@@ -33,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 import static io.outboxcdc.it.fixture.DiscoveredPipelines.eventually;
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
@@ -211,6 +213,28 @@ class WrongAddressIT extends EachPostgresVersion {
         assertThat(compare("outbox", "C")).isEmpty();
     }
 
+    @Test
+    void aClusterOfTheSameIdMustHaveOneOfTheRecordedTopics() throws Exception {
+        deliverTo("A");
+        String record = "UPDATE outbox_slot SET receipt = receipt || '{\"topics\": {\"orders\": \"X 0:3:1:0\"%s}}'";
+        database.run(record.formatted(""));
+        assertThat(compare("outbox", "A", "X")).isEmpty();
+
+        database.run(record.formatted(", \"heartbeats\": \"Y 0:9:1:0\", \"unchecked\": \" 0:1:0:-1\""));
+        assertThat(compare("outbox", "A", "X")).isEmpty();
+        obey(compare("outbox", "A", "X", "Y").orElseThrow());
+        assertThat(compare("outbox", "A", "X", "Y")).isEmpty();
+
+        database.run("RESET ROLE");
+        database.apply(SqlScripts.bundled().with("outbox.polling", "on"));
+        database.run(
+                "ALTER TABLE outbox ALTER published_at DROP DEFAULT",
+                "UPDATE outbox_shard SET kafka_cluster = 'A', kafka_topics = '{\"outbox.relay\": \"Z\"}'");
+        assertThat(compare("outbox", "A")).isEmpty();
+        obey(compare("outbox", "A", "Z").orElseThrow());
+        assertThat(compare("outbox", "A", "Z")).isEmpty();
+    }
+
     private void obey(Misdirection wrong) throws SQLException {
         database.run("SET ROLE outbox_owner; " + wrong.fix().replaceAll(".*(UPDATE .*;).*", "$1"));
     }
@@ -221,11 +245,13 @@ class WrongAddressIT extends EachPostgresVersion {
                     receipt = jsonb_build_object('connector', 'outbox', 'cluster', '%s', 'lsn', registered_lsn)""".formatted(cluster));
     }
 
-    private Optional<Misdirection> compare(String slot, String cluster) throws SQLException {
+    private Optional<Misdirection> compare(String slot, String cluster, String... absentTopicIds) throws SQLException {
         try (Connection connection = database.connect("outbox_monitor")) {
             return RecordedCluster.read(connection, List.of(slot), List.of(TableId.parse("outbox")))
-                    .flatMap(recorded ->
-                            PipelineIdentity.ofKafka(recorded, cluster, Map.of("bootstrap.servers", "staging:9092")));
+                    .flatMap(recorded -> PipelineIdentity.ofKafka(
+                            recorded,
+                            new FoundCluster(cluster, Set.of(absentTopicIds)),
+                            Map.of("bootstrap.servers", "staging:9092")));
         }
     }
 
