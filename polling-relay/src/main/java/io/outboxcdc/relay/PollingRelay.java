@@ -6,10 +6,12 @@ import io.outboxcdc.relay.core.EventRow;
 import io.outboxcdc.relay.database.CleanUp;
 import io.outboxcdc.relay.database.NotificationListener;
 import io.outboxcdc.relay.database.OutboxLayout;
+import io.outboxcdc.relay.database.ShardTable;
 import io.outboxcdc.relay.database.Statements;
 import io.outboxcdc.relay.hold.HoldChecks;
 import io.outboxcdc.relay.publish.ClusterCheck;
 import io.outboxcdc.relay.publish.Topics;
+import io.outboxcdc.relay.publish.TransactionCheck;
 import io.outboxcdc.relay.serve.Counts;
 import io.outboxcdc.relay.serve.Pages;
 import io.outboxcdc.relay.serve.RelayMetric;
@@ -46,25 +48,28 @@ public final class PollingRelay implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PollingRelay.class);
     private static final int TICKS_PER_LEASE = 4;
     private static final Duration RECONNECT = Duration.ofSeconds(1);
+    private static final long BROKER_CHECK_SECONDS = 5;
 
-    private final Counts counts = new Counts();
+    private final Counts counts;
     private final Admin admin;
+    private final TransactionCheck transactions;
     private final Shards shards;
     private final ReadOnlyServer server;
     private final NotificationListener listener;
     private final CleanUp cleanUp;
     private final ScheduledExecutorService timers;
+
+    /** Apart from the timers, which a stop waits for. */
+    private final ScheduledExecutorService brokerWatch =
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("relay-brokers"));
+
     private boolean closed;
 
-    private PollingRelay(Configuration configuration, OutboxLayout layout, ClusterCheck cluster) throws IOException {
-        this.admin = Admin.create(configuration.kafka().admin());
-        Configuration.Topics topics = configuration.topics();
-        RelayContext context = new RelayContext(
-                configuration,
-                layout,
-                new Topics(admin, topics.create(), topics.deadLetter(), topics.position()),
-                cluster,
-                counts);
+    private PollingRelay(RelayContext context) throws IOException {
+        Configuration configuration = context.configuration();
+        this.admin = context.admin();
+        this.counts = context.counts();
+        this.transactions = context.transactions();
         this.shards = new Shards(context, ManagementFactory.getRuntimeMXBean().getName() + " " + UUID.randomUUID());
         counts.compute(RelayMetric.LAG_SECONDS, shards::lagSeconds);
         Configuration.Retention retention = configuration.retention();
@@ -75,13 +80,8 @@ public final class PollingRelay implements AutoCloseable {
                 configuration.routerSettings().maxRecordBytes());
         this.listener = new NotificationListener(configuration.database(), RECONNECT, shards::wake);
         this.timers = Executors.newScheduledThreadPool(3, Daemons.named("relay-timer"));
-        try {
-            this.server = ReadOnlyServer.start(
-                    configuration.httpAddress(), configuration.httpPort(), new Pages(counts, shards::readinessProblem));
-        } catch (IOException e) {
-            admin.close(Duration.ZERO);
-            throw e;
-        }
+        this.server = ReadOnlyServer.start(
+                configuration.httpAddress(), configuration.httpPort(), new Pages(counts, shards::readinessProblem));
     }
 
     /**
@@ -115,23 +115,41 @@ public final class PollingRelay implements AutoCloseable {
                     layout.role());
         }
         configuration.warnings().forEach(LOG::warn);
-        PollingRelay relay = new PollingRelay(configuration, layout, checkCluster(configuration));
-        relay.begin(configuration);
-        return relay;
+        Admin admin = Admin.create(configuration.kafka().admin());
+        try {
+            PollingRelay relay = new PollingRelay(checkKafka(configuration, layout, admin));
+            relay.begin(configuration);
+            return relay;
+        } catch (ConfigurationException | IOException | SQLException | RuntimeException e) {
+            admin.close(Duration.ZERO);
+            throw e;
+        }
     }
 
     /** A Kafka that is down does not prevent the start, because each shard checks again before it publishes. */
-    private static ClusterCheck checkCluster(Configuration configuration) throws ConfigurationException, SQLException {
+    private static RelayContext checkKafka(Configuration configuration, OutboxLayout layout, Admin admin)
+            throws ConfigurationException, SQLException {
         ClusterCheck cluster = new ClusterCheck(configuration.kafka());
-        cluster.refresh();
+        TransactionCheck transactions = new TransactionCheck(admin, configuration.delivery());
         try (Connection connection = configuration.database().connect()) {
-            Optional<String> mismatch = cluster.compare(
-                    new Statements(connection, configuration.database().table()));
-            if (mismatch.isPresent()) {
-                throw new ConfigurationException("The database " + configuration.database(), List.of(mismatch.get()));
+            Statements sql = new Statements(connection, layout.table());
+            if (cluster.refresh(sql)) {
+                transactions.refresh();
             }
+            Optional<String> problem = cluster.compare(sql).or(transactions::refusal);
+            if (problem.isPresent()) {
+                throw new ConfigurationException("The database " + configuration.database(), List.of(problem.get()));
+            }
+            return new RelayContext(
+                    configuration,
+                    layout,
+                    ShardTable.installation(sql),
+                    admin,
+                    new Topics(admin, configuration.topics()),
+                    cluster,
+                    transactions,
+                    new Counts());
         }
-        return cluster;
     }
 
     /** The router validates the columns at its first row, so routing a dummy row reveals errors at startup. */
@@ -162,7 +180,9 @@ public final class PollingRelay implements AutoCloseable {
         var measuring = timers.scheduleWithFixedDelay(shards::measure, tick, tick, TimeUnit.MILLISECONDS);
         long interval = configuration.retention().interval().toMillis();
         var cleaning = timers.scheduleWithFixedDelay(this::deleteExpired, interval, interval, TimeUnit.MILLISECONDS);
-        assert !ticking.isDone() && !measuring.isDone() && !cleaning.isDone();
+        var watching = brokerWatch.scheduleWithFixedDelay(
+                transactions::refresh, BROKER_CHECK_SECONDS, BROKER_CHECK_SECONDS, TimeUnit.SECONDS);
+        assert !watching.isDone() && !ticking.isDone() && !measuring.isDone() && !cleaning.isDone();
         Daemons.named("relay-listener").newThread(listener).start();
     }
 
@@ -194,6 +214,7 @@ public final class PollingRelay implements AutoCloseable {
         }
         closed = true;
         listener.close();
+        brokerWatch.shutdownNow();
         timers.shutdown();
         try {
             if (!timers.awaitTermination(10, TimeUnit.SECONDS)) {

@@ -27,7 +27,7 @@ import static org.awaitility.Awaitility.await;
 class RelayClusterIT extends OnRelayStack {
 
     private static final int EVENTS = 200;
-    private static final String STEP = "UPDATE \\S+ SET kafka_cluster = '[^']+';";
+    static final String STEP = "UPDATE \\S+ SET kafka_cluster = '[^']+'[^;]*;";
 
     private static RelayStack staging;
     private static Topics stagingTopics;
@@ -82,6 +82,26 @@ class RelayClusterIT extends OnRelayStack {
     }
 
     @Test
+    @Tag("ci")
+    void aKafkaWithTheSameClusterIdIsRefusedUntilThePrintedStepRecordsTheMove() throws Exception {
+        stack.relay("production", Map.of());
+        publish("first");
+        stack.stopRelays();
+        // As if production's cluster had staging's id.
+        outbox.execute("UPDATE outbox_shard SET kafka_cluster = '" + clusterOf(staging) + "'");
+        write(stack, "twin");
+
+        RelayProcess wrong = stack.relay("twin", stagingKafka);
+        await().atMost(SOON).until(() -> !wrong.isAlive() || unpublished() == 0);
+        assertThat(count(stagingTopics, "twin")).isZero();
+
+        outbox.execute(wrong.awaitOutput(STEP).group());
+        stack.relay("moved-to-twin", stagingKafka);
+        awaitPublished();
+        await().atMost(SOON).until(() -> count(stagingTopics, "twin") == EVENTS);
+    }
+
+    @Test
     void aRelayStartsWhileItsKafkaIsDownAndWithdrawsIfThatIsAnotherCluster() throws Exception {
         stack.relay("first", Map.of());
         publish("recorded");
@@ -122,9 +142,11 @@ class RelayClusterIT extends OnRelayStack {
     }
 
     @Test
-    void relaysOfTwoOutboxesWithOneNameAreToldTheOption() throws Exception {
+    void relaysOfAnOutboxAndItsCopyAreToldTheOption() throws Exception {
         RelayProcess first = stack.relay("service", Map.of());
         publish("own");
+        String installation = outbox.text("SELECT installation FROM outbox_shard WHERE shard = 0");
+        staging.outbox().execute("UPDATE outbox_shard SET installation = '" + installation + "'");
         staging.relay(
                 "namesake", Map.of("kafka.bootstrap.servers", stack.parts().bootstrapServers()));
         write(staging, "namesake");

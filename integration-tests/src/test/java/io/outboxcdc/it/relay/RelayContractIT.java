@@ -79,7 +79,7 @@ class RelayContractIT extends OnSharedPipeline {
                 "relay",
                 TestStacks.jdbcUrl(pipeline.stack().postgres()),
                 pipeline.stack().bootstrapServers(),
-                RelayProcess.COUNTING)) {
+                Map.of("lease.duration.ms", "60000", "router.on.invalid.event", "dead-letter"))) {
             relay.awaitReady();
             for (Map.Entry<UUID, String> row : expected.entrySet()) {
                 assertThat(second(row.getValue(), row.getKey()))

@@ -79,7 +79,7 @@ class RelayHandOverIT {
                             RATE,
                             OutagePolicy.FATAL)) {
                 awaitSome(ledger);
-                scripts("10_roles.sql", "15_event_rules.sql", "20_outbox.sql", "65_polling.sql");
+                scripts("10_roles.sql", "15_event_rules.sql", "20_outbox.sql", "55_holds.sql", "65_polling.sql");
                 RelayStack.letRelayLogIn(pipeline.stack().postgres());
                 awaitSome(ledger);
 

@@ -117,7 +117,7 @@ class RelayHoldIT extends OnRelayStack {
         awaitCount("outbox_waiting WHERE reason IS NOT NULL", 2);
         limited.stop();
 
-        RelayProcess off = stack.relay("off", Map.of());
+        RelayProcess off = stack.relay("off", Map.of("router.on.invalid.event", "dead-letter"));
         await().atMost(SOON).until(() -> !off.isAlive());
         assertThat(off.log()).contains("HOLDS_REMAIN");
 
@@ -190,7 +190,7 @@ class RelayHoldIT extends OnRelayStack {
 
     private static RelayProcess relay(String name, Map<String, String> more) throws Exception {
         Map<String, String> options = new HashMap<>(more);
-        options.putAll(Map.of("router.on.invalid.event", "hold", "retention.ms", "0", "cleanup.interval.ms", "500"));
+        options.putAll(Map.of("retention.ms", "0", "cleanup.interval.ms", "500"));
         return stack.relay(name, options);
     }
 

@@ -206,12 +206,14 @@ class RelayIT extends OnRelayStack {
     }
 
     @Test
-    void anInvalidEventIsADeadLetterAndStopsNothing() throws Exception {
+    void withDeadLetterAnInvalidEventStopsNothing() throws Exception {
         UUID poison = outbox.insertUnchecked(OutboxRow.of("No Topic").key("p"));
         UUID withoutKey = outbox.insertUnchecked(OutboxRow.of("poison").key(" "));
         UUID follower = outbox.insert(OutboxRow.of("poison").key("p"));
 
-        RelayProcess relay = stack.relay("poison", RelayProcess.COUNTING).awaitReady();
+        RelayProcess relay = stack.relay(
+                        "poison", Map.of("lease.duration.ms", "60000", "router.on.invalid.event", "dead-letter"))
+                .awaitReady();
 
         topics.await("outbox.event.poison", follower, SOON);
         assertThat(Topics.header(topics.await("outbox.dead-letter", poison, SOON), "outbox.error.reason"))
@@ -302,9 +304,19 @@ class RelayIT extends OnRelayStack {
     void publishedEventsAreRemovedWhenTheirRetentionIsOverAndOthersAreNot() throws Exception {
         // Unresolved letters of other tests would stay too.
         outbox.execute("DELETE FROM outbox_kept_row");
-        UUID letter = outbox.insertUnchecked(OutboxRow.of("No Topic"));
+        UUID letter = outbox.insertUnchecked(OutboxRow.of("No Topic").key("kept"));
         UUID event = outbox.insert(OutboxRow.of("retained"));
-        stack.relay("cleaning", Map.of("retention.ms", "0", "cleanup.interval.ms", "100", "cleanup.batch.rows", "1"));
+        stack.relay(
+                "cleaning",
+                Map.of(
+                        "router.on.invalid.event",
+                        "dead-letter",
+                        "retention.ms",
+                        "0",
+                        "cleanup.interval.ms",
+                        "100",
+                        "cleanup.batch.rows",
+                        "1"));
 
         topics.await("outbox.event.retained", event, SOON);
         await().atMost(SOON).until(() -> stack.number("SELECT count(*) FROM outbox WHERE published_at IS NULL") == 0);
@@ -341,7 +353,7 @@ class RelayIT extends OnRelayStack {
 
     @Test
     void sqlThatCannotKeepTheRowsOfDeadLettersIsRefusedUntilTheScriptIsApplied() throws Exception {
-        outbox.execute("ALTER TABLE outbox_shard DROP letter_batch, DROP kafka_cluster");
+        outbox.execute("ALTER TABLE outbox_shard DROP letter_batch, DROP kafka_cluster, DROP installation");
         UUID event = outbox.insert(OutboxRow.of("outdated"));
         try {
             RelayProcess relay = stack.relay("outdated", Map.of());

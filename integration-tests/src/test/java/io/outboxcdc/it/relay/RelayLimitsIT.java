@@ -44,7 +44,15 @@ class RelayLimitsIT extends OnRelayStack {
         }
         outbox.execute("DROP SCHEMA public CASCADE; ALTER TABLE " + TABLE.sql() + " DROP CONSTRAINT outbox_event_legal;"
                 + " ALTER ROLE billing_outbox_relay PASSWORD '" + RelayStack.PASSWORD + "'");
-        relay = stack.relay("billing", Map.of("table", TABLE.toString(), "jdbc.user", "billing_outbox_relay"))
+        relay = stack.relay(
+                        "billing",
+                        Map.of(
+                                "table",
+                                TABLE.toString(),
+                                "jdbc.user",
+                                "billing_outbox_relay",
+                                "router.on.invalid.event",
+                                "dead-letter"))
                 .awaitReady();
     }
 

@@ -2,6 +2,8 @@ package io.outboxcdc.relay.config;
 
 import io.outboxcdc.relay.database.Database;
 import io.outboxcdc.relay.publish.ClientSettings;
+import io.outboxcdc.relay.publish.Topics;
+import io.outboxcdc.relay.publish.TransactionCheck;
 import io.outboxcdc.router.internal.smt.config.Choice;
 import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.validate.SettingsReader;
@@ -25,7 +27,8 @@ public record Configuration(
         String sourceName,
         ClientSettings kafka,
         Map<String, String> router,
-        Topics topics,
+        TransactionCheck.Choice delivery,
+        Topics.Options topics,
         Batches batches,
         Pauses pauses,
         Duration lease,
@@ -69,9 +72,6 @@ public record Configuration(
         }
         return warnings;
     }
-
-    /** Whether missing topics are created, and the names of the relay's own topics. */
-    public record Topics(boolean create, String deadLetter, String position) {}
 
     /** The size limits of a batch. */
     public record Batches(int mostRows, long mostBytes) {}

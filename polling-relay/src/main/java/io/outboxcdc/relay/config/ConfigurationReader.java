@@ -2,6 +2,8 @@ package io.outboxcdc.relay.config;
 
 import io.outboxcdc.relay.database.Database;
 import io.outboxcdc.relay.publish.ClientSettings;
+import io.outboxcdc.relay.publish.Topics;
+import io.outboxcdc.relay.publish.TransactionCheck;
 import io.outboxcdc.router.internal.smt.config.Choice;
 import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.validate.SettingsReader;
@@ -10,6 +12,7 @@ import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.service.DatabaseOptions;
 import io.outboxcdc.service.Endpoint;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.MarkerDefect;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigValue;
@@ -19,6 +22,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 import static java.util.Objects.requireNonNull;
@@ -27,6 +31,7 @@ import static java.util.Objects.requireNonNull;
 public final class ConfigurationReader {
 
     private static final String DEAD_LETTER = "dead.letter.topic";
+    private static final String ON_INVALID = "on.invalid.event";
 
     /** The default router options, which match the shipped connector configuration. */
     static final Map<String, String> ROUTER = Map.of(
@@ -36,8 +41,8 @@ public final class ConfigurationReader {
             "headers",
             "event.type.header",
             "eventType",
-            "on.invalid.event",
-            "dead-letter",
+            ON_INVALID,
+            "hold",
             DEAD_LETTER,
             "outbox.dead-letter",
             "max.record.bytes",
@@ -101,13 +106,13 @@ public final class ConfigurationReader {
         }
     }
 
-    /**
-     * Holds need {@code aggregate_id} as the key. With another column, rows of one key could be in different shards.
-     */
+    /** Holds need {@code aggregate_id} as the key. With another column, rows of one key could be in different shards. */
+    private static boolean canHold(Settings router) {
+        return router.columns().id().equals("id") && router.columns().key().contains("aggregate_id");
+    }
+
     private void checkHold(Settings router) {
-        if (router.onInvalidEvent() == Choice.OnInvalidEvent.HOLD
-                && !(router.columns().id().equals("id")
-                        && router.columns().key().contains("aggregate_id"))) {
+        if (router.onInvalidEvent() == Choice.OnInvalidEvent.HOLD && !canHold(router)) {
             file.problem(
                     "HOLD_UNSUPPORTED: the relay holds events by the columns id and aggregate_id. Remove"
                             + " router.table.field.event.id and router.table.field.event.key, or change router.on.invalid.event");
@@ -139,6 +144,10 @@ public final class ConfigurationReader {
             file.problem(RelayOption.KAFKA + CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG
                     + " is missing; set it to host:port, or export KAFKA_BOOTSTRAP_SERVERS");
         }
+        if (values.get(RelayOption.FIXED_BROKER.key()) instanceof String release && !release.isEmpty()) {
+            MarkerDefect.objection(release)
+                    .ifPresent(objection -> file.problem(RelayOption.FIXED_BROKER.key() + ": " + objection));
+        }
         ClientSettings.reserved().stream()
                 .filter(kafka::containsKey)
                 .forEach(key -> file.problem(RelayOption.KAFKA + key + " is set by the relay; remove it"));
@@ -157,8 +166,15 @@ public final class ConfigurationReader {
                 text(RelayOption.SOURCE_NAME),
                 new ClientSettings(file.under(RelayOption.KAFKA)),
                 router(),
-                new Configuration.Topics(
+                new TransactionCheck.Choice(
+                        TransactionCheck.Guarantee.valueOf(text(RelayOption.GUARANTEE)
+                                .toUpperCase(Locale.ROOT)
+                                .replace('-', '_')),
+                        text(RelayOption.FIXED_BROKER),
+                        text(RelayOption.ACCEPTED_DEFECT)),
+                new Topics.Options(
                         (Boolean) value(RelayOption.TOPICS_CREATE),
+                        number(RelayOption.TOPICS_REPLICAS),
                         requireNonNull(router().get(DEAD_LETTER)),
                         text(RelayOption.POSITION_TOPIC)),
                 new Configuration.Batches(number(RelayOption.BATCH_ROWS), (Long) value(RelayOption.BATCH_BYTES)),
@@ -180,7 +196,12 @@ public final class ConfigurationReader {
         Map<String, String> options = new HashMap<>(ROUTER);
         // The option is a list of regular expressions, so each special character is replaced by a wildcard.
         options.put("table.include.list", (table.schema() + "." + table.table()).replaceAll("\\W", "."));
-        options.putAll(file.under(RelayOption.ROUTER));
+        Map<String, String> given = file.under(RelayOption.ROUTER);
+        options.putAll(given);
+        if (!given.containsKey(ON_INVALID) && !canHold(SettingsReader.read(options))) {
+            // This keeps the order too, by blocking the invalid event's aggregate.
+            options.put(ON_INVALID, "fail");
+        }
         return options;
     }
 

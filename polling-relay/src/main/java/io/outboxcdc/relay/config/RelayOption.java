@@ -1,10 +1,12 @@
 package io.outboxcdc.relay.config;
 
 import io.outboxcdc.service.Values;
+import io.outboxcdc.sql.internal.task.MarkerDefect;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.NonEmptyString;
 import org.apache.kafka.common.config.ConfigDef.Range;
+import org.apache.kafka.common.config.ConfigDef.ValidString;
 import org.apache.kafka.common.config.ConfigDef.Validator;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +34,7 @@ public enum RelayOption {
             ConfigDef.Type.STRING,
             "public.outbox",
             new NonEmptyString(),
-            "The outbox as schema.table, quoted as in SQL. Each outbox needs its own relay.name."),
+            "The outbox as schema.table, quoted as in SQL."),
     COLUMNS(
             "columns",
             ConfigDef.Type.LIST,
@@ -45,8 +47,26 @@ public enum RelayOption {
             ConfigDef.Type.STRING,
             "outbox",
             new NonEmptyString(),
-            "Prefix of transactional ids and groups: <name>-relay-<shard>. Shared by all instances for one"
-                    + " outbox, and unique to it."),
+            "Transactional ids and groups begin with this name and -relay-. Shared by all instances for one outbox."),
+    GUARANTEE(
+            "delivery.guarantee",
+            ConfigDef.Type.STRING,
+            "auto",
+            ValidString.in("auto", "exactly-once", "at-least-once"),
+            "exactly-once, at-least-once, or auto: exactly-once except on brokers that can lose transactions. There, exactly-once"
+                    + " is refused."),
+    FIXED_BROKER(
+            MarkerDefect.OPTION,
+            ConfigDef.Type.STRING,
+            "",
+            null,
+            "The brokers' release, if it is a 4.3 or 4.4 that fixes KAFKA-20734. Allows transactions."),
+    ACCEPTED_DEFECT(
+            MarkerDefect.ACCEPT_OPTION,
+            ConfigDef.Type.STRING,
+            "",
+            ValidString.in("", MarkerDefect.CODE),
+            MarkerDefect.CODE + " allows transactions although the brokers can lose events."),
     SOURCE_NAME(
             "source.name",
             ConfigDef.Type.STRING,
@@ -58,21 +78,26 @@ public enum RelayOption {
             ConfigDef.Type.STRING,
             "outbox.relay",
             new NonEmptyString(),
-            "An empty topic whose committed offsets record the last published batch."),
+            "An empty topic whose committed offsets record the last published batch. Its id identifies the cluster, so do not"
+                    + " delete it."),
     TOPICS_CREATE(
             "topics.create",
             ConfigDef.Type.BOOLEAN,
             true,
             null,
-            "Create missing topics with broker defaults. The dead-letter topic gets one partition and unlimited"
-                    + " retention."),
+            "Create missing topics. The dead-letter topic gets one partition and unlimited retention."),
+    TOPICS_REPLICAS(
+            "topics.replication.factor",
+            ConfigDef.Type.INT,
+            0,
+            Range.between(0, 32_767),
+            "Replicas of new topics. 0 means the brokers' default, but at least three if there are three brokers."),
     BATCH_ROWS(
             "batch.max.rows",
             ConfigDef.Type.INT,
             2000,
             Range.between(1, 2_000),
-            "Maximum events per transaction. Batches shrink if their offset metadata would exceed 4096"
-                    + " characters."),
+            "Maximum events per batch. Batches shrink if their offset metadata would exceed 4096" + " characters."),
     BATCH_BYTES(
             "batch.max.bytes",
             ConfigDef.Type.LONG,

@@ -13,7 +13,7 @@ import java.util.Set;
 
 /**
  * Manages leases and instances in {@code outbox_shard} and {@code outbox_relay}. All times come from the database, so
- * the instances' clocks need not agree. Leases only distribute the work; Kafka's producer fencing prevents duplicates.
+ * the instances' clocks need not agree. Leases distribute the work. With transactions, Kafka's fencing prevents duplicates.
  */
 public final class ShardTable {
 
@@ -81,6 +81,21 @@ public final class ShardTable {
                         "UPDATE {outbox_shard} SET owner = NULL, leased_until = NULL WHERE shard = ? AND epoch = ?",
                         lease.shard(),
                         lease.epoch());
+    }
+
+    /**
+     * Returns what distinguishes this outbox's transactional ids and groups from those of others. The first relay chooses it, so call
+     * it before acquiring a shard. It is empty if a relay has run without one, whose last batch notes must still be found.
+     */
+    public static String installation(Statements sql) throws SQLException {
+        String query = "SELECT installation FROM {outbox_shard} WHERE shard = 0 AND installation IS NOT NULL";
+        if (sql.run(query).isEmpty()) {
+            sql.run("""
+                    UPDATE {outbox_shard} SET installation = CASE WHEN EXISTS (SELECT FROM {outbox_shard} WHERE epoch > 0) THEN ''
+                        ELSE right(gen_random_uuid()::text, 12) END
+                    WHERE shard = 0 AND installation IS NULL""");
+        }
+        return sql.run(query).stream().findFirst().orElse("");
     }
 
     /** Deregisters this instance. */

@@ -17,9 +17,11 @@ public final class HoldChecks {
     /** Returns the reason why this instance must not start, if there is one. */
     public static Optional<String> atStart(Statements sql, OutboxLayout layout, boolean holding) throws SQLException {
         if (holding && !sql.may("INSERT", "held")) {
-            return Optional.of("HOLD_TABLES_MISSING: router.on.invalid.event=hold needs "
-                    + sql.table().related("held")
-                    + " and privileges on it. Apply sql/55_holds.sql, then sql/65_polling.sql with outbox.polling=on.");
+            return Optional.of(
+                    "HOLD_TABLES_MISSING: router.on.invalid.event=hold, the default, needs "
+                            + sql.table().related("held")
+                            + " and privileges on it. Run outboxctl schema apply, or apply sql/55_holds.sql and then"
+                            + " sql/65_polling.sql. To let later events overtake a dead letter, set router.on.invalid.event=dead-letter.");
         }
         if (!isReadable(sql)) {
             return Optional.empty();

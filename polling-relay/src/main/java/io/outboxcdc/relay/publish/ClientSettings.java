@@ -60,7 +60,13 @@ public record ClientSettings(Map<String, String> given) {
         return reserved;
     }
 
-    Map<String, Object> producer(String transactionalId) {
+    Map<String, Object> transactionalProducer(String id) {
+        Map<String, Object> settings = producer(id);
+        settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, id);
+        return settings;
+    }
+
+    Map<String, Object> producer(String clientId) {
         Map<String, Object> settings = new TreeMap<>(DEFAULTS);
         if (!given.containsKey(ProducerConfig.MAX_REQUEST_SIZE_CONFIG)
                 && !given.containsKey(ProducerConfig.BATCH_SIZE_CONFIG)) {
@@ -68,8 +74,7 @@ public record ClientSettings(Map<String, String> given) {
         }
         settings.putAll(given);
         settings.putAll(FIXED);
-        settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, transactionalId);
-        settings.put(ProducerConfig.CLIENT_ID_CONFIG, transactionalId);
+        settings.put(ProducerConfig.CLIENT_ID_CONFIG, clientId);
         return settings;
     }
 
@@ -84,10 +89,10 @@ public record ClientSettings(Map<String, String> given) {
                 : partitioner.equals(RoundRobinPartitioner.class.getName());
     }
 
-    /** The time after which Kafka aborts an open transaction. */
-    Duration transactionTimeout() {
+    /** How long to wait for a batch's acknowledgements. It exceeds the time after which Kafka aborts an open transaction. */
+    Duration sendTimeout() {
         Object millis = producer("").get(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG);
-        return Duration.ofMillis(Long.parseLong(String.valueOf(millis)));
+        return Duration.ofMillis(Long.parseLong(String.valueOf(millis))).multipliedBy(2);
     }
 
     /** The producer's codec, or none if only the producer can resolve the setting. */

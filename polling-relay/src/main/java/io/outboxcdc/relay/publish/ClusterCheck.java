@@ -3,88 +3,105 @@ package io.outboxcdc.relay.publish;
 import io.outboxcdc.relay.database.ClusterRecord;
 import io.outboxcdc.relay.database.Statements;
 import org.apache.kafka.clients.CommonClientConfigs;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.InterruptException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.sql.SQLException;
-import java.time.Duration;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
+import java.util.Set;
 
-/** Compares the relay's Kafka cluster with the one that the outbox's events go to. Thread-safe. */
+/**
+ * Compares the relay's Kafka cluster with the one that the outbox's events go to. A container image can give every cluster the same
+ * id, so it also compares the position topic's id, which is random. Thread-safe.
+ */
 public final class ClusterCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterCheck.class);
     private static final int BRIEF_MILLIS = 5_000;
 
     private final ClientSettings settings;
-
-    /** The id in Kafka's last answer; empty until there is one. */
-    private volatile String lastId = "";
+    private volatile ClusterIds last = ClusterIds.UNKNOWN;
 
     public ClusterCheck(ClientSettings settings) {
         this.settings = settings;
     }
 
-    /** Asks Kafka for its id, and keeps the previous one if it does not answer within seconds. */
-    public void refresh() {
+    /** Asks Kafka, and returns whether it has answered within seconds. Otherwise its previous answer is kept. */
+    public boolean refresh(Statements sql) throws SQLException {
         try {
-            ask(new DescribeClusterOptions().timeoutMs(BRIEF_MILLIS));
+            ask(new ClusterRecord(sql).topics().keySet(), BRIEF_MILLIS);
+            return true;
         } catch (KafkaException e) {
             LOG.warn("Cannot identify the Kafka cluster yet: {}", e.getMessage());
+            return false;
         }
     }
 
     /** Compares Kafka's last answer with the database's record, which it creates if there is none. Returns any mismatch. */
     public Optional<String> compare(Statements sql) throws SQLException {
-        return compare(sql, lastId);
+        return compare(sql, last);
     }
 
     /**
-     * Asks Kafka, and compares its answer. Call it before creating a producer, which would fence that of another environment.
+     * Asks Kafka, compares its answer, and records the position topic. Call it before creating a producer, which would fence that of
+     * another environment.
      *
-     * @throws KafkaException if Kafka is unavailable, or is another cluster
+     * @throws KafkaException if Kafka is unavailable, is another cluster, or cannot have that topic
      */
-    public void require(Statements sql) throws SQLException {
-        Optional<String> mismatch = compare(sql, ask(new DescribeClusterOptions()));
+    public void require(Statements sql, Topics topics, String position) throws SQLException {
+        ClusterRecord record = new ClusterRecord(sql);
+        Set<String> recorded = record.topics().keySet();
+        ClusterIds found = ask(recorded, null);
+        requireMatch(sql, found);
+        topics.problem(position, 0).ifPresent(problem -> {
+            throw new KafkaException("Cannot publish without " + position + ": " + problem);
+        });
+        if (!recorded.equals(Set.of(position))) {
+            ClusterIds own = ask(Set.of(position), null);
+            String id = own.topics().getOrDefault(position, ClusterIds.MISSING);
+            if (id.equals(ClusterIds.MISSING)) {
+                throw new KafkaException("Topic " + position + " is not available yet");
+            }
+            record.replaceTopics(found.topics().values(), position, id);
+            // A relay of another cluster may have been first.
+            requireMatch(sql, own);
+        }
+    }
+
+    private void requireMatch(Statements sql, ClusterIds found) throws SQLException {
+        Optional<String> mismatch = compare(sql, found);
         if (mismatch.isPresent()) {
             throw new KafkaException(mismatch.get());
         }
     }
 
-    private Optional<String> compare(Statements sql, String id) throws SQLException {
+    private Optional<String> compare(Statements sql, ClusterIds found) throws SQLException {
+        String id = found.cluster();
+        if (id.isEmpty()) {
+            return Optional.empty();
+        }
         ClusterRecord record = new ClusterRecord(sql);
-        String recorded = id.isEmpty() ? id : record.claim(id);
-        if (recorded.equals(id)) {
+        String recorded = record.claim(id);
+        Map<String, String> topics = record.topics();
+        boolean sameId = recorded.equals(id);
+        if (sameId && !found.lacksAll(topics)) {
             return Optional.empty();
         }
         String servers = settings.given().get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG);
+        String own = sameId ? "a cluster of that id with the topics and topic ids " + topics : "cluster " + recorded;
         return Optional.of("kafka.bootstrap.servers (" + servers + ") leads to Kafka cluster " + id
-                + ", but the events of " + sql.table() + " go to cluster " + recorded
-                + ". Correct that setting or jdbc.url. If you have moved the pipeline or recreated its broker, stop"
-                + " every relay and run this as the outbox's owner: " + record.moveTo(id)
+                + ", but the events of " + sql.table() + " go to " + own
+                + ". Correct that setting or jdbc.url. If you have moved the pipeline, recreated its broker or deleted"
+                + " its position topic, stop every relay and run this as the outbox's owner: " + record.moveTo(id)
                 + " See docs/how-to/recover-from-kafka-data-loss.md#move-to-another-kafka-cluster");
     }
 
-    /** Uses a new client, because an older one stays with its brokers after the bootstrap address has moved to others. */
-    private String ask(DescribeClusterOptions options) {
-        Admin admin = Admin.create(settings.admin());
-        try {
-            String id = Objects.requireNonNullElse(
-                    admin.describeCluster(options).clusterId().get(), "");
-            lastId = id;
-            return id;
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof KafkaException cause ? cause : new KafkaException(e);
-        } catch (InterruptedException e) {
-            throw new InterruptException(e);
-        } finally {
-            admin.close(Duration.ZERO);
-        }
+    private ClusterIds ask(Set<String> topics, @Nullable Integer timeoutMillis) {
+        ClusterIds found = ClusterIds.read(settings, topics, timeoutMillis);
+        last = found;
+        return found;
     }
 }

@@ -77,7 +77,7 @@ final class ShardProducer implements AutoCloseable {
             }
             // Waits before committing, because a commit can overtake its records. See
             // docs/internals/design-choices.md#kafka-transactions.
-            awaitAll(sent);
+            awaitAll(sent, sendTimeout);
             if (refusals(records, sent).isEmpty()) {
                 producer.sendOffsetsToTransaction(offset, group);
                 commit();
@@ -114,7 +114,7 @@ final class ShardProducer implements AutoCloseable {
      * Waits until each record is acknowledged or rejected. {@code flush()} would hang if a topic of the transaction was
      * deleted (KAFKA-20077).
      */
-    private void awaitAll(List<Future<RecordMetadata>> sent) {
+    static void awaitAll(List<Future<RecordMetadata>> sent, Duration sendTimeout) {
         long end = System.nanoTime() + sendTimeout.toNanos();
         for (Future<RecordMetadata> each : sent) {
             try {
@@ -158,7 +158,7 @@ final class ShardProducer implements AutoCloseable {
     }
 
     /** The errors of rejected records by index. Call it after waiting or aborting, when every send has completed. */
-    private static Map<Integer, Exception> refusals(
+    static Map<Integer, Exception> refusals(
             List<ProducerRecord<byte[], byte[]>> records, List<Future<RecordMetadata>> sent) {
         Map<Integer, Exception> refusals = new TreeMap<>();
         for (int i = 0; i < sent.size(); i++) {

@@ -9,19 +9,17 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 
 /**
- * One owner's Kafka session for a shard. Creating it fences all earlier sessions, so the last {@link BatchNote} cannot
+ * Publishes in transactions. Creating it fences all earlier sessions, so the last {@link BatchNote} cannot
  * change until {@link #publish} is called. Not thread-safe.
  */
-public final class ShardPublisher implements AutoCloseable {
+public final class ShardPublisher implements Publisher {
 
     private final ShardProducer producer;
     private final TopicPartition position;
@@ -31,15 +29,13 @@ public final class ShardPublisher implements AutoCloseable {
     /**
      * Fences the previous owner, and reads the note of its last batch.
      *
-     * @param name the relay's name, shared by the instances of one outbox and unique to it
+     * @param id the shard's transactional id and group
      * @param position the existing topic whose committed offsets carry the notes
      * @throws KafkaException if Kafka is unavailable or denies access
      */
-    public ShardPublisher(ClientSettings settings, String name, int shard, String position) {
-        String id = name + "-relay-" + shard;
+    public ShardPublisher(ClientSettings settings, String id, String position) {
         this.position = new TopicPartition(position, 0);
-        this.producer = new ShardProducer(
-                settings.producer(id), settings.transactionTimeout().multipliedBy(2));
+        this.producer = new ShardProducer(settings.transactionalProducer(id), settings.sendTimeout());
         // The note is read after fencing, because the previous owner could commit until then.
         try (KafkaConsumer<byte[], byte[]> consumer =
                 new KafkaConsumer<>(settings.consumer(id), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
@@ -53,23 +49,20 @@ public final class ShardPublisher implements AutoCloseable {
         }
     }
 
-    /** The note of the last batch that was published before this producer started. */
+    @Override
+    public boolean isTransactional() {
+        return true;
+    }
+
+    @Override
     public Optional<BatchNote> lastNote() {
         return lastNote;
     }
 
-    /**
-     * Publishes the records and the note in one transaction.
-     *
-     * @return the errors of rejected records by their index; empty if the transaction committed
-     * @throws KafkaException on any other failure, after which the outcome is unknown
-     */
+    /** Publishes the records and the note in one transaction. */
+    @Override
     public Map<Integer, Exception> publish(List<ProducerRecord<byte[], byte[]>> records, BatchNote note) {
-        // Topic by topic, so that few batches are open at once. The sort is stable, which keeps each partition's order.
-        List<Integer> order = IntStream.range(0, records.size())
-                .boxed()
-                .sorted(Comparator.comparing(index -> records.get(index).topic()))
-                .toList();
+        List<Integer> order = Publisher.sendOrder(records);
         Map<Integer, Exception> refused = new TreeMap<>();
         producer.publish(
                         order.stream().map(records::get).toList(),

@@ -1,15 +1,17 @@
 package io.outboxcdc.relay.publish;
 
+import io.outboxcdc.router.internal.kafka.LetterRetention;
+import io.outboxcdc.router.internal.kafka.TopicCreator;
+import io.outboxcdc.sql.internal.task.TopicPlan;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.List;
@@ -22,22 +24,20 @@ import java.util.concurrent.ExecutionException;
 import static java.util.Objects.requireNonNull;
 
 /**
- * Checks that topics exist, and creates them as the shipped connector's {@code topic.creation.*} settings do. Without
+ * Checks that topics exist, and creates them as the connector does. Without
  * this check, the producer would block for a minute on a missing topic. Thread-safe.
  */
 public final class Topics {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Topics.class);
+
     /** How long a problem is cached, since thousands of events can target the same missing topic. */
     private static final long CACHE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    private static final Map<String, String> UNLIMITED_RETENTION = Map.of(
-            TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE,
-            TopicConfig.RETENTION_MS_CONFIG, "-1",
-            TopicConfig.RETENTION_BYTES_CONFIG, "-1");
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Admin admin;
-    private final boolean create;
-    private final Map<String, NewTopic> special;
+    private final Options options;
     private final Map<String, Integer> partitions = new ConcurrentHashMap<>();
     private final Map<Destination, CachedProblem> problems = new ConcurrentHashMap<>();
 
@@ -46,20 +46,17 @@ public final class Topics {
     private record CachedProblem(Optional<String> problem, long nanoTime) {}
 
     /**
-     * Creates an instance that uses this admin client.
+     * The relay's own topics, and how topics are created.
      *
      * @param create whether to create missing topics
-     * @param deadLetter the dead-letter topic, created with one partition and unlimited retention
-     * @param position the empty topic whose offsets carry the batch notes, created with one partition
+     * @param replicas the replication factor that the user chose, or 0
+     * @param position the empty topic whose offsets carry the batch notes
      */
-    public Topics(Admin admin, boolean create, String deadLetter, String position) {
+    public record Options(boolean create, int replicas, String deadLetter, String position) {}
+
+    public Topics(Admin admin, Options options) {
         this.admin = admin;
-        this.create = create;
-        this.special = Map.of(
-                deadLetter,
-                new NewTopic(deadLetter, Optional.of(1), Optional.empty()).configs(UNLIMITED_RETENTION),
-                position,
-                new NewTopic(position, Optional.of(1), Optional.empty()));
+        this.options = options;
     }
 
     /**
@@ -101,11 +98,13 @@ public final class Topics {
         try {
             OptionalInt found = describe(topic);
             if (found.isEmpty()) {
-                if (!create) {
+                if (!options.create()) {
                     return Optional.of("topic " + topic + " does not exist, and topics.create is false");
                 }
                 create(topic);
                 found = describe(topic);
+            } else if (topic.equals(options.deadLetter())) {
+                keepLetters(topic);
             }
             if (found.isEmpty()) {
                 return Optional.of("topic " + topic + " is not available yet");
@@ -140,13 +139,21 @@ public final class Topics {
     }
 
     private void create(String topic) throws ExecutionException, InterruptedException {
-        NewTopic wanted = special.getOrDefault(topic, new NewTopic(topic, Optional.empty(), Optional.empty()));
+        Map<String, String> chosen =
+                options.replicas() == 0 ? Map.of() : Map.of(TopicPlan.REPLICAS, String.valueOf(options.replicas()));
+        TopicPlan.Kind kind = topic.equals(options.deadLetter()) ? TopicPlan.Kind.DEAD_LETTERS : TopicPlan.Kind.EVENTS;
+        Map<String, String> defaults = topic.equals(options.position())
+                ? Map.of(TopicPlan.PARTITIONS, "1")
+                : TopicPlan.of(Map.of(), topic, kind).defaults();
+        new TopicCreator(admin, TIMEOUT).create(new TopicPlan(topic, chosen, defaults));
+    }
+
+    /** A failure stops nothing, because the rows of dead letters are kept too. */
+    private void keepLetters(String topic) throws InterruptedException {
         try {
-            admin.createTopics(List.of(wanted)).all().get();
+            new LetterRetention(admin, TIMEOUT).keepForever(topic);
         } catch (ExecutionException e) {
-            if (!(e.getCause() instanceof TopicExistsException)) {
-                throw e;
-            }
+            LOG.info("Cannot check the retention of dead-letter topic {}: {}", topic, e.getMessage());
         }
     }
 }

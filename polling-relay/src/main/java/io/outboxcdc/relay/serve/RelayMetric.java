@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum RelayMetric {
     PUBLISHED(Kind.COUNTER, "Events published, including dead letters"),
     DEAD_LETTERS(Kind.COUNTER, "Events published as dead letters"),
-    BATCHES(Kind.COUNTER, "Kafka transactions committed"),
+    BATCHES(Kind.COUNTER, "Batches published"),
     FAILED_ATTEMPTS(Kind.COUNTER, "Publish attempts rejected by Kafka or the router"),
     RECOVERED(Kind.COUNTER, "Events that a shard's previous owner published but did not mark"),
     INTERRUPTIONS(Kind.COUNTER, "Shard restarts after a database or Kafka failure"),

@@ -106,6 +106,11 @@ final class Batch {
         return rows.isEmpty();
     }
 
+    /** Includes those that were left out. */
+    boolean hasLetters() {
+        return !letters.isEmpty();
+    }
+
     int size() {
         return rows.size();
     }

@@ -11,26 +11,21 @@ import java.util.List;
  * per batch, the time for a backlog of refused events would grow with its square.
  *
  * @param batchRows the most events in a batch
- * @param maxBatches the most batches per read
  */
-record ReadAhead(BlockedAggregates blocked, int batchRows, int maxBatches) {
+record ReadAhead(BlockedAggregates blocked, int batchRows) {
 
     /** Bounds the memory of small rows. {@code batch.max.bytes} limits a whole read, and so that of large ones. */
     private static final int MAX_BATCHES = 16;
 
     /** Publishes what it can of a batch, and blocks the aggregates of the other events. */
     interface Sink {
-        void publish(List<EventRow> batch) throws SQLException;
-    }
-
-    /** With holds, the events that follow a dead letter are not blocked but left to the next read, which must precede their successors. */
-    static ReadAhead of(BlockedAggregates blocked, int batchRows, boolean holding) {
-        return new ReadAhead(blocked, batchRows, holding ? 1 : MAX_BATCHES);
+        /** Returns false after a hold, whose followers are not blocked. The next read must queue them. */
+        boolean publish(List<EventRow> batch) throws SQLException;
     }
 
     /** How many events to read next. */
     int rows() {
-        return batchRows * Math.max(1, Math.min(blocked.all().size() / batchRows, maxBatches));
+        return batchRows * Math.max(1, Math.min(blocked.all().size() / batchRows, MAX_BATCHES));
     }
 
     /** Publishes the events in order. A remainder that does not fill a batch is left to the next read. */
@@ -38,7 +33,9 @@ record ReadAhead(BlockedAggregates blocked, int batchRows, int maxBatches) {
         List<EventRow> rest = events;
         do {
             int size = BatchNote.fitting(rest.subList(0, Math.min(batchRows, rest.size())));
-            sink.publish(rest.subList(0, size));
+            if (!sink.publish(rest.subList(0, size))) {
+                return;
+            }
             rest = rest.stream()
                     .skip(size)
                     .filter(row -> !blocked.covers(row.aggregate()))

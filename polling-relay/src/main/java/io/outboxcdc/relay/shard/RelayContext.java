@@ -3,13 +3,17 @@ package io.outboxcdc.relay.shard;
 import io.outboxcdc.relay.change.ChangeRecords;
 import io.outboxcdc.relay.config.Configuration;
 import io.outboxcdc.relay.database.OutboxLayout;
+import io.outboxcdc.relay.database.ShardTable;
+import io.outboxcdc.relay.publish.AtLeastOncePublisher;
 import io.outboxcdc.relay.publish.ClusterCheck;
 import io.outboxcdc.relay.publish.EventRecords;
+import io.outboxcdc.relay.publish.Publisher;
 import io.outboxcdc.relay.publish.ShardPublisher;
 import io.outboxcdc.relay.publish.Topics;
+import io.outboxcdc.relay.publish.TransactionCheck;
 import io.outboxcdc.relay.serve.Counts;
 import io.outboxcdc.sql.TableName;
-import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.clients.admin.Admin;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -21,9 +25,17 @@ import java.util.Map;
  * The state that all shards of an instance share.
  *
  * @param layout the layout at startup; column types may have changed since
+ * @param installation see {@link ShardTable#installation}
  */
 public record RelayContext(
-        Configuration configuration, OutboxLayout layout, Topics topics, ClusterCheck cluster, Counts counts) {
+        Configuration configuration,
+        OutboxLayout layout,
+        String installation,
+        Admin admin,
+        Topics topics,
+        ClusterCheck cluster,
+        TransactionCheck transactions,
+        Counts counts) {
 
     Connection connect() throws SQLException {
         return configuration.database().connect();
@@ -44,13 +56,13 @@ public record RelayContext(
         return current;
     }
 
-    /** Starts a shard's transactional producer, which fences all earlier ones. The caller must close it. */
-    ShardPublisher fenceEarlierSessions(int shard) {
+    /** Starts a shard's producer. A transactional one fences all earlier ones. The caller must close it. */
+    Publisher startPublisher(int shard) {
+        String id = configuration.name() + "-relay-" + (installation.isEmpty() ? "" : installation + "-") + shard;
         String position = configuration.topics().position();
-        topics.problem(position, 0).ifPresent(problem -> {
-            throw new KafkaException("Cannot publish without " + position + ": " + problem);
-        });
-        return new ShardPublisher(configuration.kafka(), configuration.name(), shard, position);
+        return transactions.decide()
+                ? new ShardPublisher(configuration.kafka(), id, position)
+                : new AtLeastOncePublisher(configuration.kafka(), admin, id, position);
     }
 
     /** Creates the record converter for an outbox with this layout. */

@@ -25,10 +25,13 @@ import java.util.stream.Collectors;
  */
 final class ShardPoller {
 
-    /** Publishes what it can of these events, and returns the aggregates that it has blocked. It blocks a whole type only if {@code byType}. */
+    /** Publishes what it can of these events. It blocks a whole type only if {@code byType}. */
     interface Sink {
-        Set<AggregateKey> publish(List<EventRow> events, boolean byType) throws SQLException;
+        Outcome publish(List<EventRow> events, boolean byType) throws SQLException;
     }
+
+    /** The aggregates that a batch has blocked, and whether it had a dead letter that holds others. */
+    record Outcome(Set<AggregateKey> blocked, boolean holds) {}
 
     /** Retries that fail again pause for this many times their duration, which leaves most of the time to other events. */
     private static final int PAUSE_FACTOR = 4;
@@ -47,7 +50,6 @@ final class ShardPoller {
             BacklogReader backlog,
             Holds holds,
             BlockedAggregates blocked,
-            boolean holding,
             Configuration.Batches limit,
             long fetchLimit,
             Sink sink) {
@@ -55,7 +57,7 @@ final class ShardPoller {
         this.backlog = backlog;
         this.holds = holds;
         this.blocked = blocked;
-        this.readAhead = ReadAhead.of(blocked, limit.mostRows(), holding);
+        this.readAhead = new ReadAhead(blocked, limit.mostRows());
         this.limit = limit;
         this.fetchLimit = fetchLimit;
         this.sink = sink;
@@ -83,7 +85,7 @@ final class ShardPoller {
         sink.publish(fitting(released), false);
         readAhead.publish(free, batch -> {
             backlog.sending(batch);
-            sink.publish(batch, true);
+            return !sink.publish(batch, true).holds();
         });
         int retried = retry();
         return Math.max(next.size() + released.size() + retried, holds.isReleasing() ? 1 : 0);
@@ -97,7 +99,7 @@ final class ShardPoller {
             return 0;
         }
         List<EventRow> first = fitting(firstEvents(due));
-        Set<AggregateKey> failed = sink.publish(holds.admit(first), true);
+        Set<AggregateKey> failed = sink.publish(holds.admit(first), true).blocked();
         Set<AggregateKey> resumed =
                 first.stream().map(EventRow::aggregate).collect(Collectors.toCollection(HashSet::new));
         resumed.removeAll(failed);

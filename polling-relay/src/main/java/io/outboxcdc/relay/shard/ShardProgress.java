@@ -100,8 +100,8 @@ final class ShardProgress {
         }
         LOG.warn(
                 "Shard {}: Kafka's last batch {} does not follow the database's last batch {}, or has different"
-                        + " events. Either was restored or replaced, or the relay of another outbox has the same"
-                        + " relay.name. Unmarked events will be published.",
+                        + " events. Either was restored, replaced or copied, or the relay has run without"
+                        + " transactions. Unmarked events will be published.",
                 lease.shard(),
                 note.number(),
                 number);

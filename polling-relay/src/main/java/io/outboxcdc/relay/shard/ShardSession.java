@@ -15,7 +15,7 @@ import io.outboxcdc.relay.hold.HoldChecks;
 import io.outboxcdc.relay.hold.Holds;
 import io.outboxcdc.relay.publish.EventRecords;
 import io.outboxcdc.relay.publish.KnownRefusals;
-import io.outboxcdc.relay.publish.ShardPublisher;
+import io.outboxcdc.relay.publish.Publisher;
 import io.outboxcdc.relay.serve.RelayMetric;
 import org.apache.kafka.common.KafkaException;
 
@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Publishes one shard, from its acquisition until the first database or Kafka failure. These steps publish each event
+ * Publishes one shard, from its acquisition until the first database or Kafka failure. With transactions, these steps publish each event
  * once, across all sessions and instances:
  *
  * <ol>
@@ -43,14 +43,17 @@ import java.util.stream.Stream;
  *   <li>It marks events only after Kafka has confirmed their commit.
  * </ol>
  *
+ * <p>Without transactions, nothing is fenced and no note is written, so a failure can duplicate a batch.
+ *
  * <p>Only the shard's worker thread calls it.
  */
 final class ShardSession implements AutoCloseable {
 
     private final RelayContext context;
     private final BlockedAggregates blocked;
+    private final Lease lease;
     private final Statements sql;
-    private final ShardPublisher kafka;
+    private final Publisher kafka;
     private final ShardRows rows;
     private final EventRecords records;
     private final IdleLock idleLock;
@@ -85,14 +88,15 @@ final class ShardSession implements AutoCloseable {
 
     private static Optional<ShardSession> takeOver(
             RelayContext context, Lease lease, BlockedAggregates blocked, Statements sql) throws SQLException {
-        context.cluster().require(sql);
+        context.cluster()
+                .require(sql, context.topics(), context.configuration().topics().position());
         // Check the lease before step 1, to avoid fencing a new owner.
         if (ShardTable.batchIfLeased(sql.connection(), sql.table(), lease).isEmpty()) {
             return Optional.empty();
         }
         OutboxLayout layout = context.rereadLayout(sql.connection());
         // Step 1. Until it is done, an earlier session can still publish and mark batches, so reread their number.
-        ShardPublisher kafka = context.fenceEarlierSessions(lease.shard());
+        Publisher kafka = context.startPublisher(lease.shard());
         try {
             OptionalLong marked = ShardTable.batchIfLeased(sql.connection(), sql.table(), lease);
             if (marked.isEmpty()) {
@@ -100,7 +104,7 @@ final class ShardSession implements AutoCloseable {
                 return Optional.empty();
             }
             ShardSession session = new ShardSession(context, lease, blocked, sql, layout, kafka, marked.getAsLong());
-            session.resume(lease);
+            session.resume(marked.getAsLong());
             return Optional.of(session);
         } catch (SQLException | RuntimeException e) {
             kafka.close();
@@ -114,9 +118,10 @@ final class ShardSession implements AutoCloseable {
             BlockedAggregates blocked,
             Statements sql,
             OutboxLayout layout,
-            ShardPublisher kafka,
+            Publisher kafka,
             long marked) {
         this.context = context;
+        this.lease = lease;
         this.blocked = blocked;
         this.sql = sql;
         this.kafka = kafka;
@@ -136,14 +141,13 @@ final class ShardSession implements AutoCloseable {
                 new BacklogReader(sql, rows, System::nanoTime),
                 holds,
                 blocked,
-                holding,
                 configuration.batches(),
                 records.fetchLimit(),
                 this::publishBatch);
     }
 
     /** Prepares the database session, and continues where the shard's last session ended. */
-    private void resume(Lease lease) throws SQLException {
+    private void resume(long marked) throws SQLException {
         Duration leaseTime = context.configuration().lease();
         // A process that froze while it locked the shard's row would keep other instances from acquiring the shard.
         sql.run("SET idle_in_transaction_session_timeout = " + leaseTime.toMillis());
@@ -155,8 +159,8 @@ final class ShardSession implements AutoCloseable {
         // The timeout of an idle shard exceeds both the poll interval and the time that a takeover needs.
         Duration longestPoll = context.configuration().pauses().longestPoll();
         idleLock.setIdleTimeout(leaseTime.plus(longestPoll).multipliedBy(3));
-        // Step 2.
-        Optional<BatchNote> last = kafka.lastNote();
+        // Step 2. Without transactions, the database is normally ahead of the last note.
+        Optional<BatchNote> last = kafka.lastNote().filter(note -> kafka.isTransactional() || note.number() > marked);
         if (last.isPresent()) {
             context.counts().add(RelayMetric.RECOVERED, progress.recover(last.get()));
         }
@@ -171,28 +175,39 @@ final class ShardSession implements AutoCloseable {
      * @throws SQLException if the database failed; close the session
      */
     int publishNext() throws SQLException {
+        if (kafka.isTransactional() && !context.transactions().allowsTransactions()) {
+            throw new KafkaException("The brokers now run a release that can lose transactions");
+        }
         return poller.poll();
     }
 
-    /** Returns the aggregates that it has blocked. If {@code mayBlockType}, an unusable topic can block a whole aggregate type. */
-    private Set<AggregateKey> publishBatch(List<EventRow> events, boolean mayBlockType) throws SQLException {
+    /** If {@code mayBlockType}, an unusable topic can block a whole aggregate type. */
+    private ShardPoller.Outcome publishBatch(List<EventRow> events, boolean mayBlockType) throws SQLException {
         if (events.isEmpty()) {
-            return Set.of();
+            return new ShardPoller.Outcome(Set.of(), false);
         }
         // While Kafka is slow, the database session must not reach an idle shard's timeout.
         idleLock.end();
         boolean byType = mayBlockType && records.routesByType();
         Batch batch = Batch.of(events, records, context.topics()::problem, Instant.now(), holding, byType);
+        kafka.beginBatch();
         // The sender calls commitAndMark: once, or for several parts of the batch if Kafka refuses a record.
         sender.send(batch);
         if (holding) {
             progress.holdUnpublished(batch.unpublishedLetters());
         }
-        return block(batch);
+        return new ShardPoller.Outcome(block(batch), holding && batch.hasLetters());
     }
 
-    /** Runs one Kafka transaction. Returns the errors of refused records by their index; empty if Kafka committed. */
+    /** Returns the errors of refused records by their index; empty if Kafka has all records. */
     private Map<Integer, Exception> commitAndMark(Batch.Part part) throws SQLException {
+        // If the lease has outlasted the read, no successor had held any of these events. They may then be sent at any
+        // time.
+        if (!kafka.isTransactional()
+                && ShardTable.batchIfLeased(sql.connection(), sql.table(), lease)
+                        .isEmpty()) {
+            throw new SQLException("Shard " + lease.shard() + " was taken over by another instance");
+        }
         BatchNote note = progress.prepare(part, holding);
         Map<Integer, Exception> refused = kafka.publish(part.records(), note);
         if (refused.isEmpty()) {

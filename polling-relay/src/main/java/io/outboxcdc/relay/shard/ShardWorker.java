@@ -126,7 +126,7 @@ final class ShardWorker implements Runnable {
     private String fencingHint(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof ProducerFencedException || cause instanceof InvalidProducerEpochException) {
-                return " If this recurs, the relay of another outbox also has relay.name="
+                return " If this recurs, the relay of another outbox, such as a copy of this database, also has relay.name="
                         + context.configuration().name() + ". Give each outbox its own.";
             }
         }

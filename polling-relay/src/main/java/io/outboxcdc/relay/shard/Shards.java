@@ -61,11 +61,12 @@ public final class Shards implements AutoCloseable {
             Connection current = connection();
             context.configuration().database().requireAllRows(current);
             requireSameShards(current);
+            Statements sql = new Statements(current, context.table());
             if (withdrawn) {
                 // No worker is left to notice that the address leads to the right cluster again.
-                context.cluster().refresh();
+                context.cluster().refresh(sql);
             }
-            Optional<String> mismatch = context.cluster().compare(new Statements(current, context.table()));
+            Optional<String> mismatch = context.cluster().compare(sql);
             withdrawn = mismatch.isPresent();
             if (mismatch.isPresent()) {
                 withdraw(table(current), mismatch.get());

@@ -1,5 +1,6 @@
 package io.outboxcdc.relay.config;
 
+import io.outboxcdc.relay.publish.Topics;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,7 @@ class ConfigurationReaderTest {
         assertThat(configuration.database().password()).isEqualTo("secret");
         assertThat(configuration.columns()).hasSize(7).contains("aggregate_type");
         assertThat(configuration.kafka().given()).containsEntry("security.protocol", "SSL");
-        assertThat(configuration.topics()).isEqualTo(new Configuration.Topics(false, "graveyard", "outbox.relay"));
+        assertThat(configuration.topics()).isEqualTo(new Topics.Options(false, 0, "graveyard", "outbox.relay"));
         assertThat(configuration.batches().mostRows()).isEqualTo(7);
         assertThat(configuration.toString()).doesNotContain("secret");
         assertThat(configuration.database().toString()).doesNotContain("secret");
@@ -126,10 +127,24 @@ class ConfigurationReaderTest {
 
     @Test
     void holdingNeedsTheKeyThatChoosesTheShard() throws ConfigurationException {
-        assertThat(read(Map.of()).holdLimit()).isEmpty();
-        assertThat(read(Map.of("router.on.invalid.event", "hold")).holdLimit()).hasValue(100_000);
+        assertThat(read(Map.of()).holdLimit()).hasValue(100_000);
+        assertThat(read(Map.of("router.on.invalid.event", "dead-letter")).holdLimit())
+                .isEmpty();
+        assertThat(read(Map.of("router.table.field.event.key", "id")).router())
+                .containsEntry("on.invalid.event", "fail");
         assertThatThrownBy(() -> read(Map.of("router.on.invalid.event", "hold", "router.table.field.event.key", "id")))
                 .hasMessageContaining("HOLD_UNSUPPORTED");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "delivery.guarantee, once",
+        "fixed.broker.version, 4.4.0",
+        "accept.broker.defect, true",
+        "topics.replication.factor, -3"
+    })
+    void aValueThatCouldLoseEventsIsRefused(String option, String value) {
+        assertThatThrownBy(() -> read(Map.of(option, value))).hasMessageContaining(option);
     }
 
     @ParameterizedTest

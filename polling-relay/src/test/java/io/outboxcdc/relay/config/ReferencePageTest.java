@@ -65,7 +65,7 @@ class ReferencePageTest {
         if (!key.hasDefault()) {
             return "needed";
         }
-        if (key.type == ConfigDef.Type.PASSWORD) {
+        if (key.type == ConfigDef.Type.PASSWORD || "".equals(key.defaultValue)) {
             return "";
         }
         return key.defaultValue instanceof List<?> list

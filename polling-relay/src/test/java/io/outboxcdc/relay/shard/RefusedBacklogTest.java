@@ -94,12 +94,16 @@ class RefusedBacklogTest {
     }
 
     @Test
-    void withHoldsAReadServesOneBatch() {
-        for (int n = 0; n < 100; n++) {
-            blocked.block(new AggregateKey("order", "" + n), n, 1, Instant.EPOCH);
-        }
+    void aReadEndsWithTheBatchThatHoldsAnAggregate() throws SQLException {
+        write("invoice", 3 * BATCH);
+        List<EventRow> sent = new ArrayList<>();
 
-        assertThat(ReadAhead.of(blocked, BATCH, true).rows()).isEqualTo(BATCH);
+        new ReadAhead(blocked, BATCH).publish(written, batch -> {
+            sent.addAll(batch);
+            return sent.size() < 2 * BATCH;
+        });
+
+        assertThat(sent).isEqualTo(written.subList(0, 2 * BATCH));
     }
 
     @Test
@@ -150,7 +154,7 @@ class RefusedBacklogTest {
     }
 
     private void drain() throws SQLException {
-        ReadAhead readAhead = ReadAhead.of(blocked, BATCH, false);
+        ReadAhead readAhead = new ReadAhead(blocked, BATCH);
         while (true) {
             List<EventRow> next = written.stream()
                     .filter(row -> !published.contains(row) && !blocked.covers(row.aggregate()))
@@ -164,7 +168,7 @@ class RefusedBacklogTest {
         }
     }
 
-    private void publish(List<EventRow> events) throws SQLException {
+    private boolean publish(List<EventRow> events) throws SQLException {
         Batch batch = Batch.of(
                 events,
                 records,
@@ -176,6 +180,7 @@ class RefusedBacklogTest {
                 .send(batch);
         failures += batch.failures().size();
         blocked.add(batch, Instant.EPOCH);
+        return true;
     }
 
     private Map<Integer, Exception> transaction(Batch.Part part) {

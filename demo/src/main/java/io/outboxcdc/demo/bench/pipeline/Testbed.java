@@ -57,7 +57,7 @@ final class Testbed {
         relayDatabase = database.create(
                 "relay",
                 SqlScripts.bundled()
-                        .only("10_roles.sql", "15_event_rules.sql", "20_outbox.sql", "65_polling.sql")
+                        .only("10_roles.sql", "15_event_rules.sql", "20_outbox.sql", "55_holds.sql", "65_polling.sql")
                         .with("outbox.polling", "on"));
         restart(stack.postgresProcess().orElseThrow());
         cluster = new BenchCluster(stack);

@@ -15,18 +15,20 @@ public final class UpgradeCheck {
      * passes. The parts are checked apart, because an upgrade stops at a lost slot, before the scripts of the audit and the relay.
      */
     public enum Part {
-        REGISTRY("_slot", "registered_lsn", "first_registered_at"),
-        AUDIT("_audit_event", "found_at", "reason"),
-        RELAY("_shard", "leased_until", "kafka_cluster");
+        REGISTRY("_slot", "registered_lsn", "first_registered_at", OLDEST),
+        AUDIT("_audit_event", "found_at", "reason", OLDEST),
+        RELAY("_shard", "leased_until", "installation", "0.12.0");
 
         private final String suffix;
         private final String marker;
         private final String newest;
+        private final String since;
 
-        Part(String suffix, String marker, String newest) {
+        Part(String suffix, String marker, String newest, String since) {
             this.suffix = suffix;
             this.marker = marker;
             this.newest = newest;
+            this.since = since;
         }
     }
 
@@ -89,7 +91,7 @@ public final class UpgradeCheck {
                                 .get(0));
         return outdated
                 ? Optional.of("UPGRADE_REQUIRED: the schema of %s.%s is older than %s. Run outboxctl schema apply"
-                                .formatted(schema, table, OLDEST)
+                                .formatted(schema, table, part.since)
                         + " (docs/how-to/upgrade.md). If that stops at a lost slot, recover the slot, and run it again")
                 : Optional.empty();
     }
