@@ -1,5 +1,6 @@
--- 55  Strict order: the events that wait after a dead letter with on.invalid.event=hold.
--- PostgreSQL 14 to 18. May be applied again at any time. Needs only scripts 10 and 15, so it also suits your own outbox table.
+-- 55  Holds: the events that wait after a dead letter of their aggregate.
+-- PostgreSQL 14 to 18. May be applied again at any time. Needs only scripts 10 and 15, so it also suits your own outbox table:
+-- outboxctl holds install applies all three.
 --
 --   outbox_waiting        view: the held events, without payloads
 --   outbox_hold_decision  dead letters that an operator discarded; the events held after them (followers) are then released

@@ -1333,6 +1333,31 @@ tests:
       - eval_time: 30m
         alertname: OutboxAggregatesHeld
         exp_alerts: []
+  - name: OutboxAggregatesHeldLong fires
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_held_aggregates{database="shop", slot="outbox"}'
+        values: '1x120'
+    alert_rule_test:
+      - eval_time: 70m
+        alertname: OutboxAggregatesHeldLong
+        exp_alerts:
+          - exp_labels:
+              severity: page
+              database: shop
+              slot: outbox
+            exp_annotations:
+              summary: "Aggregates have been held for an hour (database shop, slot outbox)"
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxaggregatesheldlong
+  - name: OutboxAggregatesHeldLong does not fire on the look-alike, an aggregate that is released within the hour
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_held_aggregates{database="shop", slot="outbox"}'
+        values: '1x50 0x120'
+    alert_rule_test:
+      - eval_time: 70m
+        alertname: OutboxAggregatesHeldLong
+        exp_alerts: []
   - name: OutboxInboxParked fires
     interval: 1m
     input_series:

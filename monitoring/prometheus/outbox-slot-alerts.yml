@@ -356,6 +356,15 @@ groups:
         annotations:
           summary: Aggregates wait for a dead letter (database {{ $labels.database }}, slot {{ $labels.slot }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxaggregatesheld
+      - alert: OutboxAggregatesHeldLong
+        expr: '(outbox_slot_held_aggregates > 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxAggregatesHeldLong", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
+        for: 3600s
+        keep_firing_for: 60s
+        labels:
+          severity: page
+        annotations:
+          summary: Aggregates have been held for an hour (database {{ $labels.database }}, slot {{ $labels.slot }})
+          runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxaggregatesheldlong
       - alert: OutboxConsumerStalled
         expr: '(outbox_slot_consumer_stalled_seconds > 30) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxConsumerStalled", alertstate="firing"}) and on (cluster) outbox_slot_kafka_up == 0)'
         for: 300s

@@ -69,7 +69,6 @@ spec:
     transforms.outbox.table.include.list: public.outbox
     transforms.outbox.table.field.event.headers: headers
     transforms.outbox.event.type.header: eventType
-    transforms.outbox.on.invalid.event: dead-letter
     transforms.outbox.dead.letter.topic: outbox.dead-letter
     transforms.outbox.route.topic.max.count: 100
     transforms.outbox.max.record.bytes: 1000000

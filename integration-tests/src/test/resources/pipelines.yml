@@ -19,7 +19,7 @@ tables:
       CREATE PUBLICATION leaves_outbox FOR TABLE app.outbox WITH (publish = 'insert');
       SELECT pg_create_logical_replication_slot('leaves_outbox', 'pgoutput')
     table: app.outbox
-    settings: {table.include.list: app.outbox.*, .table.include.list: app.outbox.*}
+    settings: {table.include.list: app.outbox.*, .table.include.list: app.outbox.*, .on.invalid.event: dead-letter}
   - name: tenants
     sql: CREATE SCHEMA t2; CREATE TABLE t2.outbox (LIKE outbox INCLUDING ALL); ALTER PUBLICATION tenants_outbox ADD TABLE t2.outbox
     table: t2.outbox
@@ -41,12 +41,13 @@ tables:
       .table.field.event.payload: body
       .table.field.event.headers: null
       .route.topic.replacement: ${routedByValue}
+      .on.invalid.event: dead-letter
     events: order
 
 messages:
   - name: mixed
     scripts: {outbox.table_free: "on"}
-    settings: {message.prefix.include.list: outbox, .message.prefix: outbox}
+    settings: {message.prefix.include.list: outbox, .message.prefix: outbox, .on.invalid.event: dead-letter}
     write: message
     healthy: {verify: undecided}
     faulty: {verify: undecided}
@@ -56,12 +57,13 @@ messages:
       DROP SCHEMA public CASCADE; DROP PUBLICATION IF EXISTS tableless_outbox; CREATE PUBLICATION tableless_outbox;
       SELECT pg_create_logical_replication_slot('tableless_outbox', 'pgoutput')
     settings: {message.prefix.include.list: outbox, .message.prefix: outbox, table.include.list: null, .table.include.list: null}
+    tolerated: [EVENT_INVALID]
     write: message
     healthy: {verify: undecided}
     faulty: {verify: undecided}
   - name: relabelled
     scripts: {outbox.table_free: "on"}
-    settings: {message.prefix.include.list: outbox, .message.prefix: outbox}
+    settings: {message.prefix.include.list: outbox, .message.prefix: outbox, .on.invalid.event: dead-letter}
     after: {type: ~RegexRouter, regex: '@\.event\.(\w+)', replacement: '@-$1-v1'}
     write: message
     events: '@-order-v1'
@@ -103,7 +105,7 @@ filters:
   - name: logical
     after: {type: io.debezium.transforms.ByLogicalTableRouter, topic.regex: '@\.(.*)', topic.replacement: 'eu.@.$1', key.enforce.uniqueness: "false"}
     when: {type: ~predicates.TopicNameMatches, pattern: '@\.public\..*'}
-    settings: {transforms: 'after,outbox', .predicate: renamed, predicates: 'when,renamed', predicates.renamed.type: ~predicates.TopicNameMatches, predicates.renamed.pattern: 'eu\..*'}
+    settings: {transforms: 'after,outbox', .on.invalid.event: dead-letter, .predicate: renamed, predicates: 'when,renamed', predicates.renamed.type: ~predicates.TopicNameMatches, predicates.renamed.pattern: 'eu\..*'}
     tolerated: [predicate]
 
 heartbeats:
@@ -147,6 +149,7 @@ classes:
       connector.class: io.debezium.connector.postgresql.PostgresConnector
       heartbeat.action.query: SELECT pg_logical_emit_message(false, 'heartbeat', '')
       database.initial.statements: SELECT pg_logical_emit_message(true, 'heartbeat', '')
+      .on.invalid.event: dead-letter
     tolerated: [connector.class, TRANSACTION_VERSION]
   - name: strict
     settings: {.on.invalid.event: fail}
@@ -161,7 +164,6 @@ classes:
       .table.include.list: null
       .table.field.event.headers: null
       .event.type.header: null
-      .on.invalid.event: null
       .dead.letter.topic: null
       .route.topic.max.count: null
       .max.record.bytes: null

@@ -205,7 +205,7 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
             case DEAD_LETTERS_UNRESOLVED ->
                 stating(Words.count(count, "letter") + " to redrive or discard.")
                         .step(sample.usesDebeziumServer() ? DebeziumServerAdvice.REDRIVE : LIST_LETTERS);
-            case AGGREGATES_HELD ->
+            case AGGREGATES_HELD, AGGREGATES_HELD_LONG ->
                 stating(Words.count(count, "held aggregate") + ".").step(LIST_LETTERS);
             case RECOVERY_SERVICE_GONE ->
                 stating("A lost slot would not be recovered.")

@@ -20,6 +20,7 @@ import io.outboxcdc.router.internal.smt.route.Router;
 import io.outboxcdc.router.internal.smt.route.Verdict;
 import io.outboxcdc.router.internal.smt.route.WholeCopyRule;
 import io.outboxcdc.router.internal.smt.validate.SettingsReader;
+import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.metrics.Monitorable;
@@ -38,7 +39,7 @@ import java.util.Optional;
 
 /**
  * Routes each row inserted into a PostgreSQL outbox table to the topic of its aggregate type, keyed by the aggregate
- * id. Invalid rows go to a dead-letter topic with the reason. Other records pass through unchanged.
+ * id. An invalid row goes to a dead-letter topic with the reason, and the later events of its aggregate wait. Other records pass through unchanged.
  *
  * <p>Accepts the options and defaults of Debezium's
  * <a href="https://debezium.io/documentation/reference/stable/transformations/outbox-event-router.html">outbox event
@@ -59,7 +60,12 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
     private volatile @Nullable Binding binding;
 
     /** A configured router in its task. */
-    private record Binding(Settings settings, Router router, TaskLink task) {}
+    private record Binding(Settings settings, Router router, TaskLink task) {
+
+        boolean lacksDefaultHolds() {
+            return settings.holdsByDefault() && task.lackedForHolds().isPresent();
+        }
+    }
 
     /** Called by Kafka Connect. */
     public OutboxRouter() {
@@ -94,7 +100,8 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
      * @return the event or dead letter, the same record if it is not from an outbox, or null to drop it
      * @throws DataException         if the table cannot be read as an outbox, or if a row is invalid and {@code
      *                               on.invalid.event} is {@code fail}
-     * @throws ConnectException      if no whole copy of an event would remain
+     * @throws ConnectException      if no whole copy of an event would remain, or if a row is invalid and the task cannot
+     *                               hold its aggregate, unless {@code on.invalid.event} is set
      * @throws IllegalStateException if a row was updated and {@code table.op.invalid.behavior} is {@code fatal}
      */
     @Override
@@ -130,7 +137,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
     }
 
     private @Nullable R route(R record, Binding bound) {
-        Verdict verdict = bound.settings.onInvalidEvent() == Choice.OnInvalidEvent.HOLD
+        Verdict verdict = bound.settings.onInvalidEvent() == Choice.OnInvalidEvent.HOLD && !bound.lacksDefaultHolds()
                 ? bound.task.decideWithHolds(record, bound.router)
                 : bound.router.decide(record);
         if (verdict instanceof Verdict.Publish event) {
@@ -162,6 +169,15 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
             throw new RequestedFailure(new DataException(
                     DeadLetterRecord.message(verdict) + " To send such rows to a dead-letter topic instead, set "
                             + RouterOption.ON_INVALID.key + " to " + Choice.OnInvalidEvent.DEAD_LETTER.text() + "."));
+        }
+        // Any role can write a logical message, so an invalid one must not stop the task.
+        if (bound.lacksDefaultHolds() && !verdict.event().isMessage()) {
+            // This is no RequestedFailure, because errors.tolerance=all would then skip the row.
+            throw new ConnectException(TaskCode.EVENT_INVALID.message(DeadLetterRecord.message(verdict)
+                    + " The task stops, so that no event overtakes this one. To let them overtake its dead letter, set"
+                    + " the router's " + RouterOption.ON_INVALID.key + " to " + Choice.OnInvalidEvent.DEAD_LETTER.text()
+                    + ". To hold only its aggregate, the task needs "
+                    + bound.task.lackedForHolds().orElseThrow()));
         }
         DeadLetterRecord letter = bound.router.deadLetter(verdict);
         new WholeCopyRule(bound.settings).enforce(verdict, letter, () -> bound.task.keepOnlyCopy(record, verdict));

@@ -447,6 +447,9 @@ class DifferencesFromDebeziumTest {
                 map.put(option.substring(0, option.indexOf('=')), option.substring(option.indexOf('=') + 1));
             }
         }
+        if (router instanceof OutboxRouter) {
+            map.putIfAbsent("on.invalid.event", "dead-letter");
+        }
         router.configure(map);
         Supplier<Object> seen = () -> DROPPED;
         Map<OutboxRow, SourceRecord> given = new HashMap<>();

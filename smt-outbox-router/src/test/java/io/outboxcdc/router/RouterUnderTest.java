@@ -38,8 +38,10 @@ final class RouterUnderTest {
     }
 
     static RouterUnderTest with(Map<String, String> options) {
-        // No row is kept here, and most tests are about the dead letter itself. WholeCopyTest has the default.
-        Map<String, String> sending = new HashMap<>(Map.of("on.incomplete.dead.letter", "send"));
+        // No row is kept here, and most tests are about the dead letter itself. WholeCopyTest and
+        // InvalidEventDefaultTest have the defaults.
+        Map<String, String> sending =
+                new HashMap<>(Map.of("on.invalid.event", "dead-letter", "on.incomplete.dead.letter", "send"));
         sending.putAll(options);
         RouterUnderTest made = new RouterUnderTest();
         made.router.configure(sending);

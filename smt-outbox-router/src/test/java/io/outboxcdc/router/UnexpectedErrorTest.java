@@ -59,6 +59,7 @@ class UnexpectedErrorTest {
         OutboxRouter<SourceRecord> router = new OutboxRouter<>(new FailingOnce(failure), counts);
         Map<String, String> all = RouterUnderTest.options(options);
         all.put("table.field.event.timestamp", "created_at");
+        all.putIfAbsent("on.invalid.event", "dead-letter");
         router.configure(all);
         return router;
     }

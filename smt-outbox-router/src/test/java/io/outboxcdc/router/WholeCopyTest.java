@@ -94,7 +94,7 @@ class WholeCopyTest {
 
     private static SourceRecord route(OutboxRow row) {
         try (OutboxRouter<SourceRecord> router = new OutboxRouter<>()) {
-            router.configure(Map.of());
+            router.configure(Map.of("on.invalid.event", "dead-letter"));
             return Objects.requireNonNull(router.apply(row.record()));
         }
     }

@@ -116,6 +116,13 @@ public final class PipelineArguments {
         }
     }
 
+    /** Restarts the connector and its shards, and returns their names; none if the configuration is read from a file. */
+    public List<String> restart() {
+        List<String> names = file == null ? connect.client().withShards(connect.name()) : List.of();
+        names.forEach(name -> connect.client().restart(name, false));
+        return names;
+    }
+
     /** Whether the arguments name no other pipeline than the shipped one. */
     public boolean isDefault() {
         return connectorName().equals(Optional.of(ConnectorSearch.DEFAULT));

@@ -85,7 +85,7 @@ public final class InitCommand implements Callable<Integer> {
 
     @Option(
             names = "--strict-order",
-            description = "Hold an aggregate's later events until its dead letter is resolved.")
+            description = "Refuse to start a task that cannot hold aggregates, instead of failing at an invalid event.")
     private boolean strictOrder;
 
     @Option(

@@ -48,7 +48,7 @@ class DeployCommandTest {
                 folder.resolve("wrong.json"),
                 Files.readString(SHIPPED)
                         .replace(
-                                "\"transforms.outbox.on.invalid.event\": \"dead-letter\"",
+                                "\"transforms.outbox.snapshot.events\": \"drop\"",
                                 "\"transforms.outbox.on.invalid.event\": \"skip\""));
 
         assertThat(deploy(wrong, "--dry-run")).isEqualTo(1);

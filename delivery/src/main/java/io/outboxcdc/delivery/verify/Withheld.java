@@ -59,7 +59,7 @@ final class Withheld {
         this.beforeXid = beforeXid;
         this.outboxes = tables.stream().map(MappedTable::id).distinct().toList();
         HoldTables holds =
-                HoldTables.of(connection, outboxes, options.tables().pipeline().holdsAggregates());
+                HoldTables.of(connection, outboxes, options.tables().pipeline().requiresHolds());
         held = digests(
                 holds.isEmpty()
                         ? List.of()

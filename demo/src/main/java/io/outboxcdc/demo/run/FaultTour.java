@@ -71,7 +71,7 @@ record FaultTour(LocalStack stack, Ledger ledger, PrintWriter out) {
         ledger.committed(id, new Aggregate("order", "O0"), 1);
         awaitDelivery();
         say(
-                "   It became a dead letter, and the other events kept flowing. Redriving it with a reference in place of the scan.");
+                "   It became a dead letter, and only its own aggregate waits. Redriving it with a reference in place of the scan.");
         outboxctl(3, "deadletters", "list");
         outboxctl(0, "deadletters", "redrive", id.toString(), "--set", "payload={\"scan\": \"scans/O0.pdf\"}", "--yes");
     }

@@ -160,6 +160,7 @@ public enum AlertRule {
     DEAD_LETTERS_UNRESOLVED(
             WARNING, above(Metric.DEAD_LETTERS_UNRESOLVED, 0), Hold.MINUTES_10, "Dead letters are unresolved"),
     AGGREGATES_HELD(WARNING, above(Metric.HELD_AGGREGATES, 0), Hold.MINUTES_5, "Aggregates wait for a dead letter"),
+    AGGREGATES_HELD_LONG(PAGE, above(Metric.HELD_AGGREGATES, 0), Hold.HOUR, "Aggregates have been held for an hour"),
     CONSUMER_STALLED(
             WARNING,
             above(Metric.CONSUMER_STALLED_SECONDS, 30),

@@ -231,7 +231,7 @@ public final class UnresolvedCounts implements AutoCloseable {
                         connection.attempt(open -> HoldTables.of(
                                         open,
                                         facts.tables(slot),
-                                        facts.pipeline().holdsAggregates())
+                                        facts.pipeline().requiresHolds())
                                 .count(open, List.of(slot.slot()))));
             }
         }

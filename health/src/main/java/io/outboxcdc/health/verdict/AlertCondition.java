@@ -29,6 +29,7 @@ public record AlertCondition(String name, Health health, String summary, Map<Str
             AlertRule.DEAD_LETTERS,
             AlertRule.DEAD_LETTERS_UNRESOLVED,
             AlertRule.AGGREGATES_HELD,
+            AlertRule.AGGREGATES_HELD_LONG,
             AlertRule.INBOX_PARKED,
             AlertRule.CONNECT_UNREADABLE,
             AlertRule.RELAY_LATE);

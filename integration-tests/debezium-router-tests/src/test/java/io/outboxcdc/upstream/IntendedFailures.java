@@ -21,7 +21,7 @@ final class IntendedFailures {
     static final Map<String, String> OF_THE_CONNECTOR = Map.of(
             "shouldNotProduceTombstoneEventForNullPayload",
             "wants a NULL payload to be published as a null value, which most converters write as a tombstone although the"
-                    + " option for tombstones is off; ours makes it a dead letter");
+                    + " option for tombstones is off; for ours the row is invalid");
 
     private IntendedFailures() {}
 }

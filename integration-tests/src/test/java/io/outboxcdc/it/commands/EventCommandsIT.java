@@ -30,7 +30,7 @@ class EventCommandsIT extends OperatedPipeline {
     @Test
     @Tag("smoke")
     void findReportsWhereAnEventIs() throws Exception {
-        UUID dead = outbox.insertUnchecked(OutboxRow.of("il/legal"));
+        UUID dead = outbox.insertUnchecked(OutboxRow.of("il/legal").key("held"));
         UUID id = delivered(OutboxRow.of("found").headers("{\"tenant\": \"a\"}").payload("\"secret\""));
         long offset = topics.await("outbox.event.found", id, SOON).offset();
 

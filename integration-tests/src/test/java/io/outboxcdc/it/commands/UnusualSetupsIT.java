@@ -43,8 +43,10 @@ class UnusualSetupsIT extends OnSharedPipeline {
     @ValueSource(strings = {"none", "t"})
     void onlyInsertsAreEventsWhateverIsCaptured(String skipped) throws SQLException {
         String name = "captured_" + skipped;
-        ConnectorVariant everything =
-                ConnectorVariant.named(name).with("skipped.operations", skipped).with("tombstones.on.delete", "true");
+        ConnectorVariant everything = ConnectorVariant.named(name)
+                .withDeadLetters()
+                .with("skipped.operations", skipped)
+                .with("tombstones.on.delete", "true");
         everything.createTable(outbox, "jsonb");
         outbox.execute("ALTER PUBLICATION " + name + " SET (publish = 'insert, update, delete, truncate')");
         // Kept outside the row, so that an UPDATE of another column does not bring it.
@@ -79,6 +81,7 @@ class UnusualSetupsIT extends OnSharedPipeline {
     void otherTablesAndTransactionsPassTheRouter() throws SQLException {
         String name = "beside";
         ConnectorVariant beside = ConnectorVariant.named(name)
+                .withDeadLetters()
                 .with("table.include.list", "public.beside,public.beside_orders")
                 .with("skipped.operations", "none")
                 .with("tombstones.on.delete", "true")
@@ -113,8 +116,10 @@ class UnusualSetupsIT extends OnSharedPipeline {
     void aSnapshotPublishesEachRowOnceUnderItsIdIfConfigured(String mode, String events, int published)
             throws SQLException {
         String name = "snapshot_" + mode + "_" + events;
-        ConnectorVariant snapshot =
-                ConnectorVariant.named(name).with("snapshot.mode", mode).with(ROUTER + "snapshot.events", events);
+        ConnectorVariant snapshot = ConnectorVariant.named(name)
+                .withDeadLetters()
+                .with("snapshot.mode", mode)
+                .with(ROUTER + "snapshot.events", events);
         snapshot.createTable(outbox, "jsonb");
         List<UUID> rows = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
@@ -140,6 +145,7 @@ class UnusualSetupsIT extends OnSharedPipeline {
     void aTimestamptzIsTheTimeOfTheRecord() throws SQLException {
         String name = "timed";
         ConnectorVariant timed = ConnectorVariant.named(name)
+                .withDeadLetters()
                 .with(ROUTER + "table.field.event.timestamp", "created_at")
                 // The broker would drop records of long ago by their age.
                 .with("topic.creation.default.retention.ms", "-1");
@@ -172,7 +178,7 @@ class UnusualSetupsIT extends OnSharedPipeline {
     @ValueSource(strings = {"json", "text"})
     void aPayloadThatIsNotJsonbKeepsEveryCharacter(String type) throws SQLException {
         String name = "payload_" + type;
-        ConnectorVariant variant = ConnectorVariant.named(name);
+        ConnectorVariant variant = ConnectorVariant.named(name).withDeadLetters();
         variant.createTable(outbox, type);
         variant.deploy(connect());
 
@@ -195,7 +201,8 @@ class UnusualSetupsIT extends OnSharedPipeline {
     @Test
     void noRowIsLostWhereTheWorkerIsToTolerateErrors() throws SQLException {
         String name = "tolerant";
-        ConnectorVariant tolerant = ConnectorVariant.named(name).with("errors.tolerance", "all");
+        ConnectorVariant tolerant =
+                ConnectorVariant.named(name).withDeadLetters().with("errors.tolerance", "all");
         tolerant.createTable(outbox, "jsonb");
         tolerant.deploy(connect());
         UUID first = UUID.randomUUID();
@@ -218,6 +225,7 @@ class UnusualSetupsIT extends OnSharedPipeline {
     void aRowThatNamesAPartitionBeyondThoseOfItsTopicStopsNothing() throws SQLException {
         String name = "sharded";
         ConnectorVariant sharded = ConnectorVariant.named(name)
+                .withDeadLetters()
                 .with("topic.creation.default.partitions", "2")
                 .with(ROUTER + "table.fields.additional.placement", "shard:partition")
                 .with(ROUTER + "topic.partitions", "2");

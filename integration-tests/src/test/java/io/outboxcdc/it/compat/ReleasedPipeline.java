@@ -57,13 +57,17 @@ final class ReleasedPipeline implements AutoCloseable {
 
     /** Installs the release's schema and its shipped connector, set to hold aggregates. */
     void install() throws IOException, SQLException {
+        Map<String, String> connector = installSchema();
+        connector.put("transforms.outbox.on.invalid.event", "hold");
+        stack.connect().put("outbox", ConnectorVariant.json(connector));
+    }
+
+    /** Returns the settings of the release's shipped connector. */
+    Map<String, String> installSchema() throws IOException, SQLException {
         applySql(release);
         outbox.execute("ALTER ROLE outbox_cdc PASSWORD '" + stack.cdcPassword() + "'");
         outbox.execute("ALTER ROLE outbox_monitor PASSWORD '" + VerifyRun.PASSWORD + "'");
-        Map<String, String> connector =
-                ConnectorVariant.settings(Files.readString(release.resolve("connector-configs/outbox-connector.json")));
-        connector.put("transforms.outbox.on.invalid.event", "hold");
-        stack.connect().put("outbox", ConnectorVariant.json(connector));
+        return ConnectorVariant.settings(Files.readString(release.resolve("connector-configs/outbox-connector.json")));
     }
 
     void applySql(Path home) throws SQLException {

@@ -104,7 +104,7 @@ class SupportedVersionsIT {
         "4.2.2, 3.7.1.Final"
     })
     void theConnectorResumesInsideATransaction(String connect, String debezium) throws Exception {
-        ConnectorVariant connector = prepare(connect, debezium);
+        ConnectorVariant connector = prepare(connect, debezium).withDeadLetters();
         connect().put(name, connector.with(ROUTER + "on.invalid.event", "fail").json());
         assertThat(awaitFailure()).contains("PAYLOAD_MISSING");
 
@@ -124,7 +124,7 @@ class SupportedVersionsIT {
     @CsvSource({"3.7.2, 2.7.4.Final", "3.9.2, 3.1.2.Final"})
     void withAnOlderDebeziumTheConnectorRefusesToStartAndTheTransformWorks(String connect, String debezium)
             throws Exception {
-        ConnectorVariant connector = prepare(connect, debezium);
+        ConnectorVariant connector = prepare(connect, debezium).withDeadLetters();
         String stock = "io.debezium.connector.postgresql.PostgresConnector";
         connect().put(name, connector.json());
         assertThat(awaitFailure()).contains(debezium, "connector.class", stock);
@@ -171,7 +171,7 @@ class SupportedVersionsIT {
 
     private void assertARejectedEventBecomesALetter() throws Exception {
         try (Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
-            ConvertedOutbox outbox = new ConvertedOutbox(pipeline.stack(), topics, name);
+            ConvertedOutbox outbox = new ConvertedOutbox(pipeline.stack(), topics, name).withDeadLetters();
             outbox.connector("""
                     value.converter=IntegerConverter transforms=outbox,cast transforms.cast.spec=int32
                     transforms.cast.type=org.apache.kafka.connect.transforms.Cast$Value""").deploy(connect());

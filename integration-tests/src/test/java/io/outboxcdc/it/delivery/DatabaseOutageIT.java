@@ -21,7 +21,7 @@ class DatabaseOutageIT extends OperatedPipeline {
     @BeforeAll
     static void deploy() throws SQLException {
         outbox.dropAllChecks();
-        pipeline.deployConnector();
+        deployWithDeadLetters();
     }
 
     @Test

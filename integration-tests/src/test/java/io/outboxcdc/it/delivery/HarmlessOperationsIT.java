@@ -39,13 +39,13 @@ class HarmlessOperationsIT extends OperatedPipeline {
         StackReset.removeConnectors(pipeline.stack().connect());
         StackReset.apply(pipeline.stack());
         outbox.dropAllChecks();
-        shop = new ConvertedOutbox(pipeline.stack(), topics, "outbox");
+        shop = new ConvertedOutbox(pipeline.stack(), topics, "outbox").withDeadLetters();
     }
 
     @ParameterizedTest
     @CsvSource({"outbox, 15000", "own, 1500"})
     void lettersThatAreRedrivenUnchangedBecomeLettersAgain(String table, int events) throws Exception {
-        shop = new ConvertedOutbox(pipeline.stack(), topics, table);
+        shop = new ConvertedOutbox(pipeline.stack(), topics, table).withDeadLetters();
         if (table.equals("own")) {
             shop.start("jsonb", CAST);
         } else {
@@ -67,7 +67,9 @@ class HarmlessOperationsIT extends OperatedPipeline {
 
     @Test
     void aRedriveWhileTheConnectorIsStoppedDoesNotFailItsNextTask() throws Exception {
-        shop = new ConvertedOutbox(pipeline.stack(), topics, "stopped").start("jsonb", CAST);
+        shop = new ConvertedOutbox(pipeline.stack(), topics, "stopped")
+                .withDeadLetters()
+                .start("jsonb", CAST);
         outbox.execute("CREATE ROLE unrelated LOGIN");
         insert(1500, "CASE WHEN n % 10 = 0 THEN 'x' ELSE '' END || n");
         assertFlows();

@@ -37,7 +37,9 @@ class IncompleteDeadLetterIT extends OperatedPipeline {
     })
     void anOversizedEventOfAnOwnTableArrivesInOrderOnceTheLimitsAreRaised(String name, String settings)
             throws Exception {
-        ConvertedOutbox own = new ConvertedOutbox(pipeline.stack(), topics, name).start("jsonb", settings);
+        ConvertedOutbox own = new ConvertedOutbox(pipeline.stack(), topics, name)
+                .withDeadLetters()
+                .start("jsonb", settings);
         UUID invalid = insertAndDelete(own, "", "1");
         UUID before = insertAndDelete(own, "a", "1");
         own.await(own.events(), before);
@@ -79,7 +81,7 @@ class IncompleteDeadLetterIT extends OperatedPipeline {
 
     @Test
     void theValueOfADroppedTypeArrivesOnceDebeziumReadsItAsText() throws Exception {
-        ConvertedOutbox own = new ConvertedOutbox(pipeline.stack(), topics, "dropped");
+        ConvertedOutbox own = new ConvertedOutbox(pipeline.stack(), topics, "dropped").withDeadLetters();
         own.connector("").createTable(outbox, "jsonb");
         outbox.execute(
                 "CREATE TYPE gone AS ENUM ('dropped'); ALTER TABLE dropped ALTER aggregate_type TYPE gone USING NULL");
@@ -101,7 +103,9 @@ class IncompleteDeadLetterIT extends OperatedPipeline {
 
     @Test
     void anOperatorCanAcceptTheIncompleteDeadLetter() throws Exception {
-        ConvertedOutbox own = new ConvertedOutbox(pipeline.stack(), topics, "accepted").start("jsonb", "");
+        ConvertedOutbox own = new ConvertedOutbox(pipeline.stack(), topics, "accepted")
+                .withDeadLetters()
+                .start("jsonb", "");
         UUID oversized = own.insert("a", OVERSIZED);
         UUID after = own.insert("a", "2");
         awaitRefusal(own);

@@ -60,7 +60,9 @@ class ManyPartitionsIT {
             }
             new OutboxTable(stack.postgres()).insertAll(rows);
 
-            stack.connect().put(OutboxPipeline.CONNECTOR, ConnectorVariant.json(ConnectorVariant.shipped(file)));
+            Map<String, String> settings = ConnectorVariant.shipped(file);
+            settings.putAll(ConnectorVariant.DEAD_LETTERS);
+            stack.connect().put(OutboxPipeline.CONNECTOR, ConnectorVariant.json(settings));
 
             topics.await("outbox.dead-letter", oversized, Duration.ofMinutes(1));
             await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {

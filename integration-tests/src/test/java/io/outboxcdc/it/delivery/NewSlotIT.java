@@ -92,7 +92,6 @@ class NewSlotIT extends OperatedPipeline {
     @Tag("ci")
     @RequiresProgram("psql")
     void theLinkedStepsMoveARouterWithHolds() throws Exception {
-        settings.put(ConnectorVariant.ROUTER + "on.invalid.event", "hold");
         start();
         UUID invalid = outbox.insertUnchecked(OutboxRow.of("not a topic").key("held"));
         topics.await("outbox.dead-letter", invalid, SOON);

@@ -82,7 +82,9 @@ class TaskRemediesIT extends OperatedPipeline {
     }
 
     private static ConvertedOutbox start(String name, String settings) throws SQLException {
-        return new ConvertedOutbox(pipeline.stack(), topics, name).start("jsonb", settings);
+        return new ConvertedOutbox(pipeline.stack(), topics, name)
+                .withDeadLetters()
+                .start("jsonb", settings);
     }
 
     private void write(ConvertedOutbox own) throws SQLException {

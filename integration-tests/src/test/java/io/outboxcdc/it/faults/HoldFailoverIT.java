@@ -8,7 +8,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
-import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -27,7 +26,6 @@ class HoldFailoverIT {
             FaultStack stack = run.stack();
             ConnectRest connect = stack.stack().connect();
             new OutboxTable(cluster.address()).dropAllChecks();
-            stack.deployAnew(Map.of("transforms.outbox.on.invalid.event", "hold"));
             cluster.prepareStandby();
             stack.execute(WRITE.formatted(1, "[]"));
             stack.execute(WRITE.formatted(2, "{}"));

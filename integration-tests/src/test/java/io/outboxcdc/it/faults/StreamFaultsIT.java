@@ -1,6 +1,7 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.delivery.ledger.Aggregate;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxTable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -164,6 +165,7 @@ class StreamFaultsIT extends PipelineTrials {
                 "'order', 'a0', NULL",
                 "'no topic', 'a0', '{}'");
         int rounds = 2;
+        stack.deployAnew(ConnectorVariant.DEAD_LETTERS);
         try (Trial trial = stack.trial("oversized and poison rows under load, SIGKILL")) {
             for (int round = 0; round < rounds; round++) {
                 for (String row : poison) {
@@ -176,6 +178,8 @@ class StreamFaultsIT extends PipelineTrials {
 
             assertThat(trial.finish())
                     .matches(outcome -> outcome.keepsThePromiseBesideDeadLetters((long) rounds * poison.size()));
+        } finally {
+            stack.deployAnew(Map.of());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.faults;
 
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestServer;
@@ -53,6 +54,7 @@ class UnreadableRowIT {
     void aSixteenthOfTheHeapPassesAndAHugeRowEndsTheLocalWorker() throws Exception {
         try (FaultStack stack = FaultStack.start(Profile.EXACTLY_ONCE)) {
             new OutboxTable(stack.stack().postgres()).dropAllChecks();
+            stack.deployAnew(ConnectorVariant.DEAD_LETTERS);
             // One character outside Latin-1 doubles the size of a Java string.
             stack.execute(INSERT.formatted("repeat('x', 20000000) || chr(8364)"));
             stack.awaitConfirmed();

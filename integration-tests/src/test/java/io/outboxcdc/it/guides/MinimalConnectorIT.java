@@ -54,7 +54,7 @@ class MinimalConnectorIT {
             assertHealthyWhileIdle(pipeline, outbox);
             assertNoLossAtAKill(stack, outbox, topics);
 
-            UUID invalid = outbox.insertUnchecked(OutboxRow.of("not/a/topic"));
+            UUID invalid = outbox.insertUnchecked(OutboxRow.of("not/a/topic").key("held"));
             assertThat(Topics.header(topics.await("outbox.dead-letter", invalid, SOON), "outbox.error.reason"))
                     .isEqualTo("TOPIC_ILLEGAL");
             topics.await("outbox.event.order", outbox.insert(OutboxRow.of("order")), SOON);

@@ -58,6 +58,7 @@ class OlderDebeziumSwitchIT {
         installBesideRunning("2.7.4.Final");
 
         connector.follow("Switch");
+        connector.chooseDeadLetters();
         assertThat(connector.deploy(1)).contains("[DEBEZIUM_VERSION]");
         deliverOne();
 
@@ -75,6 +76,7 @@ class OlderDebeziumSwitchIT {
         installBesideRunning("3.3.2.Final");
 
         connector.follow("Switch");
+        connector.chooseDeadLetters();
         assertThat(connector.deploy(0, "--dry-run")).contains("[SWITCH_DUPLICATES]");
         connector.deploy(0);
         written.add(written.get(written.size() - 1));

@@ -70,6 +70,11 @@ record StockConnector(LocalStack stack, Path home, Map<String, String> settings)
                 "{" + DocumentedBlocks.in(GUIDE, section, "json").get(0) + "}"));
     }
 
+    /** The guide's choice for invalid rows that needs no tables. */
+    void chooseDeadLetters() {
+        settings.putAll(ConnectorVariant.DEAD_LETTERS);
+    }
+
     String deploy(int exitCode, String... flags) throws IOException {
         Path file = Files.writeString(home.resolve("shop.json"), ConnectorVariant.json(settings));
         Stream<String> line = Stream.concat(Stream.of("deploy", file.toString(), "--connector=shop"), Stream.of(flags));

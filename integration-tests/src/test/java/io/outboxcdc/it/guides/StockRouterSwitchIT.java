@@ -48,7 +48,6 @@ class StockRouterSwitchIT {
             .without(ROUTER + "table.include.list")
             .without(ROUTER + "table.field.event.headers")
             .without(ROUTER + "event.type.header")
-            .without(ROUTER + "on.invalid.event")
             .without(ROUTER + "dead.letter.topic")
             .without(ROUTER + "max.record.bytes")
             .without(ROUTER + "snapshot.events");

@@ -54,6 +54,7 @@ class SwitchWithoutTopicCreationIT {
             deliverOne(connector, topics);
 
             connector.follow("Switch");
+            connector.chooseDeadLetters();
             assertThat(connector.deploy(1)).contains("is not deployed", "[TOPIC_MISSING]", HEARTBEATS);
             deliverOne(connector, topics);
 

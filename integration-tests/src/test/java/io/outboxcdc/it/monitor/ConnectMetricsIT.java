@@ -69,7 +69,7 @@ class ConnectMetricsIT {
         }
         watched.outbox().insert(OutboxRow.of("invoice"));
         watched.outbox().insert(OutboxRow.of("invoice"));
-        watched.outbox().insertUnchecked(OutboxRow.of("no/topic"));
+        watched.outbox().insertUnchecked(OutboxRow.of("no/topic").key("held"));
         watched.commitFirst(GROUP, "outbox.event.invoice");
     }
 

@@ -145,7 +145,7 @@ class MonitorActionsIT {
         ObjectNode good = watched.connectorConfig();
         watched.reconfigure(good.deepCopy().put("transforms.outbox.on.invalid.event", "fail"));
         try (MonitorProcess monitor = monitor("action.restart=on")) {
-            watched.outbox().insertUnchecked(OutboxRow.of("not a topic/").key("x"));
+            watched.outbox().insertUnchecked(OutboxRow.of("not a topic/").key(" "));
 
             awaitSamples(monitor, () -> monitor.log().contains("is not restarted, since a restart cannot fix this"));
 
@@ -251,7 +251,7 @@ class MonitorActionsIT {
 
     @Test
     void deadLettersWrittenWhileTheMonitorWasDownAreReported() throws Exception {
-        watched.outbox().insertUnchecked(OutboxRow.of("not a topic/").key("x"));
+        watched.outbox().insertUnchecked(OutboxRow.of("not a topic/").key(" "));
         await().atMost(SOON)
                 .until(() -> watched.text(watched.monitor().url() + "metrics")
                         .matches("(?s).*dead_letters_recently\\{[^}]*} [1-9].*"));
@@ -264,7 +264,7 @@ class MonitorActionsIT {
     /** Connectors share the default dead-letter topic, so none of them can be singled out. */
     @Test
     void deadLettersInASharedTopicAreReportedForEachConnector() throws Exception {
-        watched.outbox().insertUnchecked(OutboxRow.of("not a topic/").key("x"));
+        watched.outbox().insertUnchecked(OutboxRow.of("not a topic/").key(" "));
         Map<String, String> config =
                 Map.of("transforms", "outbox", "transforms.outbox.type", "io.outboxcdc.router.OutboxRouter");
         List<ConnectorFacts> connectors = Stream.of("shop", "stock")
@@ -287,7 +287,7 @@ class MonitorActionsIT {
     @Test
     void aConnectorsLastStateIsKeptWhileConnectOmitsIt() throws Exception {
         ObjectNode config = watched.connectorConfig();
-        watched.outbox().insertUnchecked(OutboxRow.of("not a topic/").key("x"));
+        watched.outbox().insertUnchecked(OutboxRow.of("not a topic/").key(" "));
         String written = watched.one("SELECT pg_current_wal_lsn()");
         await().atMost(SOON).until(() -> hasConfirmed(written));
         try (MonitorProcess monitor = monitor()) {

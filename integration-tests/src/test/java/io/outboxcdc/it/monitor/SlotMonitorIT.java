@@ -229,7 +229,7 @@ class SlotMonitorIT {
         watched.reconfigure(strict);
         try {
             awaitState("OK", "");
-            watched.outbox().insertUnchecked(OutboxRow.of("not a topic/").key("x"));
+            watched.outbox().insertUnchecked(OutboxRow.of("not a topic/").key(" "));
             isSeenAtOnce(
                     () -> nobodyReads() && taskState().equals("FAILED"),
                     "INACTIVE",

@@ -56,6 +56,7 @@ public final class MySqlPipeline implements AutoCloseable {
         discovery = flavor == MySqlServer.Flavor.MYSQL ? "hybrid_warn" : "service_load";
         plugin = Files.createDirectories(
                 folder.resolve("plugins/" + flavor.name().toLowerCase(Locale.ROOT)));
+        settings.putAll(ConnectorVariant.DEAD_LETTERS); // every hundredth row of these tests is invalid
         if (flavor == MySqlServer.Flavor.MARIADB) {
             settings.put("connector.class", "io.debezium.connector.mariadb.MariaDbConnector");
         }

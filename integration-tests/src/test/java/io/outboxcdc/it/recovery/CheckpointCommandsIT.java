@@ -1,6 +1,7 @@
 package io.outboxcdc.it.recovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RetainedHistory;
@@ -26,6 +27,9 @@ class CheckpointCommandsIT extends RetainedHistory {
 
     @BeforeAll
     static void loadHistory() throws Exception {
+        // A redrive can be out of order only if later events overtake a dead letter.
+        deploy(ConnectorVariant.DEAD_LETTERS);
+        audit();
         load(0, HISTORY);
         audit();
     }

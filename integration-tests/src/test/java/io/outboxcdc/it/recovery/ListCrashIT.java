@@ -1,6 +1,5 @@
 package io.outboxcdc.it.recovery;
 
-import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.RepairModel;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
 import io.outboxcdc.it.fixture.TestHome;
@@ -37,11 +36,7 @@ class ListCrashIT {
     private static void assertResumesInsideItsList(boolean exactlyOnce) throws Exception {
         StackOptions options = TestHome.options()
                 .withWorkerSettings(Map.of("exactly.once.source.support", exactlyOnce ? "enabled" : "disabled"));
-        Map<String, String> settings = Map.of(
-                "exactly.once.support",
-                exactlyOnce ? "required" : "requested",
-                ConnectorVariant.ROUTER + "on.invalid.event",
-                "hold");
+        Map<String, String> settings = Map.of("exactly.once.support", exactlyOnce ? "required" : "requested");
         try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(options);
                 Outage outage = new Outage(pipeline.stack(), "crashed", Layout.SHIPPED, settings)) {
             StackProcess postgres = pipeline.stack().postgresProcess().orElseThrow();

@@ -1,6 +1,5 @@
 package io.outboxcdc.it.recovery;
 
-import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.RepairModel.Defect;
 import io.outboxcdc.it.fixture.RepairModel.Event;
@@ -48,8 +47,7 @@ class RecoveryOfHoldsIT extends OperatedPipeline {
     }
 
     private static RepairPipeline heldAndStopped(String name) throws Exception {
-        RepairPipeline own = new RepairPipeline(
-                pipeline.stack(), name, Layout.SHIPPED, Map.of(ConnectorVariant.ROUTER + "on.invalid.event", "hold"));
+        RepairPipeline own = new RepairPipeline(pipeline.stack(), name, Layout.SHIPPED, Map.of());
         own.write(List.of(
                 new Event(1, "a", 0, Defect.NONE),
                 new Event(2, "a", 0, Defect.TOO_LARGE),

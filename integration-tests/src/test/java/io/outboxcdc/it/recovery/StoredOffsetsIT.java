@@ -44,7 +44,7 @@ class StoredOffsetsIT {
             "offset_flush_interval_ms");
 
     private final ObjectNode stored = JSON.createObjectNode();
-    private final Map<String, String> settings = new HashMap<>();
+    private final Map<String, String> settings = new HashMap<>(ConnectorVariant.DEAD_LETTERS);
 
     @ParameterizedTest
     @CsvSource({"exactly-once, enabled, required", "at-least-once, disabled, requested"})

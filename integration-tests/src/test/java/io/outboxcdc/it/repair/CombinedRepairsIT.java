@@ -30,8 +30,8 @@ import static org.awaitility.Awaitility.await;
 /** Combinations of repairs that need Kafka, each on a pipeline of its own. */
 @Tag("full")
 class CombinedRepairsIT extends OperatedPipeline {
-    private static final Map<String, String> STOCK =
-            ConnectorVariant.debeziumsClass(Map.of("status.update.interval.ms", "500"));
+    private static final Map<String, String> STOCK = ConnectorVariant.debeziumsClass(
+            Map.of("status.update.interval.ms", "500", ConnectorVariant.ROUTER + "on.invalid.event", "dead-letter"));
     private static final String USE_ENUM =
             "CREATE TYPE gone AS ENUM ('{}'); ALTER TABLE outbox ALTER payload TYPE gone USING NULL;";
     private static final String WRITE_AND_DROP_ENUM = """

@@ -49,7 +49,7 @@ class DeadLettersIT extends OperatedPipeline {
     @BeforeAll
     static void deploy() throws SQLException {
         outbox.dropAllChecks();
-        pipeline.deployConnector();
+        deployWithDeadLetters();
         kafka = new TopicScanner(Map.of("bootstrap.servers", pipeline.stack().bootstrapServers()));
         reader = new DeadLetterReader(kafka);
     }
@@ -175,6 +175,8 @@ class DeadLettersIT extends OperatedPipeline {
                         "Key",
                         field + "payload",
                         "body",
+                        "transforms.outbox.on.invalid.event",
+                        "dead-letter",
                         "transforms.outbox.route.by.field",
                         "kind"));
         outbox.execute(

@@ -2,6 +2,7 @@ package io.outboxcdc.it.repair;
 
 import io.outboxcdc.delivery.audit.Audit;
 import io.outboxcdc.delivery.verify.KafkaTopicLog;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.RepairPipeline;
 import io.outboxcdc.it.fixture.RepairPipeline.Layout;
 import io.outboxcdc.pipeline.connect.ConnectClient;
@@ -35,7 +36,8 @@ final class RoutinePipeline implements AutoCloseable {
 
     Predicate<String> acceptedFilters = filter -> false;
 
-    private final Map<String, String> settings = new HashMap<>(Map.of("heartbeat.interval.ms", "300"));
+    private final Map<String, String> settings = new HashMap<>(
+            Map.of("heartbeat.interval.ms", "300", ConnectorVariant.ROUTER + "on.invalid.event", "dead-letter"));
     private String prefix;
     private Audit audit;
 

@@ -34,7 +34,7 @@ class SendingAgainIT extends OnSharedPipeline {
 
     @BeforeAll
     static void start() {
-        deployConnector();
+        deployWithDeadLetters();
     }
 
     @BeforeEach

@@ -228,7 +228,7 @@ class AvroRegistryIT {
     }
 
     private static ConvertedOutbox outbox(String name) {
-        return new ConvertedOutbox(pipeline.stack(), topics, name);
+        return new ConvertedOutbox(pipeline.stack(), topics, name).withDeadLetters();
     }
 
     private static List<String> received(ConvertedOutbox outbox) {

@@ -43,6 +43,7 @@ class ConvertersIT extends OperatedPipeline {
             """)
     void aLetterIsRebuiltIntoTheSameEvent(String name, String type, String settings) throws Exception {
         new ConvertedOutbox(pipeline.stack(), topics, name)
+                .withDeadLetters()
                 .start(type, settings)
                 .assertRebuildsALetter(PAYLOAD);
     }
@@ -51,7 +52,7 @@ class ConvertersIT extends OperatedPipeline {
     @Tag("ci")
     @CsvSource({"shipped, io.outboxcdc.router.OutboxConverter", "guarded, JsonConverter"})
     void binaryColumnsInHeadersAreWrittenAsTheirValues(String name, String converter) throws Exception {
-        ConvertedOutbox binary = new ConvertedOutbox(pipeline.stack(), topics, name);
+        ConvertedOutbox binary = new ConvertedOutbox(pipeline.stack(), topics, name).withDeadLetters();
         ConnectorVariant connector = binary.connector("value.converter=" + converter)
                 .with(
                         ConnectorVariant.ROUTER + "table.fields.additional.placement",
@@ -69,7 +70,9 @@ class ConvertersIT extends OperatedPipeline {
 
     @Test
     void anEventThatATransformRejectsBecomesALetterInTheRenamedTopic() throws Exception {
-        ConvertedOutbox cast = new ConvertedOutbox(pipeline.stack(), topics, "casts").start("jsonb", """
+        ConvertedOutbox cast = new ConvertedOutbox(pipeline.stack(), topics, "casts")
+                .withDeadLetters()
+                .start("jsonb", """
                 transforms=outbox,cast,rename transforms.outbox.table.expand.json.payload=true
                 transforms.cast.type=org.apache.kafka.connect.transforms.Cast$Value transforms.cast.spec=n:int32
                 transforms.rename.type=org.apache.kafka.connect.transforms.RegexRouter
@@ -89,7 +92,7 @@ class ConvertersIT extends OperatedPipeline {
         ConvertedOutbox held = new ConvertedOutbox(pipeline.stack(), topics, "outbox");
         outbox.dropAllChecks();
         held.connector("""
-                transforms=outbox,filter,cast transforms.outbox.on.invalid.event=hold transforms.outbox.route.tombstone.on.empty.payload=true
+                transforms=outbox,filter,cast transforms.outbox.route.tombstone.on.empty.payload=true
                 transforms.filter.type=org.apache.kafka.connect.transforms.Filter transforms.filter.predicate=empty
                 predicates=empty predicates.empty.type=org.apache.kafka.connect.transforms.predicates.RecordIsTombstone
                 transforms.cast.type=org.apache.kafka.connect.transforms.Cast$Value transforms.cast.spec=int32""").deploy(pipeline.stack().connect());
@@ -113,7 +116,9 @@ class ConvertersIT extends OperatedPipeline {
 
     @Test
     void cloudEventsConverterGetsItsMetadataAndDoesNotEmptyALetter() throws Exception {
-        ConvertedOutbox cloud = new ConvertedOutbox(pipeline.stack(), topics, "cloud").start("jsonb", """
+        ConvertedOutbox cloud = new ConvertedOutbox(pipeline.stack(), topics, "cloud")
+                .withDeadLetters()
+                .start("jsonb", """
                 heartbeat.interval.ms=0 header.converter=JsonConverter
                 value.converter=CloudEventsConverter
                 transforms=copy,outbox transforms.copy.type=org.apache.kafka.connect.transforms.HeaderFrom$Value
@@ -133,6 +138,7 @@ class ConvertersIT extends OperatedPipeline {
     @Tag("ci")
     void aConverterThatFitsNoRowFailsTheTaskAndLosesNothingEvenIfErrorsAreTolerated() throws Exception {
         ConvertedOutbox unfit = new ConvertedOutbox(pipeline.stack(), topics, "unfit")
+                .withDeadLetters()
                 .start("jsonb", "value.converter=BinaryDataConverter errors.tolerance=all");
 
         UUID id = unfit.insert("a", PAYLOAD);

@@ -145,12 +145,13 @@ abstract class PipelineContract {
 
     @Test
     @Tag("basic")
-    void aPoisonRowBecomesADeadLetterAndItsFollowerFlows() throws Exception {
+    void aPoisonRowBecomesADeadLetterAndHoldsOnlyItsAggregate() throws Exception {
         UUID poison = outbox.insertUnchecked(
                 OutboxRow.of("No Topic/Ä").key("p1").payload("{\"kept\": 1.10}").eventType("Poisoned"));
         UUID follower = outbox.insert(OutboxRow.of("poison").key("p1"));
 
-        topics.await("outbox.event.poison", follower, SOON);
+        topics.await("outbox.event.poison", outbox.insert(OutboxRow.of("poison").key("other")), SOON);
+        assertThat(topics.idsOf("outbox.event.poison")).doesNotContain(follower);
         ConsumerRecord<byte[], byte[]> deadLetter = topics.await("outbox.dead-letter", poison, SOON);
         assertThat(deadLetter.key()).isEqualTo("p1".getBytes(UTF_8));
         assertThat(Topics.header(deadLetter, "outbox.error.reason")).matches("[A-Z_]+");
@@ -236,7 +237,9 @@ abstract class PipelineContract {
     @MethodSource("poison")
     void everyKindOfPoisonRowIsADeadLetterWithItsReason(String reason, OutboxRow row) throws SQLException {
         outbox.insert(OutboxRow.of("poison_x"));
-        UUID poison = outbox.insertUnchecked(row);
+        // Each has its own aggregate, or it would wait for the one before.
+        UUID poison = outbox.insertUnchecked(
+                reason.equals("KEY_MISSING") ? row : row.key(UUID.randomUUID().toString()));
         UUID follower = outbox.insert(OutboxRow.of("poison").key("p2"));
 
         topics.await("outbox.event.poison", follower, SOON);

@@ -92,7 +92,8 @@ abstract class PoisonInTheStreamContract {
             UUID id = new UUID(random.nextLong(), random.nextLong());
             if (i % ONE_IN == ONE_IN - 1) {
                 Poison poison = kinds.get(i / ONE_IN % kinds.size());
-                rows.put(id, poison.row);
+                // Each has its own aggregate, or it would wait for the one before.
+                rows.put(id, "1".equals(poison.row.aggregateId()) ? poison.row.key("poison-" + i) : poison.row);
                 expected.put(id, Place.deadLetter(poison.reason));
             } else {
                 OutboxRow row = good(random, i);

@@ -122,6 +122,7 @@ class RejectedRowsIT extends OnSharedPipeline {
     private ConnectorVariant create(String table) throws SQLException {
         name = table;
         ConnectorVariant connector = ConnectorVariant.named(name)
+                .withDeadLetters()
                 .with(ROUTER + "route.topic.replacement", name + ".${routedByValue}")
                 .with(ROUTER + "dead.letter.topic", name + "-dead");
         connector.createTable(outbox, "jsonb DEFAULT '{}'");

@@ -222,6 +222,7 @@ class RouterOnAWorkerIT extends OnSharedPipeline {
     @Test
     void anExpandedPayloadIsWrittenWithItsSchema() throws Exception {
         ConnectorVariant expanded = ConnectorVariant.named("expanded")
+                .withDeadLetters()
                 .with("value.converter", "org.apache.kafka.connect.json.JsonConverter")
                 .with("value.converter.schemas.enable", "true")
                 .with("value.converter.decimal.format", "NUMERIC")

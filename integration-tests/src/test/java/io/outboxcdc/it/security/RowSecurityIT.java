@@ -34,7 +34,7 @@ class RowSecurityIT extends OnSharedPipeline {
         deployConnector();
         outbox.execute("""
                 ALTER TABLE outbox DROP CONSTRAINT outbox_event_legal;
-                INSERT INTO outbox (aggregate_type, aggregate_id, payload) VALUES ('not a topic', '1', '{}');
+                INSERT INTO outbox (aggregate_type, aggregate_id, payload) VALUES ('not a topic', 'held', '{}');
                 CREATE ROLE operator LOGIN REPLICATION PASSWORD 'operator' IN ROLE outbox_owner, pg_monitor;
                 ALTER TABLE outbox ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
                 CREATE POLICY writers ON outbox FOR INSERT WITH CHECK (true)""");

@@ -171,7 +171,8 @@ class SecuredShardsIT {
                         + SECOND.filter());
         outbox.dropAllChecks();
         UUID redriven = outbox.insert(OutboxRow.of("no topic").key(key));
-        UUID discarded = outbox.insert(OutboxRow.of("no topic").key(key));
+        UUID discarded = outbox.insert(OutboxRow.of("no topic").key("discarded"));
+        topics.await("outbox.dead-letter", redriven, SOON);
         topics.await("outbox.dead-letter", discarded, SOON);
 
         assertThat(run(3, "deadletters list")).contains(redriven.toString());

@@ -189,7 +189,7 @@ class VerifyIT extends VerifiedPipeline {
 
     @Test
     void aDeadLetterIsReportedAndNeitherPayloadNorPasswordShows() throws Exception {
-        String bad = outbox.insertUnchecked(OutboxRow.of("dead/letter").payload(SECRET_PAYLOAD))
+        String bad = outbox.insertUnchecked(OutboxRow.of("dead/letter").key(" ").payload(SECRET_PAYLOAD))
                 .toString();
 
         VerifyRun run = verify("--aggregate-type", "dead/letter");

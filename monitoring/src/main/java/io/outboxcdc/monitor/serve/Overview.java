@@ -65,7 +65,7 @@ record Overview(View view) {
         String command = switch (alert.rule()) {
             case DEAD_LETTERS, DEAD_LETTERS_MANY, DEAD_LETTERS_UNRESOLVED -> "outboxctl deadletters list";
             case RECOVERY_SERVICE_GONE -> "outboxctl slot recover --watch";
-            case AGGREGATES_HELD -> "outboxctl holds list";
+            case AGGREGATES_HELD, AGGREGATES_HELD_LONG -> "outboxctl holds list";
             case INBOX_PARKED ->
                 forEach("outboxctl inbox list", view.parkedInboxes().getOrDefault(alert.group(), List.of()).stream());
             case PARTITIONS_SHORT, PARTITIONS_END_SOON, UPKEEP_FAILING ->

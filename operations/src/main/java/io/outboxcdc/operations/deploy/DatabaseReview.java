@@ -48,6 +48,11 @@ final class DatabaseReview {
             findings.addAll(SlotHarms.read(connection).findings());
             NeighbourReview.finding(connection, Pipeline.of(settings), connectors)
                     .ifPresent(findings::add);
+            new HoldReview(Pipeline.of(settings))
+                    .ofDatabase(
+                            connection,
+                            catalog.tables().stream().map(CatalogTable::id).toList())
+                    .ifPresent(findings::add);
             connection.setAutoCommit(false);
             for (CatalogTable table : catalog.tables()) {
                 Sql.execute(connection, "SET LOCAL statement_timeout = '5s'");

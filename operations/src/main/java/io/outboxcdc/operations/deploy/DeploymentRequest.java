@@ -33,6 +33,7 @@ public record DeploymentRequest(
             Supplier<Optional<Boolean>> exactlyOnceWorkers,
             List<Finding> findings)
             throws InterruptedException {
+        new HoldReview(Pipeline.of(config)).ofSettings().ifPresent(findings::add);
         return new Facts(
                 name,
                 connectors,

@@ -31,7 +31,11 @@ record OffsetHistory(
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     static OffsetHistory read(RecoveryTarget target) throws SQLException {
-        Map<String, Object> offset = target.connector().offset();
+        Map<String, Object> offset = new HashMap<>(target.connector().offset());
+        if (StoredHoldSteps.areLost(target, offset)) {
+            // The offset has passed events that are now neither in Kafka nor held.
+            OffsetKey.PASSED.removeFrom(offset);
+        }
         try (Connection replication = RecoverySession.openReplication(target.address(), TIMEOUT)) {
             return of(offset, ServerHistory.read(replication));
         }

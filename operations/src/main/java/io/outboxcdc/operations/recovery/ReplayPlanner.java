@@ -154,10 +154,9 @@ record ReplayPlanner(
                 .filter(offset ->
                         offset.processed().isPresent() || offset.timeline().isPresent())
                 .flatMap(StoredOffset::time);
-        // With hold, some events are delivered after later ones, so a delivered event proves nothing about earlier
-        // ones.
+        // Later events overtake held ones, so while some are held, a delivered event proves nothing about earlier ones.
         boolean contiguous = intact
-                && !target.scope().tables().pipeline().holdsAggregates()
+                && StoredHoldSteps.areAllReleased(connection, target)
                 && facts.deliveryWasContiguous(
                         target.connector().stopsAtGaps(),
                         target.database(connection).mayHavePassedGap());

@@ -9,6 +9,7 @@ import io.outboxcdc.sql.internal.task.HoldPosition;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A starting task uses its offset to finalize its latest hold changes (steps). A recovery replaces that offset, so it does the same first. */
@@ -24,7 +25,40 @@ final class StoredHoldSteps {
                 RETURNING slot_name, step)
             DELETE FROM %s AS entry USING reader WHERE entry.slot_name = reader.slot_name AND removed_step <= step""";
 
+    private static final String INTACT =
+            "SELECT FROM %s WHERE slot_name = ? AND ? <= version AND NOT ? BETWEEN undone_after + 1 AND undone_before - 1";
+
     private StoredHoldSteps() {}
+
+    /** Whether the offset covers hold changes that the database has lost or undone. */
+    static boolean areLost(RecoveryTarget target, Map<String, ?> offset) throws SQLException {
+        HoldPosition position =
+                HoldPosition.of(offset).filter(stored -> stored.version() > 0).orElse(null);
+        if (position == null) {
+            return false;
+        }
+        try (Connection connection = target.address().connect()) {
+            for (TableId outbox : tables(connection, target).outboxes()) {
+                String intact =
+                        INTACT.formatted(Sql.related(outbox, "hold_reader").sql());
+                if (Sql.hasRows(connection, intact, target.slot(), position.version(), position.step())) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+
+    /** Whether every event that the task has ever held is delivered or resolved. */
+    static boolean areAllReleased(Connection connection, RecoveryTarget target) throws SQLException {
+        HoldTables holds = tables(connection, target);
+        return !areLost(target, target.connector().offset())
+                && (holds.isEmpty() || !Sql.isTrue(connection, "EXISTS " + holds.waiting(List.of(target.slot()))));
+    }
+
+    private static HoldTables tables(Connection connection, RecoveryTarget target) throws SQLException {
+        return HoldTables.of(connection, target.scope().tables().routed(connection), false);
+    }
 
     /**
      * Finalizes the hold changes that the stored offset covers. The task records its committed steps up to a second late.
@@ -32,12 +66,9 @@ final class StoredHoldSteps {
      */
     static void commit(Connection connection, RecoveryTarget target) throws SQLException {
         List<TableId> outboxes = target.scope().tables().routed(connection);
-        if (!target.scope().tables().pipeline().holdsAggregates()
-                || SlotRegistry.of(connection, target.slot(), outboxes).lostByKafka()) {
-            return;
-        }
         Optional<HoldPosition> position = HoldPosition.of(target.connector().offset());
-        if (position.isPresent()) {
+        if (position.filter(stored -> stored.version() > 0).isPresent()
+                && !SlotRegistry.of(connection, target.slot(), outboxes).lostByKafka()) {
             for (TableId outbox : HoldTables.of(connection, outboxes, false).outboxes()) {
                 Sql.execute(
                         connection,

@@ -21,7 +21,7 @@ record HeldLetters(LetterSource source, HoldTables holds) {
                   AND plan.aggregate_id IN (plan.original_key, waiting.aggregate_id) AND waiting.aggregate_type IN ('', plan.aggregate_type))""";
 
     /**
-     * Records the operator's decision for the publisher. If a connector uses {@code hold}, the decision is recorded even without
+     * Records the operator's decision for the publisher. If a connector may hold, the decision is recorded even without
      * a stored hold, because a restarting task may be about to recreate the hold.
      */
     private static final String DECIDE = """
@@ -50,7 +50,7 @@ record HeldLetters(LetterSource source, HoldTables holds) {
                 HoldTables.of(
                         source.connection(),
                         source.tableIds(),
-                        source.outbox().pipeline().holdsAggregates()));
+                        source.outbox().pipeline().requiresHolds()));
     }
 
     /** A condition on {@code plan}: the later events of the corrected aggregate wait for this one. */
@@ -88,7 +88,7 @@ record HeldLetters(LetterSource source, HoldTables holds) {
             source.execute(DECIDE.formatted(
                     Sql.related(outbox, "hold_decision").sql(),
                     decided,
-                    source.outbox().pipeline().holdsAggregates(),
+                    source.outbox().pipeline().mayHold(),
                     waiting));
         }
     }

@@ -155,7 +155,7 @@ record SettingChecks(Pipeline pipeline, Findings out) {
     }
 
     private void router(Router router) {
-        if (router.holdsAggregates() && !pipeline.usesOutboxConnector()) {
+        if (router.requiresHolds() && !pipeline.usesOutboxConnector()) {
             out.error(
                     "HOLD_UNSUPPORTED",
                     router.setting("on.invalid.event") + "=hold: this connector class cannot hold an aggregate",

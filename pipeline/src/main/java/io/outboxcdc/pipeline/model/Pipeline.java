@@ -194,8 +194,14 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
         return settings.plugin("connector.class").matches("(MySql|MariaDb)(Connector)?");
     }
 
-    public boolean holdsAggregates() {
-        return routers.stream().anyMatch(Router::holdsAggregates);
+    public boolean requiresHolds() {
+        return routers.stream().anyMatch(Router::requiresHolds);
+    }
+
+    /** Whether the task holds aggregates if it can. Only its offset and the hold tables show whether it does. */
+    public boolean mayHold() {
+        boolean ofDebezium = settings.plugin("connector.class").startsWith("Postgres") || readsBinlog();
+        return !ofDebezium && routers.stream().anyMatch(Router::allowsHolds);
     }
 
     public boolean requiresExactlyOnce() {

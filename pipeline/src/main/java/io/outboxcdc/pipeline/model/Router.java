@@ -87,9 +87,13 @@ public record Router(String alias, boolean stock, ConnectorSettings options) {
                 .toList();
     }
 
-    /** Whether the later events of an aggregate wait for its dead letter. */
-    public boolean holdsAggregates() {
+    /** Whether the file asks for holds, so that a task that cannot hold does not start. */
+    public boolean requiresHolds() {
         return !stock && options.keyword("on.invalid.event", "").equals("hold");
+    }
+
+    boolean allowsHolds() {
+        return !stock && !options.keyword("on.invalid.event", "").matches("dead-letter|fail");
     }
 
     public boolean dropsSnapshot() {

@@ -69,7 +69,7 @@ final class ConnectorConfigs {
                 FOR_DISTANT_BROKERS.forEach(config::put);
                 yield config;
             }
-            case OURS_HOLD -> shipped.put("transforms.outbox.on.invalid.event", "hold");
+            case OURS_DEAD_LETTER -> shipped.put("transforms.outbox.on.invalid.event", "dead-letter");
             case STOCK_DEFAULT -> stock(shipped);
             case STOCK_TUNED -> tuned(shipped, scenario.shape);
             case STOCK_EAGER ->

@@ -5,8 +5,8 @@ import java.util.Locale;
 /** The contenders: ways to get events out of the outbox. */
 public enum Publisher {
     OURS,
-    /** With {@code on.invalid.event=hold}. */
-    OURS_HOLD,
+    /** With {@code on.invalid.event=dead-letter}, which shows what holding costs while nothing is held. */
+    OURS_DEAD_LETTER,
     STOCK_TUNED,
     STOCK_DEFAULT,
     RELAY,

@@ -3,7 +3,7 @@ package io.outboxcdc.demo.bench.pipeline;
 import java.util.Locale;
 
 import static io.outboxcdc.demo.bench.pipeline.Publisher.OURS;
-import static io.outboxcdc.demo.bench.pipeline.Publisher.OURS_HOLD;
+import static io.outboxcdc.demo.bench.pipeline.Publisher.OURS_DEAD_LETTER;
 import static io.outboxcdc.demo.bench.pipeline.Publisher.RAW_SLOT;
 import static io.outboxcdc.demo.bench.pipeline.Publisher.RELAY;
 import static io.outboxcdc.demo.bench.pipeline.Publisher.STOCK_TUNED;
@@ -96,12 +96,11 @@ public enum Scenario {
         }
         return switch (this) {
             case DRAIN_240B_X10 -> true;
-            case DRAIN_240B_X1, DRAIN_4KB_X1, DRAIN_4KB_X10, LATENCY -> publisher != OURS_HOLD;
+            case DRAIN_240B_X1, DRAIN_4KB_X1, DRAIN_4KB_X10, LATENCY -> publisher != OURS_DEAD_LETTER;
             case DRAIN_300P, CLUSTER_2MS_300P -> publisher != RAW_SLOT;
             case AT_LEAST_ONCE_300P -> publisher != RELAY && publisher != RAW_SLOT;
-            case MEMORY -> publisher != OURS_HOLD && publisher != RAW_SLOT;
-            case SHARDS_1, SHARDS_2, SHARDS_4 -> publisher == OURS;
-            case HELD -> publisher == OURS_HOLD;
+            case MEMORY -> publisher != OURS_DEAD_LETTER && publisher != RAW_SLOT;
+            case SHARDS_1, SHARDS_2, SHARDS_4, HELD -> publisher == OURS;
             case WRITER -> false;
             default -> publisher == OURS || publisher == STOCK_TUNED || publisher == Publisher.STOCK_DEFAULT;
         };
@@ -114,7 +113,7 @@ public enum Scenario {
         }
         boolean compared = publisher == OURS || publisher == STOCK_TUNED;
         return switch (this) {
-            case DRAIN_240B_X10 -> compared || publisher == OURS_HOLD;
+            case DRAIN_240B_X10 -> compared || publisher == OURS_DEAD_LETTER;
             case DRAIN_4KB_X10, DRAIN_300P -> compared || publisher == RELAY;
             case CLUSTER_AT_LEAST_ONCE -> compared;
             case DRAIN_240B_X1, DRAIN_4KB_JSON, LATENCY, IDLE_20, CLUSTER_2MS_LATENCY -> compared;

@@ -27,7 +27,7 @@ public enum RouterCase {
             "an aggregate type that makes no legal topic: ours writes a dead letter, the stock router hands on a record"
                     + " that no broker takes",
             new RowShape("Order Item", Payloads.ORDER, null),
-            Map.of(),
+            Map.of("on.invalid.event", "dead-letter"),
             Map.of());
 
     /** The name in reports and on the command line. */

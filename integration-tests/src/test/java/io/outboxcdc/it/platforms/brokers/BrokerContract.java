@@ -44,6 +44,7 @@ abstract class BrokerContract {
         broker = newBroker(folder);
         pipeline = new ServerPipeline(folder, broker, "-XX:+UseSerialGC -XX:TieredStopAtLevel=1");
         pipeline.install();
+        pipeline.configure(text -> text + "\ndebezium.source.transforms.outbox.on.invalid.event=dead-letter\n");
     }
 
     @AfterEach

@@ -170,7 +170,7 @@ class HoldLedgerIT extends EachPostgresVersion {
     @Test
     void holdingCannotBeTurnedOffWhileEventsWait() throws Exception {
         try (SimulatedWorker worker = holding()) {
-            worker.config.remove("transforms.r.on.invalid.event");
+            worker.config.put("transforms.r.on.invalid.event", "dead-letter");
 
             assertThatThrownBy(worker::restart).hasMessageStartingWith("HOLDS_REMAIN:");
         }
@@ -188,7 +188,7 @@ class HoldLedgerIT extends EachPostgresVersion {
     @Test
     void aLetterProtectsItsRowFromRetentionBeforeItIsSent() throws Exception {
         try (SimulatedWorker worker = new SimulatedWorker(database, "outbox", true)) {
-            worker.config.remove("transforms.r.on.invalid.event");
+            worker.config.put("transforms.r.on.invalid.event", "dead-letter");
             String large = SimulatedWorker.storedId(database);
             worker.wal.addAll(List.of(new Row(large, "order", "a", "x".repeat(2_000_000)), valid(2)));
             worker.restart();
@@ -253,7 +253,12 @@ class HoldLedgerIT extends EachPostgresVersion {
 
             wake.run();
 
-            assertThatThrownBy(worker::restart).hasMessageStartingWith("OFFSET_GAP:");
+            worker.restart();
+            worker.restart(); // the frozen worker's offset is still the stored one
+            worker.wal.add(valid(1));
+            deliverUntil(worker, () -> worker.ids(ORDERS).contains("2"));
+
+            assertThat(worker.ids(ORDERS).stream().distinct()).containsExactly("3", "1", "2");
         }
     }
 
@@ -295,10 +300,12 @@ class HoldLedgerIT extends EachPostgresVersion {
     }
 
     @Test
-    void withoutItsTablesTheTaskDoesNotStart() throws Exception {
-        database.run("DROP TABLE outbox_held CASCADE");
+    void holdsThatTheDatabaseHasLostAreAGap() throws Exception {
+        try (SimulatedWorker worker = holding()) {
+            database.run("DELETE FROM outbox_held", "UPDATE outbox_hold_reader SET version = 0");
 
-        assertThatThrownBy(() -> holding()).hasMessageStartingWith("HOLD_TABLES_MISSING:");
+            assertThatThrownBy(worker::restart).hasMessageStartingWith("OFFSET_GAP:");
+        }
     }
 
     private SimulatedWorker holding() throws Exception {

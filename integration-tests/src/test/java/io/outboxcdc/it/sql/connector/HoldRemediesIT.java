@@ -23,7 +23,7 @@ class HoldRemediesIT extends EachPostgresVersion {
     void applyingTheNamedScript() throws Exception {
         SqlScripts scripts = SqlScripts.inFolder(TestDatabase.SCRIPTS);
         database.apply(scripts.only("10_roles.sql", "15_event_rules.sql", "20_outbox.sql", "30_publication.sql"));
-        try (SimulatedWorker worker = new SimulatedWorker(database, "outbox", true)) {
+        try (SimulatedWorker worker = requiringHolds()) {
             assertThatThrownBy(worker::restart).hasMessageContainingAll("HOLD_TABLES_MISSING:", "55_holds.sql");
 
             database.apply(scripts.only("55_holds.sql"));
@@ -37,7 +37,7 @@ class HoldRemediesIT extends EachPostgresVersion {
     })
     void correctingTheNamedSetting(String setting, String wrong, String right) throws Exception {
         database.apply();
-        try (SimulatedWorker worker = new SimulatedWorker(database, "outbox", true)) {
+        try (SimulatedWorker worker = requiringHolds()) {
             worker.config.put(setting, wrong);
             assertThatThrownBy(worker::restart).hasMessageContainingAll("HOLD_UNSUPPORTED:", setting);
 
@@ -45,6 +45,12 @@ class HoldRemediesIT extends EachPostgresVersion {
 
             assertHolds(worker);
         }
+    }
+
+    private SimulatedWorker requiringHolds() {
+        SimulatedWorker worker = new SimulatedWorker(database, "outbox", true);
+        worker.config.put("transforms.r.on.invalid.event", "hold");
+        return worker;
     }
 
     private void assertHolds(SimulatedWorker worker) throws Exception {

@@ -58,6 +58,10 @@ abstract class SelectionCase extends AuditedDatabase {
                         "INSERT INTO outbox_dead_letter VALUES ('', 0, 0, 0, '%1$s', '%1$s', '', 'discarded', now())"
                                 .formatted(id));
             case "held:" -> hold(id, 1, "NULL");
+            case "holding:" -> {
+                hold(id, 1, "NULL");
+                database.run("UPDATE outbox_held SET reason = 'PAYLOAD_MISSING' WHERE event_id = '" + id + "'");
+            }
             case "uncommitted:" -> hold(id, 9, "NULL");
             case "released:" -> hold(id, 1, "9");
             default -> throw new IllegalArgumentException(action);

@@ -41,7 +41,8 @@ class SelectionIT extends SelectionCase {
             letter:a1 a2 update:a1                                  |                | a1    | RECORD=1                 | 0 | 0
             discard:a1 a2                                           |                |       | RECORD=1, DISCARDED=1    | 0 | 0
             # Holds
-            letter:a1 held:a2 -a3                                   |                | a3    | DEAD_LETTER=1, HELD=1    | 0 | 0
+            letter:a1 holding:a1 held:a2 -a3                        |                | a3    | DEAD_LETTER=1, HELD=1    | 0 | 0
+            letter:a1 held:a2 -a3                                   |                | a1 a3 | HELD=1                   | 0 | 0
             -a1 uncommitted:a2                                      |                | a1 a2 |                          | 0 | 1
             a1 released:a1 released:a2                              |                |       | RECORD=1, HELD=1         | 0 | 1
             # The audit. Rows before a checkpoint are not compared.

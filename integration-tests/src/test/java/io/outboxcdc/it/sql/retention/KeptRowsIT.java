@@ -93,7 +93,7 @@ class KeptRowsIT extends EachPostgresVersion {
         String shared = SimulatedWorker.storedId(database);
         String again = SimulatedWorker.storedId(database);
         try (SimulatedWorker worker = new SimulatedWorker(database, "outbox", true)) {
-            worker.config.remove("transforms.r.on.invalid.event");
+            worker.config.put("transforms.r.on.invalid.event", "dead-letter");
             worker.config.put("transforms.r.max.record.bytes", "4096");
             for (String id : List.of(aborted, shared, again)) {
                 worker.wal.add(new SimulatedWorker.Row(id, "order", id, "x".repeat(5000)));

@@ -78,8 +78,15 @@ record HeldRows(SelectionScope scope, List<TableId> outboxes) {
         return new HeldRows(scope, outboxes);
     }
 
-    boolean areInstalled() {
-        return !outboxes.isEmpty();
+    /** Whether a task has started to hold for the slot, and the settings still let it. */
+    boolean areInUse() throws SQLException {
+        for (TableId outbox : outboxes) {
+            String reader = "SELECT FROM " + Sql.related(outbox, "hold_reader").sql() + " WHERE slot_name = ?";
+            if (Sql.hasRows(scope.connection(), reader, scope.slot())) {
+                return scope.outbox().pipeline().mayHold();
+            }
+        }
+        return false;
     }
 
     boolean exist() throws SQLException {

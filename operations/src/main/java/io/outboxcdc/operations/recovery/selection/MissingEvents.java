@@ -27,15 +27,17 @@ public final class MissingEvents {
     public Selected selectCompared() throws SQLException {
         RowSearch found = search.orElseThrow();
         Optional<Selected> kept = found.kept();
-        return kept.isPresent() ? kept.get() : selectAndAccount(found.affected().rows());
+        return kept.isPresent() && !HeldRows.of(scope).exist()
+                ? kept.get()
+                : selectAndAccount(found.affected().rows());
     }
 
     /**
-     * Commits the result of {@link #selectCompared}, so that the next call can return it unless Kafka has changed. It does nothing
-     * with holds, which the connector changes until it stops.
+     * Commits the result of {@link #selectCompared}, so that the next call can return it unless Kafka has changed. Neither
+     * applies while there are holds, which the connector changes until it stops.
      */
     public void cache(Selected selected) throws SQLException {
-        if (!scope.outbox().pipeline().holdsAggregates() && !HeldRows.of(scope).exist()) {
+        if (!HeldRows.of(scope).exist()) {
             scope.connection().commit();
             search.orElseThrow().keep(selected);
         }

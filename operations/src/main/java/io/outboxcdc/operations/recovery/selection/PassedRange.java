@@ -2,7 +2,6 @@ package io.outboxcdc.operations.recovery.selection;
 
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.Transactions;
-import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.slot.PublicationChange;
 import io.outboxcdc.sql.internal.task.PassedTransactions;
@@ -48,20 +47,16 @@ record PassedRange(
     /** Empty if the evidence is void. */
     static Optional<PassedRange> of(SelectionScope scope, PassedEvidence evidence) throws SQLException {
         Connection connection = scope.connection();
-        Pipeline pipeline = scope.outbox().pipeline();
         PassedTransactions.Bound first = evidence.transactions().from();
         PassedTransactions.Bound end = evidence.transactions().until();
         Registrations registrations = new Registrations(scope);
         long next = Sql.number(connection, "SELECT pg_snapshot_xmax(pg_current_snapshot())");
         long oldest = Math.max(3, next - Transactions.MAX_AGE);
-        // A restored disk looks like a restart, and can also have lost the holds of passed events.
+        // A restored disk looks like a restart.
         boolean mayBeRestored = evidence.promoted()
                 || Sql.isTrue(
                         connection, "pg_postmaster_start_time() > ?", end.time().atOffset(ZoneOffset.UTC));
-        if (end.xid() < oldest
-                || end.xid() > next
-                || registrations.lostByKafka()
-                || (mayBeRestored && pipeline.holdsAggregates())) {
+        if (end.xid() < oldest || end.xid() > next || registrations.lostByKafka()) {
             return Optional.empty();
         }
         Optional<Instant> registered = registrations.completeSince(first.lsn()).filter(first.time()::isAfter);

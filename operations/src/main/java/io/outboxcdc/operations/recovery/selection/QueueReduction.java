@@ -24,13 +24,14 @@ final class QueueReduction {
     /**
      * Leaves rejected rows to a redrive, which checks their order and resolves their letters. A row that was redriven or corrected
      * since has another transaction id. A dead letter whose hold was lost is replayed, so that it holds its aggregate again.
+     * One without a key never had a hold.
      */
     private static final String MARK_LETTERS = """
             WITH letter AS (SELECT id, letter_xact FROM pg_temp.evidence WHERE kind = 'DEAD_LETTER')
             UPDATE queued SET refusal = 'DEAD_LETTER'
             WHERE refusal IS NULL AND NOT ambiguous_id AND (id, row_xact::text) IN (TABLE letter)
               AND id NOT IN (SELECT id FROM queued WHERE id IN (SELECT id FROM letter) GROUP BY id HAVING count(*) > 1)
-              AND (NOT ? OR id IN (SELECT id FROM pg_temp.waiting_event))""";
+              AND (NOT ? OR coalesce(aggregate_id, '') !~ '[^[:space:]]' OR id IN (SELECT id FROM pg_temp.waiting_event))""";
 
     /**
      * Removes the delivered events. Events after a gap in their aggregate stay queued, so that the newest comes last. A redrive or
@@ -114,7 +115,7 @@ final class QueueReduction {
         HeldRows holds = HeldRows.of(scope);
         HoldChanges changes = holds.settle();
         count(SkipReason.HELD, holds.removeFollowers());
-        Sql.execute(connection, MARK_LETTERS, scope.outbox().pipeline().holdsAggregates() && holds.areInstalled());
+        Sql.execute(connection, MARK_LETTERS, holds.areInUse());
         removeMarked(SkipReason.DEAD_LETTER);
         return changes;
     }

@@ -15,6 +15,8 @@ public enum TaskCode {
     CONTINUITY_UNCHECKED(Remedy.SUPPORTED_VERSIONS),
     DELIVERY_GUARD_UNAVAILABLE(Remedy.SUPPORTED_VERSIONS),
     REQUESTS_IN_FLIGHT("Set `producer.override.max.in.flight.requests.per.connection=1` in the connector."),
+    EVENT_INVALID(
+            "[Enable holds](release-a-held-aggregate.md#enable-holds), or set `on.invalid.event=dead-letter` to give up the order."),
     HOLD_UNSUPPORTED("Correct the setting that the message names."),
     HOLD_TABLES_MISSING(Remedy.APPLY_HOLDS),
     HOLD_TABLES_UNUSABLE(Remedy.APPLY_HOLDS),
@@ -67,7 +69,7 @@ public enum TaskCode {
     private static final class Remedy {
         static final String RECOVER = "[Recover the slot](recover-a-slot.md).";
         static final String SUPPORTED_VERSIONS = "Install [supported versions](../reference/compatibility.md).";
-        static final String APPLY_HOLDS = "Apply `55_holds.sql`.";
+        static final String APPLY_HOLDS = "Run `outboxctl holds install`, which applies `55_holds.sql`.";
         static final String CORRECT_OUTPUT =
                 "Correct the [transform, converter or registry](../reference/dead-letter-reasons.md#errors-after-the-router).";
         static final String UNREADABLE_ROW = "See [an unreadable row](recover-a-slot.md#an-unreadable-row).";

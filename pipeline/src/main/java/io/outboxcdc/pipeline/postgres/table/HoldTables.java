@@ -21,7 +21,9 @@ public record HoldTables(List<TableId> outboxes) {
             SELECT nspname, left(relname, -8) FROM pg_class c
             JOIN pg_namespace n ON n.oid = relnamespace JOIN pg_attribute ON attrelid = c.oid AND attname = 'releasing'
             WHERE relkind = 'v' AND right(relname, 8) = '_waiting'
-              AND (? OR has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT'))""";
+              AND (? OR has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT') OR EXISTS (
+                SELECT FROM pg_class held WHERE (held.relnamespace, held.relname) = (n.oid, (left(c.relname, -8) || '_held')::name)
+                  AND pg_relation_size(held.oid) > 0))""";
 
     private static final String LIST = """
             SELECT aggregate_id, coalesce(string_agg(DISTINCT nullif(aggregate_type, ''), ', '), ''),
@@ -36,8 +38,8 @@ public record HoldTables(List<TableId> outboxes) {
                 SELECT count(*) FILTER (WHERE reason IS NULL) AS events FROM %s AS waiting WHERE NOT releasing GROUP BY aggregate_id) AS held""";
 
     /**
-     * Finds the outboxes that have hold tables. Tables that the role cannot read are omitted, unless {@code holds} says that the
-     * pipeline holds aggregates.
+     * Finds the outboxes that have hold tables. Tables that the role cannot read are omitted if their size shows that they are
+     * empty, unless {@code holds} requires them.
      */
     public static HoldTables of(Connection connection, Predicate<TableId> isOutbox, boolean holds) throws SQLException {
         return new HoldTables(

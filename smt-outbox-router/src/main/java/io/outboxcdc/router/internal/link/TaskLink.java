@@ -10,6 +10,8 @@ import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
 
+import java.util.Optional;
+
 /**
  * Everything that the SMT asks of its task. These calls may query, write and wait, which the {@link Router} never does itself. The
  * defaults stand for a task that keeps no state.
@@ -18,6 +20,12 @@ public interface TaskLink extends SourceCatalog {
 
     default TopicCatalog topics() {
         return TopicCatalog.UNKNOWN;
+    }
+
+    /** What the task would need to hold an aggregate, to complete the words "It needs ..."; empty if it holds. */
+    default Optional<String> lackedForHolds() {
+        return Optional.of("connector.class=io.outboxcdc.router.OutboxConnector, which reads PostgreSQL in Kafka"
+                + " Connect, and the tables of: outboxctl holds install");
     }
 
     /** The verdict under {@code on.invalid.event=hold}, where it also depends on the aggregate's earlier events. */

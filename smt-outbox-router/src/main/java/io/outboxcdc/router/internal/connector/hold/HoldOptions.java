@@ -17,19 +17,35 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Finds {@code on.invalid.event=hold} in a connector's configuration, and the settings under which it would be unsafe. */
+/** Finds the router that holds in a connector's configuration, and the settings under which holding would be unsafe. */
 public record HoldOptions(Map<String, String> config) {
 
-    /** The option that asks for holding, with its transform's prefix. */
+    private static final String HOLD = Choice.OnInvalidEvent.HOLD.text();
+
+    /** The option that asks for holding, with its transform's prefix; empty if at most the default does. */
     public Optional<String> option() {
-        return holding().map(prefix -> prefix + RouterOption.ON_INVALID.key);
+        return routerWith(HOLD).map(prefix -> prefix + RouterOption.ON_INVALID.key);
     }
 
+    /** The option that a router leaves unset, with its transform's prefix. */
+    public Optional<String> unsetOption() {
+        return routerWith("").map(prefix -> prefix + RouterOption.ON_INVALID.key);
+    }
+
+    /** Why the configuration is refused. The default refuses none. */
     public List<String> problems() {
-        String prefix = holding().orElse(null);
-        if (prefix == null) {
-            return List.of();
-        }
+        return routerWith(HOLD).stream()
+                .flatMap(prefix -> needs(prefix).stream())
+                .map(need -> TaskCode.HOLD_UNSUPPORTED.message("on.invalid.event=hold needs " + need + "."))
+                .toList();
+    }
+
+    /** What keeps the default from holding. Each completes the words "It needs ...". */
+    public List<String> needsOfDefault() {
+        return routerWith("").map(this::needs).orElse(List.of());
+    }
+
+    private List<String> needs(String prefix) {
         List<String> needs = new ArrayList<>();
         // The router must come first: the task reads keys from untransformed records, and relies on the router to drop
         // any record that is held.
@@ -55,22 +71,22 @@ public record HoldOptions(Map<String, String> config) {
         if (value("snapshot.mode").equals("initial_only")) {
             needs.add("a snapshot.mode that streams");
         }
-        return needs.stream()
-                .map(need -> TaskCode.HOLD_UNSUPPORTED.message("on.invalid.event=hold needs " + need + "."))
-                .toList();
+        return needs;
     }
 
-    /** The settings of the router that holds. Fails if there are {@link #problems}. */
+    /** The settings of the router that holds if it has the tables. Fails if there are {@link #problems}. */
     Optional<Settings> router() {
         if (!problems().isEmpty()) {
             throw new ConnectException(String.join(" ", problems()));
         }
-        return holding().map(this::settings);
+        return routerWith(HOLD)
+                .or(() -> routerWith("").filter(prefix -> needs(prefix).isEmpty()))
+                .map(this::settings);
     }
 
     /** The embedded engine applies transforms on other threads, where the task cannot hold their records. */
     public void rejectInEmbeddedEngine() {
-        if (holding().isPresent()) {
+        if (option().isPresent()) {
             throw new ConnectException(
                     TaskCode.HOLD_UNSUPPORTED.message(
                             "on.invalid.event=hold needs Kafka Connect. In Debezium Server or the embedded engine, use dead-letter or fail."));
@@ -83,6 +99,11 @@ public record HoldOptions(Map<String, String> config) {
 
     public boolean toleratesErrors() {
         return value("errors.tolerance").equals("all");
+    }
+
+    /** Whether a start without an offset reads the existing rows. */
+    boolean takesSnapshot() {
+        return !value("snapshot.mode").matches("no_data|never");
     }
 
     public boolean hasRouter() {
@@ -106,9 +127,9 @@ public record HoldOptions(Map<String, String> config) {
                 Configuration.from(config).subset(prefix, true).asMap());
     }
 
-    private Optional<String> holding() {
+    private Optional<String> routerWith(String onInvalidEvent) {
         return routers().stream()
-                .filter(prefix -> value(prefix + RouterOption.ON_INVALID.key).equals(Choice.OnInvalidEvent.HOLD.text()))
+                .filter(prefix -> value(prefix + RouterOption.ON_INVALID.key).equals(onInvalidEvent))
                 .findFirst();
     }
 

@@ -40,9 +40,14 @@ record HoldReaderRow(
         return startLsn == lsn || slotStillAtCreation;
     }
 
-    /** Whether the offset covers changes that a failover lost, or that were undone before a frozen worker stored the offset. */
+    /** Whether the offset covers changes that a failover lost. */
     boolean lacks(HoldPosition offset) {
-        return offset.version() > version || (offset.step() > undoneAfter && offset.step() < undoneBefore);
+        return offset.version() > version;
+    }
+
+    /** Whether the offset covers changes that were undone before a frozen worker stored it. */
+    boolean hasUndone(HoldPosition offset) {
+        return offset.step() > undoneAfter && offset.step() < undoneBefore;
     }
 
     /**

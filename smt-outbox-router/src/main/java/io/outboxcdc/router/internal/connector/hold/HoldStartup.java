@@ -26,18 +26,28 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
 
     record Result(long firstStep, long committedStep, HeldAggregates held) {}
 
-    /** {@code sent} is how far the previous stream got. It is present only after a reconnect with at-least-once. */
-    Result align(ContinuityGuard.Start start, Optional<HoldPosition> sent) throws SQLException {
+    /**
+     * Returns empty if the offset is <i>stale</i>: a frozen worker has stored it after a successor undid steps that it covers. The
+     * slot still has those events, so the stream must start at the {@link RewoundOffset} instead.
+     *
+     * @param sent how far the previous stream got; present only after a reconnect with at-least-once
+     * @param keepsRows whether rows must stay even if the stream reads them again. Those of a snapshot must, wherever a stale
+     *     offset can follow, because the slot lacks them
+     */
+    Optional<Result> align(ContinuityGuard.Start start, Optional<HoldPosition> sent, boolean keepsRows)
+            throws SQLException {
         session.allowTableScans();
         HoldReaderRow previous = HoldReaderRow.lock(session);
         Optional<HoldPosition> offset = HoldPosition.of(start.stored());
         boolean resumesAtOffset = offset.isPresent() && !start.skipsAhead();
-        if (offset.stream().anyMatch(previous::lacks)
-                || sent.stream().anyMatch(previous::lacks)
-                || (resumesAtOffset && previous.mayLackEarlierSteps(offset.get(), start))) {
+        if (offset.stream().anyMatch(previous::lacks) || sent.stream().anyMatch(previous::lacks)) {
             throw ContinuityGuard.gap(
                     settings,
                     "has an offset that covers held events which the database lacks, as after a failover or restore");
+        }
+        if (offset.stream().anyMatch(previous::hasUndone)
+                || (resumesAtOffset && previous.mayLackEarlierSteps(offset.get(), start))) {
+            return Optional.empty();
         }
 
         long offsetStep = offset.map(HoldPosition::step).orElse(0L);
@@ -47,7 +57,7 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
         // A row that the stream does not read again stays held, because a duplicate is better than a gap.
         long sentStep = Math.max(committedStep, sent.map(HoldPosition::step).orElse(0L));
         boolean readsAgain = resumesAtOffset || previous.isRepeatedFrom(start.position());
-        boolean undone = undoAfter(settings.slot(), sentStep, readsAgain ? ALL_ROWS : ONLY_COPIES);
+        boolean undone = undoAfter(settings.slot(), sentStep, readsAgain && !keepsRows ? ALL_ROWS : ONLY_COPIES);
 
         // If no sent step awaits its commit, the whole table counts as committed, so that no later start undoes a row.
         // Only then can rows be adopted, because their steps are another slot's and say nothing about this offset.
@@ -67,9 +77,13 @@ record HoldStartup(HoldSession session, StreamSettings settings) {
                 settled && offset.isPresent() ? Math.min(undoneAfter, offsetStep) : undoneAfter,
                 recordsUndo ? firstStep : previous.undoneBefore());
         next.store(session);
+        if (next.version() == previous.version()) {
+            // No offset depends on this start. A synchronous standby may be down, or be this very connector.
+            session.list("SELECT set_config('synchronous_commit', 'local', true)", row -> true);
+        }
         session.claimed(firstStep, next.version());
         new HoldDecisions(session).apply();
-        return new Result(firstStep, next.committedStep(), HeldAggregates.load(session));
+        return Optional.of(new Result(firstStep, next.committedStep(), HeldAggregates.load(session)));
     }
 
     private void finalizeUpTo(String slot, long step) throws SQLException {

@@ -1,7 +1,6 @@
 package io.outboxcdc.router.internal.connector.hold;
 
 import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
-import io.outboxcdc.router.internal.connector.continuity.Session;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
 import io.outboxcdc.router.internal.connector.delivery.StreamErrors;
 import io.outboxcdc.router.internal.smt.config.Settings;
@@ -9,8 +8,8 @@ import io.outboxcdc.router.internal.smt.decode.SourceCatalog;
 import io.outboxcdc.router.internal.smt.route.Router;
 import io.outboxcdc.router.internal.smt.route.Verdict;
 import io.outboxcdc.sql.internal.task.HoldPosition;
+import io.outboxcdc.sql.internal.task.OffsetFacts;
 import io.outboxcdc.sql.internal.task.RowSecurity;
-import io.outboxcdc.sql.internal.task.ShardNames;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -18,11 +17,12 @@ import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
 
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A task's holds across Debezium's reconnects; inert unless {@code on.invalid.event=hold}. Only {@link #committed} is thread-safe. */
+/** A task's holds across Debezium's reconnects; inert if it does not hold. Only {@link #committed} is thread-safe. */
 public final class TaskHolds {
 
     /** Reads the next batch from the replication stream. */
@@ -31,74 +31,82 @@ public final class TaskHolds {
         List<SourceRecord> read() throws InterruptedException;
     }
 
-    private static final String RELAY_SLOT = "";
-
     private volatile Optional<HoldingStream> stream = Optional.empty();
+    private Optional<String> lacked = Optional.of("a snapshot.mode that streams");
 
     /**
      * Aligns the stored holds with the position at which a stream is about to start.
      *
      * @param exactlyOnce whether the stored offset is known to cover every record that was sent
+     * @return false if the offset is {@linkplain HoldStartup#align stale}. Nothing has changed then
      */
-    public void start(
+    public boolean start(
             StreamSettings settings,
             HoldOptions options,
             SourceCatalog catalog,
             ContinuityGuard.Start start,
             boolean exactlyOnce)
             throws SQLException {
-        Optional<Settings> router = options.router();
-        Optional<HoldPosition> sent = exactlyOnce ? Optional.empty() : stream.map(HoldingStream::sentPosition);
-        boolean inUse = router.isPresent() || HoldPosition.of(start.stored()).isPresent();
-        Optional<OutboxObjects> tables = findTables(settings, inUse);
-        if (tables.isEmpty() && router.isPresent()) {
+        Optional<HoldPosition> offset = HoldPosition.of(start.stored());
+        long writes = offset.map(HoldPosition::version).orElse(0L);
+        Optional<InstalledHolds> installed = InstalledHolds.find(settings, writes);
+        // The default continues without the tables only if no event can be waiting in them.
+        boolean required = options.option().isPresent();
+        if (installed.isEmpty()
+                && (required || (writes > 0 && options.unsetOption().isPresent()))) {
             throw new ConnectException(TaskCode.HOLD_TABLES_MISSING.message(
-                    "on.invalid.event=hold needs the table <outbox>_held. Apply sql/55_holds.sql."
-                            + " The connector's role needs its grants, the outbox's owner must be a member of its owner,"
-                            + " and table.include.list must not match it."));
+                    "The task cannot find the table <outbox>_held of sql/55_holds.sql, which table.include.list must"
+                            + " not match. Run: " + install(settings)));
         }
-        if (tables.isEmpty()) {
+        boolean writable = installed.filter(InstalledHolds::writable).isPresent();
+        boolean mayHaveEvents = installed.filter(InstalledHolds::mayHaveEvents).isPresent();
+        Optional<Settings> router = options.router().filter(wanted -> required || writable || mayHaveEvents);
+        lacked = router.isPresent() ? Optional.empty() : Optional.of(needs(settings, options, writable));
+        if (router.isEmpty() && !mayHaveEvents && !(writable && offset.isPresent())) {
             stream = Optional.empty();
-            return;
+            return true;
         }
+
+        Optional<HoldPosition> sent = exactlyOnce ? Optional.empty() : stream.map(HoldingStream::sentPosition);
+        boolean snapshot = start.stored().isEmpty()
+                ? options.takesSnapshot()
+                : new OffsetFacts(start.stored()).isOfUnfinishedSnapshot();
         // Closing only disconnects. The session reconnects when the stream needs it.
-        try (HoldSession session = new HoldSession(settings, tables.get())) {
-            HoldStartup.Result aligned =
-                    session.transaction(() -> new HoldStartup(session, settings).align(start, sent));
-            int held = aligned.held().size();
+        try (HoldSession session =
+                new HoldSession(settings, installed.orElseThrow().tables())) {
+            Optional<HoldStartup.Result> aligned = session.transaction(
+                    () -> new HoldStartup(session, settings).align(start, sent, snapshot && !exactlyOnce));
+            if (aligned.isEmpty()) {
+                return false;
+            }
+            int held = aligned.get().held().size();
             if (router.isEmpty() && held > 0) {
-                throw holdsRemain(
-                        "Slot " + settings.slot() + " holds the events of " + held
-                                + " aggregates. Set the router's on.invalid.event back to hold until their dead letters are resolved.");
+                throw new ConnectException(
+                        TaskCode.HOLDS_REMAIN.message(
+                                "Slot " + settings.slot() + " holds the events of " + held
+                                        + " aggregates. Set the router's on.invalid.event to hold until their dead letters are resolved."));
             }
-            stream = router.map(holding -> new HoldingStream(holding, catalog, session, aligned));
+            stream = router.map(holding -> new HoldingStream(holding, catalog, session, aligned.get()));
+            return true;
         }
     }
 
-    /** Finds the hold tables, if the settings or the offset use them, or if the pipeline has left rows in them. */
-    private static Optional<OutboxObjects> findTables(StreamSettings settings, boolean inUse) throws SQLException {
-        try (Session session = Session.plain(settings)) {
-            Optional<OutboxObjects> tables =
-                    OutboxObjects.withHolds(session, settings).stream().findFirst();
-            if (tables.isEmpty()) {
-                return tables;
-            }
-            String rows = "SELECT FROM " + tables.get().related("held") + " WHERE ";
-            if (exists(session, rows + "slot_name = ?", RELAY_SLOT)) {
-                throw holdsRemain(
-                        "The polling relay holds aggregates of this outbox. Run it until they are released, then restart the task.");
-            }
-            String pipeline = ShardNames.base(settings.slot());
-            return inUse || exists(session, rows + "starts_with(slot_name, ?)", pipeline) ? tables : Optional.empty();
+    private static String needs(StreamSettings settings, HoldOptions options, boolean writable) {
+        List<String> needs = new ArrayList<>(options.needsOfDefault());
+        if (!writable) {
+            needs.add("a primary server, with the tables and grants of: " + install(settings));
         }
+        return String.join("; and ", needs);
     }
 
-    private static boolean exists(Session session, String query, String slot) throws SQLException {
-        return !session.list(query + " LIMIT 1", row -> true, slot).isEmpty();
+    private static String install(StreamSettings settings) {
+        return "outboxctl holds install --connector " + settings.connector() + " --login "
+                + settings.jdbc().getUser();
     }
 
-    private static ConnectException holdsRemain(String message) {
-        return new ConnectException(TaskCode.HOLDS_REMAIN.message(message));
+    /** What the task would need to hold an aggregate; empty if it holds. */
+    public Optional<String> lacked() {
+        return lacked;
     }
 
     public List<SourceRecord> poll(Source source) throws SQLException, InterruptedException {

@@ -1,5 +1,5 @@
 /**
- * Connector: keeps what a dead letter needs in PostgreSQL, which is its row and, with {@code on.invalid.event=hold}, its
+ * Connector: keeps what a dead letter needs in PostgreSQL, which is its row and, if the task holds, its
  * <i>followers</i>, the later events of its aggregate. Internal: may change in any release.
  *
  * <p>PostgreSQL and Kafka share no transaction. Each record therefore gets a rising number, its <i>step</i>, which is stored both in its
@@ -15,8 +15,9 @@
  *   <li>While a key has entries, all its events pass through the ledger, and none leaves before an earlier dead letter of its
  *       aggregate is resolved. A redrive takes its dead letter's place.
  *   <li>Every write first checks the slot's row in {@code outbox_hold_reader}, which fences an earlier task. That row and the offset both
- *       count the writes, so one that a failover has lost fails the task with {@code OFFSET_GAP}. So does an offset that a
- *       frozen worker stores for steps that were undone, however often its successors have started since.
+ *       count the writes, so one that a failover has lost fails the task with {@code OFFSET_GAP}. If a frozen worker
+ *       stores an offset for steps that were undone, the next stream starts at the slot instead, however often its
+ *       successors have started since.
  *   <li>A follower that no longer fits the settings is published as it was held, or becomes a dead letter. Other aggregates flow.
  *   <li>A dead letter that omits a value waits until its row is found and protected from retention. If that is impossible, the
  *       task fails.

@@ -1,6 +1,7 @@
 package io.outboxcdc.router.internal.connector.task;
 
 import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
+import io.outboxcdc.router.internal.connector.continuity.RewoundOffset;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
 import io.outboxcdc.router.internal.connector.delivery.DeliveryGuard;
 import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
@@ -63,8 +64,11 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
         return () -> keptRows.ifPresent(KeptRowWriter::beforeKafkaCommit);
     }
 
-    /** Prepares the kept rows and {@linkplain TaskHolds#start the holds} for a stream that is about to start. */
-    public void start(
+    /**
+     * Prepares the kept rows and {@linkplain TaskHolds#start the holds} for a stream that is about to start. If it returns an
+     * offset, the stored one is stale, and the start must be repeated with that one.
+     */
+    public Optional<Map<String, ?>> start(
             StreamSettings stream, Map<String, String> config, ContinuityGuard.Start start, boolean exactlyOnce) {
         if (keptRows.isEmpty()) {
             DatabaseRetry retry = new DatabaseRetry(guard.flatMap(DeliveryGuard::outageWait));
@@ -77,7 +81,9 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
         try {
             keptRows.get().start();
             RoutingReport.send(stream, config);
-            holds.start(stream, new HoldOptions(config), this, start, exactlyOnce);
+            return holds.start(stream, new HoldOptions(config), this, start, exactlyOnce)
+                    ? Optional.empty()
+                    : Optional.of(RewoundOffset.of(stream, start.stored()));
         } catch (SQLException e) {
             throw TaskHolds.failure(e);
         }
@@ -107,6 +113,11 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
     @Override
     public TopicCatalog topics() {
         return guard.map(DeliveryGuard::topics).orElse(TopicCatalog.UNKNOWN);
+    }
+
+    @Override
+    public Optional<String> lackedForHolds() {
+        return holds.lacked();
     }
 
     @Override

@@ -253,11 +253,12 @@ public enum RouterOption {
             "on.invalid.event",
             Group.SAFETY,
             "Invalid rows",
-            OptionKind.text("dead-letter", Check.oneOf(Choice.OnInvalidEvent.class)),
+            OptionKind.text("hold", Check.oneOf(Choice.OnInvalidEvent.class)),
             HIGH,
-            "How to handle an invalid row: dead-letter sends it to dead.letter.topic and continues; fail"
-                    + " fails the task, which preserves the aggregate's order; hold sends it to dead.letter.topic and"
-                    + " delays only the later events of its aggregate. hold needs OutboxConnector or the relay."),
+            "How to handle an invalid row: hold sends it to dead.letter.topic and delays only the later events of its"
+                    + " aggregate; dead-letter lets them overtake it; fail fails the task. hold needs the hold tables,"
+                    + " and OutboxConnector or the relay. Without them, the default is fail. For a logical message, it"
+                    + " is dead-letter."),
     ON_INCOMPLETE(
             "on.incomplete.dead.letter",
             Group.SAFETY,

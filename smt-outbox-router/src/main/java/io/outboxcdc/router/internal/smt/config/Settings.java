@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
  * The parsed values of the {@linkplain RouterOption options}. Immutable.
  *
  * @param tables         patterns for the outbox tables; empty for every table
+ * @param holdsByDefault whether {@code onInvalidEvent} was left unset, so that a task that cannot hold may still publish valid events
  * @param maxRecordBytes measured before conversion
  * @param lastPartition  the highest partition that a row may name
  * @param expansion      empty unless JSON payloads are expanded
@@ -21,6 +22,7 @@ public record Settings(
         Routing routing,
         Optional<String> eventTypeHeader,
         Choice.OnInvalidEvent onInvalidEvent,
+        boolean holdsByDefault,
         Choice.OnIncomplete onIncomplete,
         int maxHeldAggregates,
         String deadLetterTopic,

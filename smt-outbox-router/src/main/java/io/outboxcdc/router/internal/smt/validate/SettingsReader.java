@@ -122,6 +122,7 @@ public final class SettingsReader {
                         stockCompatible()),
                 typeHeader,
                 Choice.parse(Choice.OnInvalidEvent.class, required(RouterOption.ON_INVALID)),
+                !given.contains(RouterOption.ON_INVALID.key),
                 Choice.parse(Choice.OnIncomplete.class, required(RouterOption.ON_INCOMPLETE)),
                 (Integer) value(RouterOption.MAX_HELD),
                 required(RouterOption.DEAD_LETTER_TOPIC),

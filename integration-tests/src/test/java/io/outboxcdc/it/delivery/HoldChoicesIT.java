@@ -1,0 +1,192 @@
+package io.outboxcdc.it.delivery;
+
+import static io.outboxcdc.it.fixture.ConnectorVariant.ROUTER;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.ConvertedOutbox;
+import io.outboxcdc.it.fixture.FailedTask;
+import io.outboxcdc.it.fixture.OperatedPipeline;
+import io.outboxcdc.it.fixture.OutboxRow;
+import io.outboxcdc.it.fixture.PrintedAdvice;
+import io.outboxcdc.it.fixture.StackReset;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/** With {@code on.invalid.event} unset, no event overtakes an invalid one. A task that cannot hold fails, and names the choices. */
+@Tag("full")
+class HoldChoicesIT extends OperatedPipeline {
+
+    private static final String CODE = "EVENT_INVALID";
+
+    @TempDir
+    Path folder;
+
+    @AfterEach
+    void removeConnectors() {
+        StackReset.removeConnectors(connect());
+    }
+
+    @Test
+    @Tag("ci")
+    void theShippedPipelineKeepsTheOrderOfAnEventThatItsTopicRefuses() throws Exception {
+        String topic = "outbox.event.order";
+        kafka().createTopic(topic, Map.of("max.message.bytes", "20000"));
+        pipeline.deployConnector();
+        OutboxRow event = OutboxRow.of("order").key("a");
+        UUID first = outbox.insert(event);
+        UUID refused = outbox.insert(event.payload('"' + "x".repeat(30_000) + '"'));
+        UUID third = outbox.insert(event);
+        delivered(OutboxRow.of("customer"));
+        assertThat(topics.idsOf(topic)).containsExactly(first);
+
+        kafka().configure(topic, "max.message.bytes", "1000000");
+        connect().restart("outbox"); // the task would learn the new limit only after a while
+        run(0, "deadletters redrive --yes " + refused);
+
+        topics.await(topic, third, SOON);
+        assertThat(topics.idsOf(topic)).containsExactly(first, refused, third);
+    }
+
+    @Test
+    @Tag("ci")
+    void installingTheTablesAsTheErrorSaysKeepsTheOrder() throws Exception {
+        ConvertedOutbox own = new ConvertedOutbox(pipeline.stack(), topics, "own");
+        ConnectorVariant connector = withOwnRoles(own);
+        connector.deploy(connect());
+        List<UUID> events = writeValidInvalidValid(own);
+        PrintedAdvice error = new PrintedAdvice(CODE, FailedTask.awaitCause(connect(), own.name()));
+        assertThat(error.text()).startsWith(CODE + ":");
+
+        run(0, error.first("outboxctl (holds install .*)"));
+
+        topics.await(own.events(), own.insert("b", "{}"), SOON);
+        assertThat(topics.idsOf(own.events())).contains(events.get(0)).doesNotContain(events.get(2));
+        assertThat(findings(1, connector.withDebeziumsClass())).contains("HOLDS_REMAIN");
+        run(0, "deadletters redrive --all --yes --connector=own --set-null headers");
+        topics.await(own.events(), events.get(2), SOON);
+        assertThat(topics.idsOf(own.events())).containsSubsequence(events).hasSize(4);
+        assertThat(findings(0, connector.withDebeziumsClass())).doesNotContain("HOLDS_REMAIN");
+    }
+
+    @Test
+    void installingTheTablesAsDeploySaysEndsItsWarning() throws Exception {
+        ConnectorVariant connector = withOwnRoles(new ConvertedOutbox(pipeline.stack(), topics, "planned"));
+        PrintedAdvice warning = PrintedAdvice.of(CODE, PrintedAdvice.in(json(0, "deploy --dry-run " + file(connector))));
+        String install = warning.first("outboxctl (holds install .*)")
+                .replace("FILE", file(connector).toString());
+
+        run(0, install);
+        run(0, install);
+
+        assertThat(findings(0, connector)).doesNotContain(CODE);
+        assertThat(outbox.text("SELECT has_table_privilege('outbox_monitor', 'planned_waiting', 'SELECT')"))
+                .isEqualTo("t");
+        run(0, "schema apply --only=outbox --table=planned");
+        assertThat(outbox.text("SELECT to_regclass('planned_slot') IS NULL")).isEqualTo("t");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "overtaken, connector.class=io.outboxcdc.router.OutboxConnector",
+        "stock, connector.class=io.debezium.connector.postgresql.PostgresConnector errors.tolerance=all"
+    })
+    void choosingDeadLettersAsTheErrorSaysLetsLaterEventsOvertake(String name, String settings) throws Exception {
+        ConvertedOutbox own = new ConvertedOutbox(pipeline.stack(), topics, name).start("jsonb", settings);
+        List<UUID> events = writeValidInvalidValid(own);
+        assertThat(FailedTask.awaitCause(connect(), name)).startsWith(CODE + ":").contains("dead-letter");
+        assertThat(topics.idsOf(own.events())).doesNotContain(events.get(2));
+
+        connect().put(name, own.connector(settings).with(ROUTER + "on.invalid.event", "dead-letter").json());
+
+        topics.await(own.events(), events.get(2), SOON);
+        assertThat(topics.idsOf(own.events())).containsExactly(events.get(0), events.get(2));
+        assertThat(topics.idsOf(own.letters())).containsExactly(events.get(1));
+    }
+
+    @Test
+    void theOffsetOfAFrozenWorkerIsReplacedByTheSlotsPosition() throws Exception {
+        ConvertedOutbox own = new ConvertedOutbox(pipeline.stack(), topics, "frozen");
+        ConnectorVariant connector = withOwnRoles(own);
+        run(0, "holds install --connector-config " + file(connector));
+        outbox.execute("SELECT pg_copy_logical_replication_slot('frozen', 'unconfirmed')");
+        connector.deploy(connect());
+        List<UUID> events = writeValidInvalidValid(own);
+        own.await(own.events(), own.insert("b", "{}"));
+        dropSlot("frozen", "frozen");
+        // As a successor leaves them that started before the offset was stored, and has undone its steps.
+        outbox.execute("SELECT pg_copy_logical_replication_slot('unconfirmed', 'frozen')");
+        outbox.execute("""
+                DELETE FROM frozen_held;
+                UPDATE frozen_hold_reader SET undone_after = first_step, undone_before = 2 * first_step,
+                    first_step = 2 * first_step, committed_step = 2 * first_step, version = version + 1""");
+
+        connect().resume("frozen");
+
+        await().atMost(SOON).until(() -> outbox.number("SELECT count(*) FROM frozen_waiting") == 2);
+        own.await(own.events(), own.insert("b", "{}"));
+        run(0, "deadletters redrive --all --yes --connector=frozen --set-null headers");
+        own.await(own.events(), events.get(2));
+        assertThat(topics.idsOf(own.events()).stream().distinct()).containsSubsequence(events);
+    }
+
+    @Test
+    void aSnapshotHoldsLikeTheStream() throws Exception {
+        ConvertedOutbox own = new ConvertedOutbox(pipeline.stack(), topics, "snapshot");
+        ConnectorVariant connector =
+                withOwnRoles(own).with("snapshot.mode", "initial").without(ROUTER + "snapshot.events");
+        outbox.execute("GRANT SELECT ON snapshot TO snapshot_login");
+        run(0, "holds install --connector-config " + file(connector));
+        List<UUID> events = writeValidInvalidValid(own);
+
+        connector.deploy(connect());
+
+        own.await(own.letters(), events.get(1));
+        UUID streamed = own.insert("a", "{}");
+        own.await(own.events(), own.insert("b", "{}"));
+        run(0, "deadletters redrive --all --yes --connector=snapshot --set-null headers");
+        own.await(own.events(), streamed);
+        assertThat(topics.idsOf(own.events()))
+                .containsSubsequence(events.get(0), events.get(1), events.get(2), streamed)
+                .hasSize(5);
+    }
+
+    /** Creates a table whose owner and login have none of the shipped roles. */
+    private static ConnectorVariant withOwnRoles(ConvertedOutbox table) throws Exception {
+        ConnectorVariant connector = table.connector("database.user=" + table.name() + "_login");
+        connector.createTable(outbox, "jsonb");
+        outbox.execute("CREATE ROLE %1$s_login LOGIN REPLICATION PASSWORD '%2$s'; CREATE ROLE %1$s_app; ALTER TABLE %1$s OWNER TO %1$s_app"
+                .formatted(table.name(), pipeline.stack().cdcPassword()));
+        return connector;
+    }
+
+    private static List<UUID> writeValidInvalidValid(ConvertedOutbox table) throws Exception {
+        UUID first = table.insert("a", "1");
+        UUID invalid = UUID.randomUUID();
+        outbox.execute("INSERT INTO %1$s (id, aggregate_type, aggregate_id, payload, headers) VALUES ('%2$s', '%1$s', 'a', '2', '[]')"
+                .formatted(table.name(), invalid));
+        return List.of(first, invalid, table.insert("a", "3"));
+    }
+
+    private List<String> findings(int exitCode, ConnectorVariant connector) throws Exception {
+        return PrintedAdvice.in(json(exitCode, "deploy --dry-run " + file(connector))).stream()
+                .map(PrintedAdvice::code)
+                .toList();
+    }
+
+    private Path file(ConnectorVariant connector) throws Exception {
+        String name = ConnectorVariant.settings(connector.json()).getOrDefault("slot.name", "");
+        return Files.writeString(folder.resolve("connector.json"), connector.with("name", name).json());
+    }
+}

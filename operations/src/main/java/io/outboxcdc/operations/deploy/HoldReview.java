@@ -1,0 +1,96 @@
+package io.outboxcdc.operations.deploy;
+
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.table.HeldCount;
+import io.outboxcdc.pipeline.postgres.table.HoldTables;
+import io.outboxcdc.router.internal.connector.hold.HoldOptions;
+import io.outboxcdc.sql.internal.task.TaskCode;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+
+/** Says beforehand that a task would fail at an invalid event because it cannot hold, or would abandon the events that it holds. */
+record HoldReview(Pipeline pipeline) {
+
+    private static final String INSTALL = "outboxctl holds install";
+
+    /** A login that is unknown here counts as permitted. */
+    private static final String WRITABLE = """
+            SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace LEFT JOIN pg_roles login ON rolname = ?
+            WHERE (nspname, relname) = (?, ?) AND has_table_privilege(login.oid, c.oid, 'INSERT') IS NOT FALSE""";
+
+    private static final String INSUFFICIENT_PRIVILEGE = "42501";
+
+    /** The finding that the settings alone give. */
+    Optional<Finding> ofSettings() {
+        if (pipeline.readsBinlog()) {
+            return failsAtInvalidEvent("Holding only its aggregate needs PostgreSQL.");
+        }
+        if (!pipeline.usesOutboxConnector()) {
+            return failsAtInvalidEvent(
+                    "To hold only its aggregate, use io.outboxcdc.router.OutboxConnector, and run: " + INSTALL);
+        }
+        List<String> needs = options().needsOfDefault();
+        return needs.isEmpty()
+                ? Optional.empty()
+                : failsAtInvalidEvent(
+                        "To hold only its aggregate, the task needs " + String.join("; and ", needs) + ".");
+    }
+
+    /** {@code connection} must be in auto-commit mode. */
+    Optional<Finding> ofDatabase(Connection connection, List<TableId> outboxes) throws SQLException {
+        if (!pipeline.mayHold() || !options().needsOfDefault().isEmpty()) {
+            return abandoned(connection, outboxes);
+        }
+        for (TableId outbox : outboxes) {
+            TableId held = Sql.related(outbox, "held");
+            if (Sql.hasRows(connection, WRITABLE, pipeline.role().orElse(""), held.schema(), held.name())) {
+                return Optional.empty();
+            }
+        }
+        return outboxes.isEmpty()
+                ? Optional.empty()
+                : failsAtInvalidEvent("To hold only its aggregate, run: " + INSTALL + " --connector-config FILE"
+ + (pipeline.role().isPresent() ? "" : " --login ROLE"));
+    }
+
+    private Optional<Finding> abandoned(Connection connection, List<TableId> outboxes) throws SQLException {
+        HeldCount held;
+        try {
+            held = HoldTables.of(connection, outboxes, false)
+                    .count(connection, pipeline.slot().stream().toList());
+        } catch (SQLException e) {
+            if (INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+        return held.aggregates() == 0
+                ? Optional.empty()
+                : Optional.of(Finding.error(
+                        TaskCode.HOLDS_REMAIN.name(),
+                        "router",
+                        held.describe() + ", which these settings would never publish",
+                        "Keep OutboxConnector and on.invalid.event=hold until outboxctl holds list shows none."));
+    }
+
+    private Optional<Finding> failsAtInvalidEvent(String toHold) {
+        return options()
+                .unsetOption()
+                .map(option -> Finding.warning(
+                        TaskCode.EVENT_INVALID.name(),
+                        "router",
+                        "an invalid row will fail the task, which cannot hold its aggregate",
+                        "To let later events overtake its dead letter, set " + option
+                                + "=dead-letter. To accept the failure, set it to fail. " + toHold));
+    }
+
+    private HoldOptions options() {
+        return new HoldOptions(pipeline.settings().raw());
+    }
+}

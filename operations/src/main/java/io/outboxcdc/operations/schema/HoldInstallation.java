@@ -1,0 +1,106 @@
+package io.outboxcdc.operations.schema;
+
+import io.outboxcdc.pipeline.postgres.table.HoldTables;
+import io.outboxcdc.pipeline.operation.OperationException;
+import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.PipelineNames;
+import io.outboxcdc.sql.TableName;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Installs the hold tables beside an outbox, and lets its connector use them. The outbox itself is not changed.
+ *
+ * @param login the connector's
+ */
+public record HoldInstallation(SchemaPlan plan, String login) {
+
+    private static final String HOLDS = "55_holds.sql";
+    private static final int LONGEST_NAME = 36;
+
+    /** Without this, the installer would need the privileges to create a slot, and an unused role would get REPLICATION. */
+    private static final Map<String, String> WITHOUT_REPLICATION = Map.of("outbox.replication", "off");
+
+    /**
+     * The task trusts the tables only if the outbox's owner is a member of their owner. The monitor of a user's own table has no
+     * role but {@code pg_monitor}.
+     */
+    private static final String GRANTS = """
+            SELECT statement FROM (SELECT ?::name, ?::name, ?::name, ?::name) AS given (owner, cdc, login, waiting)
+            JOIN pg_class outbox ON outbox.oid = ?::regclass JOIN pg_namespace n ON n.oid = relnamespace, LATERAL (VALUES
+                (format('GRANT %I TO %s', owner, relowner::regrole), NOT pg_has_role(relowner, owner, 'MEMBER')),
+                (format('GRANT %I TO %I', cdc, login), NOT pg_has_role(login, cdc, 'USAGE')),
+                (format('GRANT USAGE ON SCHEMA %I TO %I', nspname, cdc), NOT has_schema_privilege(login, n.oid, 'USAGE')),
+                (format('GRANT USAGE ON SCHEMA %I TO pg_monitor', nspname),
+                    relowner <> owner::text::regrole AND NOT has_schema_privilege('pg_monitor', n.oid, 'USAGE')),
+                (format('GRANT SELECT ON %I.%I TO pg_monitor', nspname, waiting), relowner <> owner::text::regrole))
+                AS wanted (statement, needed)
+            WHERE needed""";
+
+    /** One set of tables serves all outboxes of a connector, so an outbox that has them is preferred. */
+    public static TableId choose(Connection connection, List<TableId> outboxes) throws SQLException {
+        return HoldTables.of(connection, outboxes, true).outboxes().stream()
+                .findFirst()
+                .orElse(outboxes.get(0));
+    }
+
+    /**
+     * Changes nothing.
+     *
+     * @param name begins the names of the roles. By default it is that of the table's installation, or else has the slot's, because
+     *     a server's databases share its roles
+     * @throws IllegalArgumentException if a name is invalid
+     */
+    public static HoldInstallation plan(
+            Connection connection, TableId outbox, String slot, String login, Optional<String> name)
+            throws SQLException {
+        if (!Sql.hasRows(connection, "SELECT FROM pg_roles WHERE rolname = ?", login)) {
+            throw new OperationException(
+                    "There is no role " + login + ". Create the connector's login, or name it with --login.");
+        }
+        TableName table = new TableName(outbox.schema(), outbox.name());
+        Installation installed = new SchemaReader(connection).outbox(table);
+        Optional<String> chosen = name.or(
+                () -> installed.exists() ? Optional.empty() : Optional.of(nameFor(slot)));
+        PipelineNames names = InstalledNames.resolve(connection, chosen, Optional.of(table), Optional.empty());
+        Installation noInbox = new Installation(names.inbox(), Optional.empty(), List.of());
+        SchemaPlan plan = installed.exists()
+                ? new SchemaPlan(names, installed, noInbox, List.of(HOLDS), Map.of(), Map.of())
+                : new SchemaPlan(
+                        names,
+                        installed,
+                        noInbox,
+                        List.of("10_roles.sql", "15_event_rules.sql", HOLDS),
+                        Map.of(),
+                        WITHOUT_REPLICATION);
+        return new HoldInstallation(plan, login);
+    }
+
+    private static String nameFor(String slot) {
+        String name = "holds_" + Shard.of(slot).base();
+        return name.substring(0, Math.min(name.length(), LONGEST_NAME));
+    }
+
+    /** Safe to interrupt and repeat. */
+    public void apply(SchemaUpgrade upgrade) throws SQLException, InterruptedException {
+        PipelineNames names = plan.names();
+        upgrade.apply(plan, new Logins(names, List.of()));
+        for (String grant : Sql.texts(
+                upgrade.connection(),
+                GRANTS,
+                names.role("owner"),
+                names.role("cdc"),
+                login,
+                names.outbox().related("waiting").table(),
+                names.outbox().sql())) {
+            Sql.execute(upgrade.connection(), grant);
+            upgrade.progress().accept("Done: " + grant);
+        }
+    }
+}
