@@ -266,14 +266,18 @@ $limit$;
 
 -- The audits of the registered slots, with their tables from 57_audit.sql, which is optional. A connector with several outboxes
 -- has one audit, which can be stored beside another outbox. Only the owner's tables are read, since querying another role's
--- object could run that role's code.
+-- object could run that role's code. An audit that only outboxctl maintain has run counts as abandoned after a day, because
+-- that command may have been run once, by hand.
 CREATE OR REPLACE FUNCTION public.outbox_audits()
 RETURNS TABLE (pipeline text, checked_at timestamptz, marks regclass, events regclass)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $audits$
 DECLARE
     states text;
 BEGIN
-    SELECT string_agg(format('SELECT pipeline, checked_at, %s::regclass AS marks, %s::regclass AS events FROM %s',
+    SELECT string_agg(format($$SELECT pipeline,
+            CASE WHEN obstacle = 'waiting for the next run of outboxctl maintain' AND checked_at < now() - interval '1 day'
+                THEN '-infinity' ELSE checked_at END AS checked_at,
+            %s::regclass AS marks, %s::regclass AS events FROM %s$$,
         m.oid, e.oid, s.oid::regclass), ' UNION ALL ') INTO states
     FROM pg_class s
     JOIN pg_class m ON (m.relname, m.relnamespace, m.relowner) = ((left(s.relname, -5) || 'mark')::name, s.relnamespace, s.relowner)
@@ -376,8 +380,8 @@ BEGIN
         CONTINUE WHEN latest.before_xid >= before_xid;
         before_xid := latest.before_xid;
         taken_at := latest.taken_at;
-        reason := format('the audit has not compared all rows since %s; start or repair the monitor, '
-            'or skip them with: DELETE FROM %s WHERE pipeline = %L', date_trunc('second', taken_at), audit.marks, audit.pipeline);
+        reason := format('the audit has not compared all rows since %s; run the monitor, or outboxctl maintain with access to '
+            'Connect and Kafka, or skip them with: DELETE FROM %s WHERE pipeline = %L', date_trunc('second', taken_at), audit.marks, audit.pipeline);
     END LOOP;
 END
 $audited$;

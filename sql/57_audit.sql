@@ -1,4 +1,4 @@
--- 57  The state of the monitor's delivery audit, which compares outbox rows with Kafka records.
+-- 57  The state of the delivery audit, which compares outbox rows with Kafka records.
 -- PostgreSQL 14 to 18. May be applied again at any time. Needs only scripts 10 and 15, so it also suits your own outbox table.
 --
 --   outbox_audit_state  one row per audited pipeline
@@ -83,6 +83,14 @@ BEGIN
         'Findings of the delivery audit. Until an event arrives or is accepted, a missing one suspends retention, and an unverified one keeps its row.';
 END
 $unverified$;
+
+DO $command$
+BEGIN
+    IF NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_audit_state'::regclass AND attname = 'next_mark') THEN
+        ALTER TABLE public.outbox_audit_state ADD COLUMN next_mark jsonb; -- up to where the next outboxctl maintain compares
+    END IF;
+END
+$command$;
 
 -- How often outboxctl has replayed an event. The count is in the row's headers, which the monitor may not read.
 CREATE OR REPLACE FUNCTION public.outbox_replay_count(uuid) RETURNS int

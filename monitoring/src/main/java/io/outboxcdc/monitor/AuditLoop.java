@@ -6,12 +6,14 @@ import io.outboxcdc.delivery.verify.AddressCheck;
 import io.outboxcdc.delivery.verify.KafkaTopicLog;
 import io.outboxcdc.health.read.DatabaseTarget;
 import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.sample.HealthSample.ClusterStatus;
 import io.outboxcdc.health.state.AcceptedFilter;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.pipeline.connect.ConnectRestException;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.TableId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -21,15 +23,25 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Repeats the audit of one pipeline until its thread is interrupted. */
+/**
+ * Repeats the audit of one pipeline until its thread is interrupted.
+ *
+ * @param delayed is told after each round which outboxes must keep their rows until a later one
+ */
 record AuditLoop(
         DatabaseTarget database,
         List<ExpectedSlot> shards,
         Configuration configuration,
         Duration interval,
-        Supplier<HealthSample> healthSample) {
+        Supplier<HealthSample> healthSample,
+        Consumer<Predicate<TableId>> delayed) {
+
+    static final Predicate<TableId> ALL = outbox -> true;
+    private static final Predicate<TableId> NONE = ALL.negate();
 
     private static final Logger LOG = LoggerFactory.getLogger("slot-monitor.audit");
     private static final Duration MAX_EXTENDED_PAUSE = Duration.ofMinutes(1);
@@ -46,7 +58,7 @@ record AuditLoop(
             }
             while (true) {
                 long started = System.nanoTime();
-                attempt(audit, log, Duration.ofNanos(started - begin));
+                delayed.accept(attempt(audit, log, Duration.ofNanos(started - begin)));
                 // Slow rounds, such as scans of a table without an index, must not keep the database busy.
                 long took = Duration.ofNanos(System.nanoTime() - started).toMillis();
                 Thread.sleep(Math.max(interval.toMillis(), Math.min(took, MAX_EXTENDED_PAUSE.toMillis())));
@@ -68,37 +80,46 @@ record AuditLoop(
         }
     }
 
-    /** Shards share their routing, so the configuration of any shard will do. */
-    private void attempt(Audit audit, AuditLog log, Duration uptime) throws InterruptedException {
+    /** Returns the outboxes whose retention must wait. Shards share their routing, so the configuration of any shard will do. */
+    private Predicate<TableId> attempt(Audit audit, AuditLog log, Duration uptime) throws InterruptedException {
+        Predicate<TableId> outboxes = ALL;
         try {
+            boolean connectAnswers = true;
             for (ExpectedSlot shard : shards) {
-                Optional<ConnectTarget> cluster = configuration.clusterWithKafka(shard);
-                Optional<Pipeline> pipeline =
-                        cluster.filter(found -> isSampled(shard)).flatMap(found -> found.deployed(shard));
+                ConnectTarget cluster = configuration.clusterWithKafka(shard).orElseThrow();
+                Optional<ClusterStatus> sampled = healthSample.get().cluster(cluster.name());
+                connectAnswers &=
+                        sampled.flatMap(status -> status.reading().value()).isPresent();
+                Optional<Pipeline> pipeline = sampled.filter(status -> hasConnector(status, shard))
+                        .flatMap(status -> cluster.deployed(shard));
                 if (pipeline.isPresent()) {
-                    round(audit, shard, pipeline.get(), cluster.orElseThrow());
+                    outboxes = pipeline.get()::isOutbox;
+                    boolean ran = round(audit, shard, pipeline.get(), cluster);
                     log.succeeded();
-                    return;
+                    return ran ? NONE : outboxes;
                 }
             }
-            log.lacksConnector("its connector is not deployed", uptime);
+            log.lacksConnector(
+                    connectAnswers ? "its connector is not deployed" : "Kafka Connect cannot be read", uptime);
+            // Another program may read the slot, as Debezium Server does.
+            return connectAnswers ? NONE : ALL;
         } catch (ConnectRestException e) {
             log.lacksConnector(Audit.describe(e), uptime);
+            return ALL;
         } catch (SQLException | RuntimeException e) {
             log.failed(Audit.describe(e));
+            return Audit.isImpossible(e) ? NONE : outboxes;
         }
     }
 
-    private boolean isSampled(ExpectedSlot shard) {
+    private static boolean hasConnector(ClusterStatus cluster, ExpectedSlot shard) {
         return shard.connector()
-                .flatMap(connector -> healthSample
-                        .get()
-                        .cluster(connector.cluster())
-                        .map(cluster -> cluster.lastKnown().get(connector.name())))
+                .map(connector -> cluster.lastKnown().get(connector.name()))
                 .isPresent();
     }
 
-    private void round(Audit audit, ExpectedSlot shard, Pipeline pipeline, ConnectTarget cluster)
+    /** Returns whether the round could run. */
+    private boolean round(Audit audit, ExpectedSlot shard, Pipeline pipeline, ConnectTarget cluster)
             throws SQLException, InterruptedException {
         AddressCheck.refuse(new AddressCheck(database.address())
                 .ofKafka(OutboxTables.of(Optional.of(pipeline)), List.of(shard.slot()), cluster.kafka()));
@@ -112,5 +133,6 @@ record AuditLoop(
         if (filters.isPresent()) {
             audit.round(pipeline, filters.get()::contains, () -> new KafkaTopicLog(cluster.kafka(), pipeline));
         }
+        return filters.isPresent();
     }
 }

@@ -4,18 +4,25 @@ import io.outboxcdc.health.read.DatabaseTarget;
 import io.outboxcdc.health.sample.HealthSample;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.service.Daemons;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Audits each pipeline whose Kafka is known, on its own thread. The results reach the sampler through the database. */
 final class AuditSchedule implements AutoCloseable {
 
+    private record Key(String database, String pipeline) {}
+
     private final List<Thread> threads = new ArrayList<>();
+    private final Map<Key, Predicate<TableId>> delayed = new ConcurrentHashMap<>();
 
     AuditSchedule(Configuration configuration, Supplier<HealthSample> healthSample) {
         for (DatabaseTarget database : configuration.databases()) {
@@ -27,9 +34,29 @@ final class AuditSchedule implements AutoCloseable {
                     .filter(slot -> slot.servesOutbox()
                             && configuration.clusterWithKafka(slot).isPresent())
                     .collect(Collectors.groupingBy(slot -> Shard.of(slot.slot()).base()))
-                    .forEach((name, shards) -> threads.add(Daemons.named("slot-monitor-audit-" + name)
-                            .newThread(new AuditLoop(database, shards, configuration, interval, healthSample)::run)));
+                    .forEach((name, shards) -> {
+                        Key key = new Key(database.name(), name);
+                        delayed.put(key, AuditLoop.ALL);
+                        AuditLoop loop = new AuditLoop(
+                                database,
+                                shards,
+                                configuration,
+                                interval,
+                                healthSample,
+                                outboxes -> delayed.put(key, outboxes));
+                        threads.add(Daemons.named("slot-monitor-audit-" + name).newThread(loop::run));
+                    });
         }
+    }
+
+    /**
+     * Whether an outbox must keep all its rows, because its audit has not yet run, or has just failed. Otherwise the audit's
+     * checkpoint tells retention which rows it may delete.
+     */
+    boolean delaysRetention(String database, TableId outbox) {
+        return delayed.entrySet().stream()
+                .anyMatch(audit -> audit.getKey().database().equals(database)
+                        && audit.getValue().test(outbox));
     }
 
     void start() {

@@ -107,9 +107,9 @@ public final class SlotMonitor implements AutoCloseable {
                                 cluster -> cluster.kafka().getOrDefault("bootstrap.servers", ""))));
         this.actions = new Actions(
                 configuration.actions(), sources, configuration.alerts().holds());
-        this.upkeep = new UpkeepSchedule(configuration);
         this.audits = new AuditSchedule(configuration, () -> view.healthSample());
         this.comparisons = new PublicationComparisons(configuration);
+        this.upkeep = new UpkeepSchedule(configuration, audits::delaysRetention);
         this.unresolved = new UnresolvedWatch(configuration.databases(), configuration.clusters());
         this.recoveryServices = new RecoveryServices(sources);
         this.stateFile = new StateFile(configuration.stateFile());

@@ -59,6 +59,11 @@ public final class PipelineArguments {
         return access;
     }
 
+    /** Whether a file, a connector or Kafka Connect is named. */
+    public boolean isGiven() {
+        return file != null || connect.named().isPresent() || connect.isGiven();
+    }
+
     /** Reads the pipeline; empty if no configuration was given. */
     public Optional<Pipeline> read() {
         return readForAnyDatabase().map(PostgresOnly::require);
@@ -69,10 +74,10 @@ public final class PipelineArguments {
         if (file != null) {
             return Optional.of(routing(settings(file), file.toString()));
         }
-        boolean named = connect.named().isPresent();
-        if (!named && !connect.isGiven()) {
+        if (!isGiven()) {
             return Optional.empty();
         }
+        boolean named = connect.named().isPresent();
         String name = chosenName();
         try {
             Map<String, String> settings = connect.client()

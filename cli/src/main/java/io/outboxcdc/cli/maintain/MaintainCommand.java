@@ -39,7 +39,7 @@ import java.util.Set;
         name = "maintain",
         description = {
             "Creates upcoming partitions and deletes expired events that every slot has confirmed. Run it every minute.",
-            "Prints each change, and the reason for anything that was kept. With access to Kafka, it first reads the dead letters, whose rows it keeps."
+            "Prints each change, and the reason for anything that was kept. With access to Connect and Kafka, it deletes only rows that it or the monitor has compared with Kafka."
         })
 public final class MaintainCommand extends PipelineCommand {
 
@@ -101,6 +101,8 @@ public final class MaintainCommand extends PipelineCommand {
             new ChangedPublication(connection, database.address(), kafka.client(), output.err())
                     .compare(connector.get());
         }
+        Set<TableId> unaudited =
+                new RetentionAudit(database.address(), kafka, this::warn).run(outboxes, connector, pipeline.isGiven());
         for (TableId outbox : outboxes) {
             TableName table = new TableName(outbox.schema(), outbox.name());
             String prefix = outboxes.size() > 1 ? table + ": " : "";
@@ -108,7 +110,7 @@ public final class MaintainCommand extends PipelineCommand {
                 if (readsLetters) {
                     readLetters(connection, outbox, connector);
                 }
-                List<String> done = round(connection, database.address(), table).stream()
+                List<String> done = round(connection, table, unaudited.contains(outbox)).stream()
                         .map(UpkeepStep::toString)
                         .toList();
                 done.forEach(step -> output.text().println(prefix + step));
@@ -166,15 +168,17 @@ public final class MaintainCommand extends PipelineCommand {
         }
     }
 
-    private static List<UpkeepStep> round(Connection connection, DatabaseAddress address, TableName table)
+    private List<UpkeepStep> round(Connection connection, TableName table, boolean keepsRows)
             throws SQLException, InterruptedException {
         try {
-            return OutboxUpkeep.round(connection, table);
+            return keepsRows
+                    ? OutboxUpkeep.roundWithoutRetention(connection, table)
+                    : OutboxUpkeep.round(connection, table);
         } catch (SQLException e) {
             if (NOT_THERE.contains(String.valueOf(e.getSQLState()))
                     && new CatalogReader(connection).isOfRelay(TableId.parse(table.toString()))) {
                 throw new CommandFailure(
-                        "the polling relay publishes the outbox in " + address
+                        "the polling relay publishes the outbox in " + database.address()
                                 + ", and removes its rows by itself after retention.ms: it needs no maintenance."
                                 + " See docs/how-to/run-the-polling-relay.md.",
                         e);

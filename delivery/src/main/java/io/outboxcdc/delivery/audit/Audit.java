@@ -2,18 +2,18 @@ package io.outboxcdc.delivery.audit;
 
 import io.outboxcdc.delivery.checkpoint.Checkpoints;
 import io.outboxcdc.delivery.checkpoint.LogLoss;
-import io.outboxcdc.delivery.checkpoint.LogPositions;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.delivery.topic.EventTopics;
 import io.outboxcdc.delivery.topic.TopicLog;
 import io.outboxcdc.delivery.verify.VerifyOptions;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
-import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.table.AuditFindingsTable;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthorizationException;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -78,19 +78,61 @@ public final class Audit {
         try (Connection connection = database.connect(SESSION)) {
             AuditStore.configure(connection);
             AuditScope scope = AuditScope.read(connection, pipeline, acceptsFilter);
-            AuditStore store = new AuditStore(connection, new AuditFindingsTable(scope.home(connection, name), name));
-            try (TopicLog log = kafka.get()) {
-                scope.requireAuditable(connection);
-                String awaited = advance(store, scope, log);
-                store.setObstacle(scope.retentionProblem(store).orElse(awaited));
-            } catch (SQLException | RuntimeException e) {
-                if (!connection.isClosed()) {
-                    Sql.endTransaction(connection);
-                    store.setObstacle(describe(e) + AuditGrants.missing(connection, scope, e));
-                }
-                throw e;
+            round(store(connection, scope), scope, kafka);
+        }
+    }
+
+    /**
+     * Runs one round for a command that then exits. It compares the rows up to the mark of the previous run, and so never waits for
+     * the slots. Like other commands, it accepts every row filter.
+     */
+    public void roundOfCommand(Pipeline pipeline, Supplier<TopicLog> kafka) throws SQLException, InterruptedException {
+        try (Connection connection = database.connect(SESSION)) {
+            AuditStore.configure(connection);
+            AuditScope scope = AuditScope.read(connection, pipeline, filter -> true);
+            AuditStore store = store(connection, scope);
+            CommandState state = CommandState.open(store);
+            List<Checkpoint> history = store.history();
+            pending = state.load(history).map(mark -> new Pending(history, mark));
+            try {
+                round(store, scope, kafka);
+                Pending next = pending.orElseThrow();
+                state.save(next.history(), next.mark());
+            } finally {
+                state.end();
             }
         }
+    }
+
+    private AuditStore store(Connection connection, AuditScope scope) throws SQLException {
+        return new AuditStore(connection, new AuditFindingsTable(scope.home(connection, name), name));
+    }
+
+    private void round(AuditStore store, AuditScope scope, Supplier<TopicLog> kafka)
+            throws SQLException, InterruptedException {
+        Connection connection = store.connection();
+        try (TopicLog log = kafka.get()) {
+            scope.requireAuditable(connection);
+            String awaited = advance(store, scope, log);
+            store.setObstacle(scope.retentionProblem(store).orElse(awaited));
+        } catch (SQLException | RuntimeException e) {
+            if (!connection.isClosed()) {
+                Sql.endTransaction(connection);
+                store.setObstacle(describe(e) + AuditGrants.missing(connection, scope, e));
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Whether a round failed because this login cannot audit this pipeline at all. Retention then relies on the slots and on any
+     * earlier checkpoint. After any other failure, it waits for a round that succeeds.
+     */
+    public static boolean isImpossible(Throwable failure) {
+        return failure instanceof CannotAuditException
+                || failure instanceof AuthorizationException
+                || (failure instanceof SQLException refusal && SqlErrors.lacksPrivilege(refusal))
+                || (failure.getCause() != null && isImpossible(failure.getCause()));
     }
 
     /** One line on a failed round. */
@@ -106,18 +148,11 @@ public final class Audit {
     private String advance(AuditStore store, AuditScope scope, TopicLog log) throws SQLException, InterruptedException {
         Connection connection = store.connection();
         EventTopics topics = EventTopics.of(scope.pipeline());
-        long routedSince = store.routedSince(Checkpoints.routing(scope.pipeline(), scope.tables()));
         List<Checkpoint> history = store.history();
         if (history.isEmpty()) {
-            if (topics.origin() == EventTopics.Origin.ROUTER
-                    && log.topics().stream().noneMatch(scope.pipeline()::writes)) {
-                throw new OperationException(
-                        "no topic of the connector is visible; check the monitor's brokers and ACLs");
-            }
-            store.begin(
-                    LogPositions.NONE.advance(log.ranges(topics, needed -> false), Map.of()),
-                    scope.bytes(connection) > 0);
+            new AuditStart(store, scope, log).run();
         } else {
+            long routedSince = store.routedSince(Checkpoints.routing(scope.pipeline(), scope.tables()));
             Optional<Mark> due = due(connection, history);
             Optional<String> obstacle =
                     due.isEmpty() ? Optional.empty() : due.get().obstacle(connection, name, scope.ids());

@@ -4,7 +4,6 @@ import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.TableId;
-import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.table.AuditFacts;
@@ -29,11 +28,11 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
     static AuditScope read(Connection connection, Pipeline pipeline, Predicate<String> acceptsFilter)
             throws SQLException {
         if (pipeline.routers().isEmpty()) {
-            throw new OperationException("the connector has no outbox router");
+            throw new CannotAuditException("the connector has no outbox router");
         }
         List<MappedTable> tables = OutboxTables.of(Optional.of(pipeline)).selectedIfAny(connection);
         if (tables.isEmpty()) {
-            throw new OperationException(AuditFacts.TABLE_FREE);
+            throw new CannotAuditException(AuditFacts.TABLE_FREE);
         }
         return new AuditScope(
                 pipeline,
@@ -51,7 +50,7 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
     TableId home(Connection connection, String slot) throws SQLException {
         Optional<TableId> found = AuditReading.home(connection, ids(), slot);
         if (found.isEmpty()) {
-            throw new OperationException(AuditReading.whyNoHome(connection, ids()));
+            throw new CannotAuditException(AuditReading.whyNoHome(connection, ids()));
         }
         TableId home = found.get();
         for (String suffix : List.of("audit_state", "audit_mark", "audit_event")) {
@@ -63,7 +62,7 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
                             table.schema(),
                             table.name(),
                             pipeline.publication().orElse(null))) {
-                throw new OperationException("the connector would capture " + table + "; set its table.include.list");
+                throw new CannotAuditException("the connector would capture " + table + "; set its table.include.list");
             }
         }
         return home;
@@ -71,21 +70,21 @@ record AuditScope(Pipeline pipeline, List<MappedTable> tables) {
 
     void requireAuditable(Connection connection) throws SQLException {
         if (MappedTable.idsMayClash(tables)) {
-            throw new OperationException("several outbox tables can have the same event id");
+            throw new CannotAuditException("several outbox tables can have the same event id");
         }
         for (String key : pipeline.settings().raw().keySet()) {
             if (key.matches("transforms\\.[^.]+\\.route\\..*")
                     && pipeline.settings().isReference(key)) {
-                throw new OperationException("a config provider supplies " + key);
+                throw new CannotAuditException("a config provider supplies " + key);
             }
         }
         for (MappedTable table : tables) {
             if (new CatalogReader(connection).isOfRelay(table.id())) {
-                throw new OperationException(AuditFacts.RELAYED);
+                throw new CannotAuditException(AuditFacts.RELAYED);
             }
             Optional<String> hidden = AuditReading.hiddenRows(connection, table.id(), "|" + AuditReading.TABLES);
             if (hidden.isPresent()) {
-                throw new OperationException(hidden.get());
+                throw new CannotAuditException(hidden.get());
             }
         }
     }

@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /** One pipeline's state and checkpoints. They are in the outbox's database, so a failover or restore takes them back together with the rows. */
@@ -125,25 +126,37 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
         return LogLoss.positions(connection, findings.home(), pipeline(), "ends", checkpoint.xid());
     }
 
+    /** Whether the audit has ever had a checkpoint. */
+    boolean hasBegun() throws SQLException {
+        return Sql.isTrue(
+                connection,
+                "EXISTS (SELECT FROM " + table("state") + " WHERE pipeline = ? AND routing IS NOT NULL)",
+                pipeline());
+    }
+
     /**
      * Stores the first checkpoint. The positions must have been read before the call.
      *
-     * @param hasRows whether there may be earlier rows, whose routing is unknown
+     * @param earlier the checkpoint if it is in the past. The records of its transactions can be anywhere in the topics
+     * @param hasRows whether there may be rows before the checkpoint, whose routing is unknown
      */
-    void begin(LogPositions positions, boolean hasRows) throws SQLException {
+    void begin(UUID routing, LogPositions positions, Optional<Checkpoint> earlier, boolean hasRows)
+            throws SQLException {
         write(() -> {
             boolean first = history().isEmpty();
             if (first) {
+                Mark now = Mark.take(connection);
+                Checkpoint checkpoint = earlier.orElse(Checkpoint.first(now.xid(), now.time()));
                 Sql.execute(connection, "DELETE FROM " + table("mark") + " WHERE pipeline = ?", pipeline());
                 Sql.execute(
                         connection,
                         "UPDATE " + table("state")
-                                + " SET routed_xid = 0, doubt = '', doubted_at = NULL, routed_at = "
-                                + (hasRows ? "now()" : "NULL")
+                                + " SET routing = ?, routed_xid = 0, doubt = '', doubted_at = NULL, routed_at = "
+                                + (hasRows ? Sql.timestamp(checkpoint.time()) : "NULL")
                                 + " WHERE pipeline = ?",
+                        routing,
                         pipeline());
-                Mark mark = Mark.take(connection);
-                add(new Checkpoint(mark.xid(), mark.time(), true, 0, 0, 0, 0), positions, positions, "");
+                add(checkpoint, earlier.isPresent() ? LogPositions.NONE : positions, positions, "");
             }
             return first;
         });

@@ -51,6 +51,7 @@ public final class DeliveryRule {
             when(NOT_AUDITABLE, Fact.MAY_BE_DROPPED),
             when(NOT_AUDITABLE, Fact.NOT_SEARCHED),
             when(NOT_AUDITABLE, Fact.COMPACTED),
+            when(NOT_AUDITABLE, Fact.EXPIRED),
             when(UNVERIFIED, Fact.REMOVED),
             when(UNVERIFIED, Fact.REROUTED),
             when(UNVERIFIED, Fact.REWRITTEN),

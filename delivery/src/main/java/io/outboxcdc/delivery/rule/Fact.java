@@ -18,6 +18,7 @@ public enum Fact {
     NOT_SEARCHED("its topic cannot be searched"),
     COMPACTED("its topic may be compacted"),
     REMOVED("its topic has dropped its oldest records"),
+    EXPIRED("its record has expired by its topic's retention"),
     REROUTED("the connector's transforms or filters have changed"),
     REWRITTEN("an old row was updated or reinserted, and its first delivery cannot be traced"),
     NO_TOPIC("its topic does not exist"),

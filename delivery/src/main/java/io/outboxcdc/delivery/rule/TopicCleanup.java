@@ -5,8 +5,11 @@ import io.outboxcdc.delivery.topic.TopicLog;
 import io.outboxcdc.pipeline.kafka.TopicScanner.Range;
 import io.outboxcdc.pipeline.model.ColumnRole;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InterruptException;
+import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -26,10 +29,11 @@ import java.util.stream.Stream;
  * today's {@code retention.ms} says nothing about a purge, or about yesterday's setting. Immutable.
  *
  * @param removedUntil rows that were created up to this time may have had records before the log's start
+ * @param expiredUntil up to this time, the topic's retention explains that, so it is no sign of a purge
  */
-public record TopicCleanup(Compaction compaction, Optional<Instant> removedUntil) {
+public record TopicCleanup(Compaction compaction, Optional<Instant> removedUntil, Optional<Instant> expiredUntil) {
 
-    public static final TopicCleanup NONE = new TopicCleanup(Compaction.OFF, Optional.empty());
+    public static final TopicCleanup NONE = new TopicCleanup(Compaction.OFF, Optional.empty(), Optional.empty());
 
     /** The tolerated difference between the clocks of the database and the workers. */
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
@@ -68,7 +72,10 @@ public record TopicCleanup(Compaction compaction, Optional<Instant> removedUntil
             Optional<Instant> until = trimmed.contains(partition)
                     ? Optional.of(removedUntil(range, oldest.getOrDefault(partition, now), search, tables))
                     : Optional.empty();
-            cleanup.merge(partition.topic(), new TopicCleanup(compaction(range, configs), until), TopicCleanup::or);
+            Optional<Instant> expired = expiredUntil(configs.get(partition.topic()), search, now)
+                    .flatMap(limit -> until.map(removed -> Collections.min(List.of(removed, limit))));
+            cleanup.merge(
+                    partition.topic(), new TopicCleanup(compaction(range, configs), until, expired), TopicCleanup::or);
         }
         return cleanup;
     }
@@ -82,6 +89,26 @@ public record TopicCleanup(Compaction compaction, Optional<Instant> removedUntil
         }
         // A row's own time can differ from the server's, for example if the application sets it.
         return serverTime.plus(MappedTable.clockMargin(tables));
+    }
+
+    /**
+     * The latest creation time of a row whose record the topic's retention can have removed before the audit read it. A row can be
+     * backdated, so the audit's checkpoint must be as old too.
+     */
+    private static Optional<Instant> expiredUntil(@Nullable Config config, Search search, Instant now) {
+        Optional<Instant> limit =
+                limit(config, TopicConfig.RETENTION_BYTES_CONFIG).isPresent()
+                        ? Optional.of(now)
+                        : limit(config, TopicConfig.RETENTION_MS_CONFIG).map(now::minusMillis);
+        return limit.filter(search.checkpointTime()::isBefore).map(time -> time.plus(CLOCK_SKEW));
+    }
+
+    private static Optional<Long> limit(@Nullable Config config, String name) {
+        return Optional.ofNullable(config)
+                .map(settings -> settings.get(name))
+                .map(ConfigEntry::value)
+                .map(Long::parseLong)
+                .filter(value -> value >= 0);
     }
 
     /** The combined cleanup of the matching topics. */
@@ -103,12 +130,20 @@ public record TopicCleanup(Compaction compaction, Optional<Instant> removedUntil
         return removedUntil.isPresent() && !created.isAfter(removedUntil.get());
     }
 
+    public boolean mayHaveExpired(Instant created) {
+        return expiredUntil.isPresent() && !created.isAfter(expiredUntil.get());
+    }
+
     /** Combines two results, for a record that may be in either topic or partition. */
     public TopicCleanup or(TopicCleanup other) {
         return new TopicCleanup(
                 Collections.max(List.of(compaction, other.compaction)),
-                Stream.concat(removedUntil.stream(), other.removedUntil.stream())
-                        .max(Comparator.naturalOrder()));
+                later(removedUntil, other.removedUntil),
+                later(expiredUntil, other.expiredUntil));
+    }
+
+    private static Optional<Instant> later(Optional<Instant> one, Optional<Instant> other) {
+        return Stream.concat(one.stream(), other.stream()).max(Comparator.naturalOrder());
     }
 
     private static Compaction compaction(Range range, Map<String, Config> configs) {

@@ -60,6 +60,9 @@ public final class Absences {
         if (exposure.events().mayHaveRemoved(time)) {
             facts.put(Fact.REMOVED, name(route.topics()) + " has dropped its oldest records");
         }
+        if (exposure.events().mayHaveExpired(time)) {
+            facts.put(Fact.EXPIRED, "the records of " + name(route.topics()) + " expired before the comparison");
+        }
         // What a dead-letter topic has removed explains only the rows that can have been there.
         if (!exposure.letters().equals(TopicCleanup.NONE)
                 && (route.topics().isEmpty() || ofRow.contains(Fact.VERIFIED) || hadLetter.test(id))) {

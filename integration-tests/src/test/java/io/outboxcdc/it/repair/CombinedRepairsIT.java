@@ -115,8 +115,7 @@ class CombinedRepairsIT extends OperatedPipeline {
             }
             assertThat(own.rowIds()).contains(letter.toString());
 
-            own.run("maintain").expect(0);
-            assertThat(own.rowIds()).containsExactly(letter.toString());
+            awaitRows(own, true, List.of(letter.toString()));
             own.run("deadletters redrive --all").expect(0);
             await().atMost(SOON).untilAsserted(() -> assertThat(own.records()).containsEntry("a", List.of("{}")));
         }

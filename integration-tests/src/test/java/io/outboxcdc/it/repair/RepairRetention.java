@@ -1,5 +1,6 @@
 package io.outboxcdc.it.repair;
 
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.RepairModel;
 import io.outboxcdc.it.fixture.RepairModel.Event;
 import io.outboxcdc.it.fixture.RepairModel.SlotState;
@@ -9,6 +10,7 @@ import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.util.List;
+import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,8 +52,12 @@ record RepairRetention(RepairPipeline pipeline, RepairModel model, RepairAudit a
             }
             if (bySql) {
                 pipeline.execute("CALL outbox_maintain()");
-            } else {
+            } else if (RepairAudit.ENABLED) {
                 pipeline.run("maintain").expect(0);
+            } else {
+                // With access to Kafka, the command would start an audit.
+                Outboxctl.run(Map.of("JDBC_URL", pipeline.address.jdbcUrl()), "maintain")
+                        .expect(0);
             }
         }
     }

@@ -147,6 +147,8 @@ class SecuredPipelineIT {
                         PostgresUrl.parse(secured.jdbcUrl() + "&user=outbox_monitor", Map.of("PGPASSWORD", PASSWORD))),
                 "outbox",
                 Audit.SMALL_TABLE_BYTES);
+        // The first start would compare the events of the other tests.
+        outbox.execute("DELETE FROM outbox");
         auditUntil(audit, "outbox-monitor", "verified = 0");
         outbox.insert(OutboxRow.of("audited"));
 

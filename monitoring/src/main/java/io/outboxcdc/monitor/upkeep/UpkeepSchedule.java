@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 
 /** Runs maintenance for each database independently. A run can take long, so it never uses the sampling thread. Thread-safe. */
 public final class UpkeepSchedule implements AutoCloseable {
@@ -34,11 +35,17 @@ public final class UpkeepSchedule implements AutoCloseable {
 
     private final List<UpkeepTarget> targets;
     private final LetterCheck letters;
+    private final BiPredicate<String, TableId> keepsRows;
     private final Map<String, MaintenanceCounts> counts = new ConcurrentHashMap<>();
     private final ScheduledExecutorService threads;
 
-    /** Schedules nothing until {@link #start} is called. */
-    public UpkeepSchedule(Configuration configuration) {
+    /**
+     * Schedules nothing until {@link #start} is called.
+     *
+     * @param keepsRows whether an outbox of a database must keep all its rows for now
+     */
+    public UpkeepSchedule(Configuration configuration, BiPredicate<String, TableId> keepsRows) {
+        this.keepsRows = keepsRows;
         this.targets = configuration.upkeeps();
         targets.forEach(target -> counts.put(target.database(), MaintenanceCounts.NONE));
         this.letters = new LetterCheck(configuration);
@@ -103,8 +110,12 @@ public final class UpkeepSchedule implements AutoCloseable {
 
     private void outbox(UpkeepTarget target, TableName table) throws SQLException, InterruptedException {
         try (Connection connection = dataSource(target).getConnection()) {
-            letters.run(connection, target.database(), new TableId(table.schema(), table.table()));
-            for (UpkeepStep step : OutboxUpkeep.round(connection, table)) {
+            TableId outbox = new TableId(table.schema(), table.table());
+            letters.run(connection, target.database(), outbox);
+            List<UpkeepStep> steps = keepsRows.test(target.database(), outbox)
+                    ? OutboxUpkeep.roundWithoutRetention(connection, table)
+                    : OutboxUpkeep.round(connection, table);
+            for (UpkeepStep step : steps) {
                 if (step.kind() == UpkeepStep.Kind.KEPT) {
                     // Only a debug message, because it repeats in every run and outbox_partition records it too.
                     LOG.debug("The {}: {}", target, step);

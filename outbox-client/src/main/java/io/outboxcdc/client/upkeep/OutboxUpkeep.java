@@ -17,6 +17,9 @@ import java.util.List;
  * Maintains the partitions and retention of an outbox. Run it about once a minute. A concurrent run does nothing and
  * reports that.
  *
+ * <p>It cannot read Kafka, so it deletes the expired rows that the slots have confirmed. It waits for a comparison with Kafka only
+ * while a monitor audits the pipeline.
+ *
  * <p>It blocks writers only if the outbox has a DEFAULT partition. Detaching then delays them for at most {@code
  * outbox_upkeep.lock_timeout_ms}.
  *
@@ -41,6 +44,10 @@ public final class OutboxUpkeep {
     private final List<UpkeepStep> steps = new ArrayList<>();
 
     private OutboxUpkeep(Connection connection, TableName table) throws SQLException {
+        if (!connection.getAutoCommit()) {
+            throw new IllegalArgumentException("A partition cannot be detached concurrently inside a"
+                    + " transaction. Use a connection in auto-commit mode.");
+        }
         this.pooled = Poolers.adapt(connection);
         this.table = table;
         this.connection = connection;
@@ -62,22 +69,29 @@ public final class OutboxUpkeep {
     /** Like {@link #round(Connection)}, for an outbox other than {@code public.outbox}. */
     public static List<UpkeepStep> round(Connection connection, TableName table)
             throws SQLException, InterruptedException {
-        if (!connection.getAutoCommit()) {
-            throw new IllegalArgumentException("A partition cannot be detached concurrently inside a"
-                    + " transaction. Use a connection in auto-commit mode.");
-        }
-        return new OutboxUpkeep(connection, table).round();
+        return new OutboxUpkeep(connection, table).run(/* removes= */ true);
     }
 
-    private List<UpkeepStep> round() throws SQLException, InterruptedException {
+    /** Like {@link #round(Connection, TableName)}, but only creates the partitions that writers need, and removes nothing. */
+    public static List<UpkeepStep> roundWithoutRetention(Connection connection, TableName table)
+            throws SQLException, InterruptedException {
+        return new OutboxUpkeep(connection, table).run(/* removes= */ false);
+    }
+
+    private List<UpkeepStep> run(boolean removes) throws SQLException, InterruptedException {
         if (!advisory(pooled ? "pg_try_advisory_xact_lock" : "pg_try_advisory_lock")) {
             return List.of(new UpkeepStep(Kind.KEPT, table.table(), "maintenance is already running"));
         }
         try {
             makePartitions();
-            deleteOldRows();
-            sealPartitions();
-            LockRetry.untilItHasTheLock(this::dropPartitions);
+            if (removes) {
+                deleteOldRows();
+                sealPartitions();
+                LockRetry.untilItHasTheLock(this::dropPartitions);
+            } else {
+                // A replaced or advanced slot shows only in the difference between two runs.
+                LockRetry.untilItHasTheLock(() -> one(sql("SELECT %s()", "look_at_slots"), row -> true));
+            }
         } finally {
             if (!pooled) {
                 advisory("pg_advisory_unlock");

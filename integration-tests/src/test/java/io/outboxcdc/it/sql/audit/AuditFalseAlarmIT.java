@@ -22,11 +22,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class AuditFalseAlarmIT extends AuditedDatabase {
 
     @Test
-    void historyIsNotReadAndUpdatedRowsAreFound() throws Exception {
+    void skippedHistoryIsNotReadAndUpdatedRowsAreFound() throws Exception {
         database.apply();
         write("unpublished", 3);
         deliver(1000);
         audit = newAudit(0);
+        round();
+        database.run("DELETE FROM outbox_audit_mark");
         round();
         assertThat(stage().health()).isEqualTo(Health.NOT_MONITORED);
         deliver(5);

@@ -1,5 +1,6 @@
 package io.outboxcdc.it.sql.audit;
 
+import io.outboxcdc.delivery.audit.Audit;
 import io.outboxcdc.health.verdict.Health;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
@@ -15,7 +16,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -187,17 +187,20 @@ class AuditLossIT extends AuditedDatabase {
                 "CREATE TABLE outbox (id serial PRIMARY KEY, aggregatetype text, aggregateid text, payload text)",
                 "CREATE PUBLICATION outbox FOR TABLE outbox",
                 "SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
-        start(SqlScripts.bundled().only("10_roles.sql", "15_event_rules.sql", "57_audit.sql"), 0);
-        database.run("INSERT INTO outbox (aggregatetype, aggregateid) VALUES ('order', 'a'), ('order', 'b')");
-        kafka.publish(ORDERS, List.of("1"));
-        kafka.publish("outbox.event.unrelated", List.of("2"));
-        assertThatThrownBy(this::settle).isInstanceOf(SQLException.class);
+        assertThatThrownBy(
+                        () -> start(SqlScripts.bundled().only("10_roles.sql", "15_event_rules.sql", "57_audit.sql"), 0))
+                .matches(Audit::isImpossible);
+        assertThat(facts().progress()).isEmpty();
         assertThat(stage().health()).isEqualTo(Health.NOT_MONITORED);
         assertThat(stage().detail()).contains("permission denied");
 
         String grant = stage().detail().replaceFirst(".*(GRANT [^;]*;).*", "$1");
         assertThat(grant).startsWith("GRANT SELECT (").doesNotContain("payload");
         database.run(grant);
+        round();
+        database.run("INSERT INTO outbox (aggregatetype, aggregateid) VALUES ('order', 'a'), ('order', 'b')");
+        kafka.publish(ORDERS, List.of("1"));
+        kafka.publish("outbox.event.unrelated", List.of("2"));
         assertThat(missing()).containsExactly("2");
 
         database.run("WITH moved AS (DELETE FROM outbox WHERE id = 2 RETURNING *) INSERT INTO outbox TABLE moved");

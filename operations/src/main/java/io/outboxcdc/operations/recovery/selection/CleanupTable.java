@@ -26,8 +26,8 @@ record CleanupTable(Map<String, TopicCleanup> byType) {
             "INSERT INTO pg_temp.cleanup VALUES (?, nullif(?, 'UNKNOWN')::boolean, ?::timestamptz)";
 
     static CleanupTable of(List<Route> routes, Map<String, TopicCleanup> byTopic) {
-        TopicCleanup unreadable =
-                new TopicCleanup(Compaction.UNKNOWN, Optional.of(Instant.now().plus(Duration.ofHours(1))));
+        TopicCleanup unreadable = new TopicCleanup(
+                Compaction.UNKNOWN, Optional.of(Instant.now().plus(Duration.ofHours(1))), Optional.empty());
         Map<String, TopicCleanup> byType = new HashMap<>();
         for (Route route : routes) {
             TopicCleanup cleanup = route.facts().containsKey(Fact.NOT_SEARCHED)

@@ -19,6 +19,9 @@ public record AuditFacts(
     /** The prefix of an {@code obstacle} that describes a normal wait rather than a failure. */
     public static final String WAITING = "waiting for ";
 
+    /** The {@code obstacle} of an audit that no monitor runs. {@code outbox_audits()} knows this text too. */
+    public static final String LEFT_TO_COMMAND = WAITING + "the next run of outboxctl maintain";
+
     public static final int STALE_SECONDS = 300;
 
     /**
@@ -91,7 +94,9 @@ public record AuditFacts(
 
     /** Whether an audit that has started needs an operator. */
     public boolean isStalled() {
-        return progress.isPresent() && progress.get().ageSeconds() > (isBlocked() ? STALE_SECONDS : MAX_WAIT_SECONDS);
+        return progress.isPresent()
+                && !obstacle.equals(LEFT_TO_COMMAND)
+                && progress.get().ageSeconds() > (isBlocked() ? STALE_SECONDS : MAX_WAIT_SECONDS);
     }
 
     public static AuditFacts notAudited(String reason) {

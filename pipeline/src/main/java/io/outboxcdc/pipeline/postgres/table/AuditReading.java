@@ -30,7 +30,8 @@ public final class AuditReading {
             FROM %1$s s JOIN %2$s m USING (pipeline) WHERE pipeline = ? AND m.xmin = written_xid ORDER BY before_xid DESC LIMIT 1""";
 
     private static final String OBSTACLE = """
-            SELECT CASE WHEN checked_at < now() - interval '5 minutes' THEN 'no round has ended recently; see the log of the monitor' ELSE obstacle END
+            SELECT CASE WHEN checked_at < now() - interval '5 minutes' AND obstacle <> ?
+                THEN 'no round has ended recently; see the log of the monitor' ELSE obstacle END
             FROM %s WHERE pipeline = ?""";
 
     private static final String UNVERIFIED = """
@@ -124,7 +125,7 @@ public final class AuditReading {
                 pipeline);
         return new AuditFacts(
                 progress,
-                Sql.texts(connection, OBSTACLE.formatted(state), pipeline).stream()
+                Sql.texts(connection, OBSTACLE.formatted(state), AuditFacts.LEFT_TO_COMMAND, pipeline).stream()
                         .findFirst()
                         .orElse(
                                 "no audit has started; it needs a monitor with the addresses of Kafka Connect and Kafka (docs/how-to/audit-delivery.md)"),

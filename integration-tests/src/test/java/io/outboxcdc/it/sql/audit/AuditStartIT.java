@@ -1,0 +1,195 @@
+package io.outboxcdc.it.sql.audit;
+
+import io.outboxcdc.delivery.audit.Audit;
+import io.outboxcdc.it.sql.fixture.AuditedDatabase;
+import io.outboxcdc.it.sql.fixture.Upkeep;
+import io.outboxcdc.it.sql.schema.SchemaUpgradeIT;
+import io.outboxcdc.pipeline.model.Pipeline;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+/** An audit that starts beside a week of rows, here through {@code outboxctl maintain}, must find their losses and stop nothing else. */
+@Tag("ci")
+class AuditStartIT extends AuditedDatabase {
+
+    private static final String WEEK_MS = Long.toString(Duration.ofDays(7).toMillis());
+
+    private String table = "outbox";
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "day"})
+    void earlierRowsExpireIfTheirRecordsArePresentExpiredOrCompacted(String partitionBy) throws Exception {
+        install(partitionBy);
+        writeAndLetKafkaRemoveRecords();
+
+        awaitMaintained();
+
+        assertThat(facts().progress().orElseThrow().verified()).isEqualTo(5);
+        assertThat(database.query("SELECT event_id FROM outbox_audit_event")).isEmpty();
+    }
+
+    @Test
+    void retentionContinuesAfterAnUpgrade() throws Exception {
+        database.apply(SchemaUpgradeIT.released("0.11.0"));
+        writeAndLetKafkaRemoveRecords();
+        assertThatThrownBy(this::commandRound).matches(Audit::isImpossible);
+        install("none");
+
+        awaitMaintained();
+
+        assertThat(database.query("SELECT event_id FROM outbox_audit_event")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "day"})
+    void earlierRowsOfADeletedTopicStayUntilTheyArrive(String partitionBy) throws Exception {
+        install(partitionBy);
+        List<String> lost = expiredRows("order", 3);
+
+        await().pollInSameThread().pollInterval(Duration.ofMillis(1)).until(() -> {
+            maintain();
+            return facts().missing().count() == 3;
+        });
+        maintain();
+
+        assertThat(database.query("SELECT id FROM outbox")).hasSameElementsAs(lost);
+        kafka.publish(ORDERS, lost);
+        awaitMaintained();
+    }
+
+    @Test
+    void aPurgeIsNoExpiry() throws Exception {
+        install("none");
+        List<String> purged = expiredRows("order", 2);
+        kafka.publish(ORDERS, purged);
+        kafka.topic(ORDERS)
+                .settings
+                .put("retention.ms", Long.toString(Duration.ofDays(60).toMillis()));
+        kafka.topic(ORDERS).expire();
+        kafka.publish("outbox.event.present", expiredRows("present", 2));
+
+        await().pollInSameThread().pollInterval(Duration.ofMillis(1)).untilAsserted(() -> {
+            maintain();
+            assertThat(database.query("SELECT id FROM outbox")).hasSameElementsAs(purged);
+        });
+
+        assertThat(facts().unverified().count()).isEqualTo(2);
+    }
+
+    @Test
+    void rowsFromBeforeTheInstallationAreNotExpectedInKafka() throws Exception {
+        install("none");
+        database.run("DROP TABLE outbox_audit_state, outbox_audit_mark, outbox_audit_event");
+        expiredRows("order", 2);
+        install("none");
+
+        awaitMaintained();
+
+        assertThat(facts().missing().count()).isZero();
+    }
+
+    @Test
+    void aLoginThatMayNotReadKafkaStartsNoAudit() throws Exception {
+        install("none");
+        kafka.publish(ORDERS, expiredRows("order", 2));
+        kafka.unreadable.add(ORDERS);
+
+        assertThatThrownBy(() -> newAudit(0).round(Pipeline.of(connector), () -> kafka))
+                .isInstanceOf(TopicAuthorizationException.class)
+                .matches(Audit::isImpossible);
+
+        assertThat(facts().progress()).isEmpty();
+        assertThat(stage().detail()).contains("kafka-acls.sh", ORDERS);
+        awaitEmpty(this::runSqlAlone);
+    }
+
+    @Test
+    void oneRunByHandNeitherStallsTheAuditNorStopsOtherJobs() throws Exception {
+        install("none");
+        expiredRows("order", 2);
+        commandRound();
+        database.run("UPDATE outbox_audit_state SET checked_at = now() - interval '25 hours'");
+
+        assertThat(facts().isStalled()).isFalse();
+        awaitEmpty(this::runSqlAlone);
+    }
+
+    @Test
+    void aCommandDoesNotHideThatAMonitorsAuditHasStalled() throws Exception {
+        install("none");
+        expiredRows("order", 2);
+        newAudit(0).round(Pipeline.of(connector), () -> kafka);
+
+        commandRound();
+
+        assertThat(facts().isStalled()).isTrue();
+    }
+
+    private interface Job {
+        void run() throws Exception;
+    }
+
+    private void install(String partitionBy) throws SQLException {
+        Upkeep upkeep = Upkeep.of(database, partitionBy);
+        if (partitionBy.equals("day")) {
+            table = upkeep.pastPartition(30);
+        }
+    }
+
+    private List<String> expiredRows(String type, int count) throws SQLException {
+        return database.query(insert(type, count, "now() - interval '30 days'"));
+    }
+
+    private void writeAndLetKafkaRemoveRecords() throws SQLException {
+        kafka.publish(ORDERS, expiredRows("order", 3));
+        kafka.topic(ORDERS).settings.put("retention.ms", WEEK_MS);
+        kafka.topic(ORDERS).expire();
+        kafka.publish(ORDERS, expiredRows("order", 3));
+        kafka.publish("outbox.event.sized", expiredRows("sized", 3));
+        kafka.topic("outbox.event.sized").settings.put("retention.bytes", "1000");
+        kafka.topic("outbox.event.sized").expire();
+        kafka.publish("outbox.event.state", expiredRows("state", 3));
+        kafka.topic("outbox.event.state").settings.put("cleanup.policy", "compact");
+        kafka.topic("outbox.event.state").records.remove(0);
+    }
+
+    /** Each run has a new audit, as a command does. */
+    private void commandRound() throws Exception {
+        newAudit(Audit.SMALL_TABLE_BYTES).roundOfCommand(Pipeline.of(connector), () -> kafka);
+    }
+
+    private void maintain() throws Exception {
+        commandRound();
+        runSqlAlone();
+    }
+
+    private void runSqlAlone() throws SQLException {
+        database.run("CALL outbox_maintain()");
+        confirm("%");
+        // Maintenance must not take that for an operator who skips events.
+        database.run("UPDATE outbox_slot SET unread_lsn = NULL");
+    }
+
+    private void awaitMaintained() {
+        awaitEmpty(this::maintain);
+    }
+
+    private void awaitEmpty(Job job) {
+        await().pollInSameThread().pollInterval(Duration.ofMillis(1)).until(() -> {
+            job.run();
+            return !new Upkeep(database).exists(table)
+                    || database.query("SELECT id FROM " + table).isEmpty();
+        });
+    }
+}
