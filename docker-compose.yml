@@ -156,6 +156,8 @@ services:
       kafka: {condition: service_healthy}
     environment:
       BOOTSTRAP_SERVERS: kafka:9092
+      # Safe on this stack's broker. For others, see docs/how-to/enable-exactly-once.md.
+      CONNECT_EXACTLY_ONCE_SOURCE_SUPPORT: enabled
       # The values of the ${env:...} references in connector-configs/outbox-connector.json.
       OUTBOX_DB_HOST: postgres
       OUTBOX_DB_PORT: 5432

@@ -16,7 +16,8 @@ spec:
   statusStorageTopic: outbox-connect-status
   # The settings of connector-configs/connect-worker.properties; the reasons are in docs/reference/connector-settings.md.
   config:
-    exactly.once.source.support: enabled
+    exactly.once.source.support: disabled
+    isolation.level: read_committed
     offset.flush.interval.ms: 1000
     scheduled.rebalance.max.delay.ms: 10000
     rebalance.timeout.ms: 20000

@@ -80,7 +80,14 @@ public final class InitCommand implements Callable<Integer> {
             description = "lz4 (default), gzip, snappy, zstd or none. KafkaJS needs gzip or none.")
     private Compression compression = Compression.LZ4;
 
-    @Option(names = "--at-least-once", description = "For a Connect cluster without exactly-once support.")
+    @Option(
+            names = "--exactly-once",
+            description =
+                    "Make every source connector of the workers write in transactions. First check the brokers with"
+                            + " doctor --exactly-once.")
+    private boolean exactlyOnce;
+
+    @Option(names = "--at-least-once", description = "The default: the files do not enable exactly-once.")
     private boolean atLeastOnce;
 
     @Option(
@@ -137,15 +144,12 @@ public final class InitCommand implements Callable<Integer> {
             throw new UsageError(
                     "--password-file cannot be combined with --kubernetes, where a Secret holds the password.");
         }
+        if (exactlyOnce && atLeastOnce) {
+            throw new UsageError("--exactly-once cannot be combined with --at-least-once.");
+        }
         rejectKafkaOptions();
         PipelineFiles pipeline = new PipelineFiles(
-                names(),
-                broker,
-                format,
-                compression,
-                atLeastOnce || broker != Broker.KAFKA,
-                strictOrder,
-                Optional.ofNullable(shards));
+                names(), broker, format, compression, !exactlyOnce, strictOrder, Optional.ofNullable(shards));
         KubernetesFiles manifests = null;
         try {
             Map<String, String> files = pipeline.render(Invocation.home());
@@ -211,7 +215,7 @@ public final class InitCommand implements Callable<Integer> {
                         pipeline.names(), worker.orElseGet(() -> WorkerFile.read(WorkerFile.shipped(home)))));
         Optional<String> secrets =
                 secured.map(SecuredFiles::secrets).or(() -> passwordFile().map(PasswordFile::folder));
-        files.put(WorkerFile.NAME, new WorkerFile(worker, secrets, atLeastOnce).text(home));
+        files.put(WorkerFile.NAME, new WorkerFile(worker, secrets, !exactlyOnce).text(home));
         if (secured.isPresent()) {
             requireInFolder(secured.get().secrets());
             secured.get().addTo(files, pipeline.unsharded(home));
@@ -230,6 +234,7 @@ public final class InitCommand implements Callable<Integer> {
     private void rejectKafkaOptions() {
         for (String option : List.of(
                 "--strict-order",
+                "--exactly-once",
                 "--shards",
                 "--compression",
                 "--kubernetes",

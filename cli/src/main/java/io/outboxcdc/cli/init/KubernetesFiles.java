@@ -53,12 +53,8 @@ record KubernetesFiles(PipelineFiles pipeline, Addresses addresses, Path home, P
         for (String template : TEMPLATES) {
             String text = withAddresses(
                     withNames(Files.readString(home.resolve(template)).replace("\r\n", "\n")));
-            if (pipeline.atLeastOnce()) {
-                // A worker with exactly-once enabled runs every source connector exactly-once. The isolation level
-                // keeps a former exactly-once cluster from resuming at an aborted offset.
-                text = text.replace(
-                        "exactly.once.source.support: enabled",
-                        "exactly.once.source.support: disabled\n    isolation.level: read_committed");
+            if (!pipeline.atLeastOnce()) {
+                text = text.replace("exactly.once.source.support: disabled", "exactly.once.source.support: enabled");
             }
             manifests.put(
                     "kubernetes/" + Path.of(template).getFileName(),

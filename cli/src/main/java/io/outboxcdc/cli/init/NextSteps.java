@@ -44,7 +44,7 @@ record NextSteps(
         StringBuilder step = new StringBuilder("3. Configure the workers. This affects all of their connectors.\n");
         if (!pipeline.atLeastOnce()) {
             step.append("""
-                       The files enable exactly-once. Unless this check passes, rerun init with --at-least-once --force.
+                       The files enable exactly-once. Unless this check passes, rerun init with --force and without --exactly-once.
                        With several workers, see docs/how-to/enable-exactly-once.md for the order of restarts.
                          outboxctl doctor --exactly-once
                     """);

@@ -62,6 +62,8 @@ record ConnectWorker(int number, StackContext stack) {
                 "config.providers.file.param.allowed.paths",
                 folder.toString()));
         settings.putAll(Map.of("offset.storage.partitions", "1", "status.storage.partitions", "1"));
+        // The stack's own brokers are of a release that is safe for transactions.
+        settings.put("exactly.once.source.support", "enabled");
         // The worker starts before the broker listens. The default backoff would delay it by a second or more.
         settings.put("reconnect.backoff.max.ms", "100");
         // A killed worker can rejoin only after its old membership expires. That takes the session timeout or, if it

@@ -36,8 +36,7 @@ public class InitCommandIT {
     @Test
     @Tag("smoke")
     void theConnectorSharesNoNameWithTheShippedOne(@TempDir Path folder) throws Exception {
-        assertThat(init(folder, "--name=billing", "--table=shop.\"Events\"", "--at-least-once"))
-                .isZero();
+        assertThat(init(folder, "--name=billing", "--table=shop.\"Events\"")).isZero();
 
         ConnectorFile connector = ConnectorFile.parse(Files.readString(folder.resolve("connector.json")));
         assertThat(connector.name()).contains("billing");
@@ -53,7 +52,7 @@ public class InitCommandIT {
     void theWorkerSettingsFollowTheDeliveryModeAndLeaveTheClusterIdentityAlone(@TempDir Path folder) throws Exception {
         Path worker = folder.resolve("connect-worker.properties");
 
-        init(folder, "--name=billing");
+        init(folder, "--name=billing", "--exactly-once");
         assertThat(worker)
                 .content()
                 .contains(
@@ -61,7 +60,7 @@ public class InitCommandIT {
                         "offset.flush.interval.ms=1000",
                         "scheduled.rebalance.max.delay.ms=")
                 .doesNotContain("group.id", "storage.topic", "bootstrap.servers");
-        init(folder, "--name=billing", "--at-least-once", "--force");
+        init(folder, "--name=billing", "--force");
         assertThat(worker).content().doesNotContain("exactly.once.source.support=enabled");
     }
 

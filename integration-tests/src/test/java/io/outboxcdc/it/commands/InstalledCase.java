@@ -30,7 +30,9 @@ record InstalledCase(PipelineCase spec, LocalStack stack, Path folder) {
 
     /** Returns the connector files. */
     List<String> install() throws IOException, SQLException {
-        run(spec.list("init"), "init", folder.toString(), "--name", spec.name()).expect(0);
+        String delivery = spec.list("init").contains("--at-least-once") ? "--exactly-once=false" : "--exactly-once";
+        run(spec.list("init"), "init", folder.toString(), "--name", spec.name(), delivery)
+                .expect(0);
         new OutboxTable(stack.postgres()).execute("CREATE DATABASE " + spec.name());
         SqlScripts scripts = SqlScripts.inFolder(folder.resolve("sql"));
         for (Map.Entry<String, String> setting : spec.map("scripts").entrySet()) {

@@ -69,9 +69,9 @@ class SeveralServicesIT {
         topics = new Topics(stack.bootstrapServers());
         ENVIRONMENT.put("CONNECT_URL", stack.connectUrl().toString());
         ENVIRONMENT.put("KAFKA_BOOTSTRAP_SERVERS", stack.bootstrapServers());
-        install(SHOP, "--format=json");
-        install(BILLING, "--format=bytes", "--schema=Billing EU", "--table=Events");
-        install(MAIL, "--format=cloudevents", "--table=mail.order", "--at-least-once");
+        install(SHOP, "--format=json", "--exactly-once");
+        install(BILLING, "--format=bytes", "--schema=Billing EU", "--table=Events", "--exactly-once");
+        install(MAIL, "--format=cloudevents", "--table=mail.order");
     }
 
     @AfterAll

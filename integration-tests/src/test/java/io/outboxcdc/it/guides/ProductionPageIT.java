@@ -67,7 +67,7 @@ class ProductionPageIT {
 
             followTheLinksOfTheIntroduction();
             terminal.type(steps.next("outboxctl init").strip()
-                    + " --secure --consumer shipping --secrets-dir /opt/kafka/secrets\n"
+                    + " --exactly-once --secure --consumer shipping --secrets-dir /opt/kafka/secrets\n"
                     + "export PGSSLMODE=verify-full PGSSLROOTCERT=/opt/kafka/secrets/ca.pem");
             runAdministratorsScripts(stack, certificate);
             runNext("connect-worker.properties");

@@ -86,7 +86,7 @@ class InitKubernetesIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"--name=a,enabled", "--name=a --at-least-once,disabled"})
+    @CsvSource({"--name=a,disabled", "--name=a --at-least-once,disabled", "--name=a --exactly-once,enabled"})
     void theWorkersFollowTheDeliveryMode(String options, String support) throws Exception {
         init(options);
 
