@@ -97,13 +97,14 @@ class FollowedAdviceIT {
 
     @Test
     @Order(2)
-    void anUpdateOfTheKeyConverterGetsAWarning() throws Exception {
+    void anUpdateOfTheKeyConverterIsRefused() throws Exception {
         Map<String, String> changed = settings();
         changed.put("key.converter.converter.encoding", "UTF-16");
         changed.put("key.converter", "org.apache.kafka.connect.storage.StringConverter");
         Path file = Files.writeString(folder.resolve("changed.json"), ConnectorVariant.json(changed));
 
-        assertThat(run("deploy " + file + " --dry-run").everything()).contains("[key.converter] the change");
+        assertThat(run("deploy " + file + " --dry-run").expect(1).everything())
+                .contains("[KEYS_CHANGE]", "key.converter");
     }
 
     @Test

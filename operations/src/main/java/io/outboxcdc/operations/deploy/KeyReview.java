@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/** Warns of an update that can send an aggregate's new events to another partition than its earlier ones. */
+/** Refuses an update that can send an aggregate's new events to another partition than its earlier ones. */
 final class KeyReview {
 
     private static final String CONVERTER = "key.converter";
@@ -40,7 +40,7 @@ final class KeyReview {
 
     private KeyReview() {}
 
-    /** {@code tables} are the outboxes, or none if they are unknown. Each finding's code is the setting. */
+    /** {@code tables} are the outboxes, or none if they are unknown. */
     static List<Finding> findings(Pipeline running, Pipeline next, List<CatalogTable> tables) {
         Map<String, Object> before = inputs(running, tables);
         Map<String, Object> after = inputs(next, tables);
@@ -67,12 +67,13 @@ final class KeyReview {
     }
 
     private static Finding finding(String setting) {
-        return Finding.warning(
-                setting,
+        return Finding.error(
+                "KEYS_CHANGE",
                 "setting " + setting,
                 "the change of " + setting
                         + " can change the records' keys or partitions: an aggregate's new events can then overtake its earlier ones",
-                "Keep the former value. Otherwise pause the writers, and deploy once the consumers have read every event.");
+                "Keep the former value. Otherwise pause the writers, wait until the consumers have read every event,"
+                        + " and deploy with --accept KEYS_CHANGE.");
     }
 
     /** What decides a key's bytes and its partition outside the router, by setting. */

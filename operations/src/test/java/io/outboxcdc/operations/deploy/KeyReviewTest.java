@@ -23,19 +23,21 @@ class KeyReviewTest {
             name=a                        | transforms.o.table.fields.additional.placement=p:partition | transforms.o.table.fields.additional.placement
             name=a                        | transforms=o,k transforms.k.type=a.HoistField$Key      | transforms
             name=a                        | producer.override.partitioner.ignore.keys=true         | producer.override.partitioner.ignore.keys
+            name=a                        | producer.override.partitioner.class=a.ByTenant         | producer.override.partitioner.class
             key.converter=StringConverter | key.converter=OutboxConverter                          | ''
             key.converter=Json            | key.converter=a.JsonConverter                          | ''
             transforms.o.type=EventRouter | value.converter=OutboxConverter                        | ''
             name=a                        | transforms.o.table.field.event.key=aggregate_id        | ''
             name=a                        | transforms.o.table.fields.additional.placement=p:header | ''
             """)
-    void onlyAnUpdateThatCanMoveAggregatesGetsAWarning(String before, String after, String code) {
+    void onlyAnUpdateThatCanMoveAggregatesIsRefused(String before, String after, String setting) {
         List<Finding> findings = KeyReview.findings(pipeline(before), pipeline(after), List.of());
 
         assertThat(findings)
-                .noneMatch(Finding::blocksDeployment)
-                .extracting(Finding::code)
-                .isEqualTo(code.isEmpty() ? List.of() : List.of(code));
+                .allMatch(
+                        finding -> finding.blocksDeployment() && finding.code().equals("KEYS_CHANGE"))
+                .extracting(Finding::object)
+                .isEqualTo(setting.isEmpty() ? List.of() : List.of("setting " + setting));
     }
 
     private static Pipeline pipeline(String changes) {
