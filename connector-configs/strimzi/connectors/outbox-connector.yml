@@ -54,19 +54,6 @@ spec:
     producer.override.buffer.memory: 134217728
     producer.override.max.request.size: 1048576
     producer.override.transaction.timeout.ms: 15000
-    topic.creation.default.replication.factor: -1
-    topic.creation.default.partitions: -1
-    topic.creation.groups: "deadletter,heartbeat"
-    topic.creation.deadletter.include: outbox\.dead-letter
-    topic.creation.deadletter.replication.factor: -1
-    topic.creation.deadletter.partitions: 1
-    topic.creation.deadletter.cleanup.policy: delete
-    topic.creation.deadletter.retention.ms: -1
-    topic.creation.deadletter.retention.bytes: -1
-    topic.creation.heartbeat.include: __debezium-heartbeat\..*
-    topic.creation.heartbeat.replication.factor: -1
-    topic.creation.heartbeat.partitions: 1
-    topic.creation.heartbeat.retention.ms: 3600000
     transforms: outbox
     transforms.outbox.type: io.outboxcdc.router.OutboxRouter
     transforms.outbox.table.include.list: public.outbox

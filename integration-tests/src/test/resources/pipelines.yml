@@ -75,14 +75,12 @@ renames:
     after: {type: ~RegexRouter, regex: (.*), replacement: prod.$1}
     events: prod.@.event.order
     letters: prod.@.dead-letter
-    warns: [DEAD_LETTERS_EXPIRE]
     probe: true
   - name: dated
     after: {type: ~TimestampRouter, topic.format: '${topic}-${timestamp}', timestamp.format: G}
     when: {type: ~predicates.TopicNameMatches, pattern: '@\..*'}
     events: '@.event.order-AD'
     letters: '@.dead-letter-AD'
-    settings: {topic.creation.deadletter.include: '@\.dead-letter-.*'}
     probe: true
   - name: funnel
     after: {type: ~RegexRouter, regex: '@\..*', replacement: '@.all'}
@@ -141,7 +139,6 @@ formats:
     when: {type: ~predicates.HasHeaderKey, name: outbox.error.reason}
     settings: {.route.topic.allow.list: order}
     letters: '@.rejects'
-    warns: [DEAD_LETTERS_EXPIRE]
 
 classes:
   - name: debezium
@@ -151,6 +148,7 @@ classes:
       database.initial.statements: SELECT pg_logical_emit_message(true, 'heartbeat', '')
       .on.invalid.event: dead-letter
     tolerated: [connector.class, TRANSACTION_VERSION]
+    warns: [DEAD_LETTERS_EXPIRE]
   - name: strict
     settings: {.on.invalid.event: fail}
     letters: ""

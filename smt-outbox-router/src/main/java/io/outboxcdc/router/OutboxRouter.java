@@ -17,6 +17,7 @@ import io.outboxcdc.router.internal.smt.decode.Change;
 import io.outboxcdc.router.internal.smt.decode.DropRule;
 import io.outboxcdc.router.internal.smt.route.DeadLetterRecord;
 import io.outboxcdc.router.internal.smt.route.Router;
+import io.outboxcdc.router.internal.smt.route.RowProtection;
 import io.outboxcdc.router.internal.smt.route.Verdict;
 import io.outboxcdc.router.internal.smt.route.WholeCopyRule;
 import io.outboxcdc.router.internal.smt.validate.SettingsReader;
@@ -36,6 +37,7 @@ import java.time.Clock;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Routes each row inserted into a PostgreSQL outbox table to the topic of its aggregate type, keyed by the aggregate
@@ -180,12 +182,19 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
                     + bound.task.lackedForHolds().orElseThrow()));
         }
         DeadLetterRecord letter = bound.router.deadLetter(verdict);
-        new WholeCopyRule(bound.settings).enforce(verdict, letter, () -> bound.task.keepOnlyCopy(record, verdict));
+        WholeCopyRule rule = new WholeCopyRule(bound.settings);
+        Supplier<RowProtection> keepRow = () -> bound.task.keepOnlyCopy(record, verdict);
+        rule.enforce(verdict, letter, keepRow);
         if (!bound.task.admitDeadLetter(record, verdict)) {
             return null;
         }
+        // Only now is the topic known, since a later transform can rename it.
+        R sent = bound.task.publishDeadLetter(letter.replace(record));
+        if (!bound.task.keepsLetters(sent.topic())) {
+            rule.enforceOnExpiry(verdict, sent.topic(), keepRow);
+        }
         counts.deadLetter(verdict.reason());
-        return bound.task.publishDeadLetter(letter.replace(record));
+        return sent;
     }
 
     private void drop(Change.OfOutbox change, Settings settings) {

@@ -224,6 +224,8 @@ class ReferencePagesTest {
                 A dead letter is incomplete if it omits a column, or if Debezium gave no value for a column whose type was dropped. The router sends
                 it only after PostgreSQL has found the row and recorded it as [kept](../how-to/keep-the-outbox-small.md#rows-that-dead-letters-need).
                 Otherwise the task fails with `DEAD_LETTER_INCOMPLETE`, and its offset stays before the event.
+                `OutboxConnector` treats a dead letter alike if [its topic](connector-settings.md#topics) expires or is compacted, and fails with `DEAD_LETTERS_EXPIRE`.
+                It needs DescribeConfigs on the topic to notice that.
 
                 No row is kept for your own table, a deleted row, a logical message, MySQL, a connector that reads a standby, or a snapshot
                 under Debezium's connector class or Debezium Server.
@@ -231,11 +233,12 @@ class ReferencePagesTest {
                 | Cause | Action |
                 | --- | --- |
                 | The row is too large | Raise the [size limits](connector-settings.md#size-limits), including the dead-letter topic's |
+                | The topic expires, is compacted or is missing | Create or alter it with `retention.ms=-1,retention.bytes=-1,cleanup.policy=delete`, and restart the task |
                 | A type was dropped | Set the connector's `include.unknown.datatypes=true` |
                 | PostgreSQL refused to record the row | Run `outboxctl schema apply`, connect to the primary, and restart the task |
 
                 The task then resumes at that event. If the event may be lost, or you keep its row yourself, set the router's
-                `on.incomplete.dead.letter=send` instead. That does not apply to logical messages.
+                `on.incomplete.dead.letter=send` instead. An oversized logical message always fails the task.
 
                 ## Errors after the router
 

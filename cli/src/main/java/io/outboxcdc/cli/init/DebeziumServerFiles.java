@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 record DebeziumServerFiles(PipelineNames names, Broker broker) {
 
     private static final String KAFKA_ONLY =
-            "name|errors\\.tolerance|(producer|topic\\.creation)\\..*|\\w+\\.converter|.*\\.route\\.topic\\.max\\.count";
+            "name|errors\\.tolerance|producer\\..*|\\w+\\.converter|.*\\.route\\.topic\\.max\\.count";
 
     private static final String RABBITMQ = """
             debezium.sink.type=rabbitmq

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -167,6 +168,42 @@ class FollowedDeployAdviceIT extends OperatedPipeline {
                         .doesNotContainAnyElementsOf(topicOf.keySet()));
         written.add(insert("topics", "\"" + "x".repeat(900_000) + "\""));
         assertAllArriveInOrder("topics");
+    }
+
+    @Test
+    void theAdvisedKeysGiveANewTopicItsSizeLimit() throws Exception {
+        Map<String, String> settings = create("large");
+        settings.put(ConnectorVariant.ROUTER + "route.topic.allow.list", "large");
+        settings.put(ConnectorVariant.ROUTER + "dead.letter.topic", "large.letters");
+        settings.put(ConnectorVariant.ROUTER + "max.record.bytes", "1900000");
+        settings.put("producer.override.max.request.size", "2000000");
+        List<PrintedAdvice> findings = PrintedAdvice.in(
+                deploy("large", settings, "--output=json").expect(1).json());
+
+        settings.putAll(PrintedAdvice.of("TOPIC_MAX_MESSAGE_BYTES", findings).settings());
+        deploy("large", settings).expect(0);
+
+        written.add(insert("large", "\"" + "x".repeat(1_500_000) + "\""));
+        assertAllArriveInOrder("large");
+        assertThat(kafka().setting("outbox.event.large", "max.message.bytes")).isEqualTo("1900100");
+    }
+
+    @Test
+    void anotherKeyIsRefusedUntilTheTopicIsDrainedAndTheChangeAccepted() throws Exception {
+        String topic = "outbox.event.keys";
+        Map<String, String> settings = create("keys");
+        start("keys", settings);
+        settings.put(ConnectorVariant.ROUTER + "table.field.event.key", "aggregate_type");
+
+        String refusal = deploy("keys", settings).expect(1).text();
+        assertAllArriveInOrder("keys");
+        assertThat(refusal).contains("[KEYS_CHANGE]", "--accept KEYS_CHANGE");
+        deploy("keys", settings, "--accept", "KEYS_CHANGE").expect(0);
+        topics.await(topic, insert("keys", PAYLOAD), SOON);
+
+        assertThat(topics.records(topic))
+                .extracting(record -> new String(record.key(), StandardCharsets.UTF_8))
+                .containsExactlyInAnyOrder("1", "1", "keys");
     }
 
     /** Creates a table with its publication and slot. The name's ending selects Debezium's connector class. */

@@ -147,6 +147,8 @@ class UnusualSetupsIT extends OnSharedPipeline {
         ConnectorVariant timed = ConnectorVariant.named(name)
                 .withDeadLetters()
                 .with(ROUTER + "table.field.event.timestamp", "created_at")
+                .with("topic.creation.default.partitions", "-1")
+                .with("topic.creation.default.replication.factor", "-1")
                 // The broker would drop records of long ago by their age.
                 .with("topic.creation.default.retention.ms", "-1");
         timed.createTable(outbox, "jsonb");
@@ -227,6 +229,7 @@ class UnusualSetupsIT extends OnSharedPipeline {
         ConnectorVariant sharded = ConnectorVariant.named(name)
                 .withDeadLetters()
                 .with("topic.creation.default.partitions", "2")
+                .with("topic.creation.default.replication.factor", "-1")
                 .with(ROUTER + "table.fields.additional.placement", "shard:partition")
                 .with(ROUTER + "topic.partitions", "2");
         sharded.createTable(outbox, "jsonb");

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.delivery;
 
 import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.FailedTask;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.Releases;
@@ -28,7 +29,7 @@ import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** On Kafka 4.4.0, which has KAFKA-20734: the warning appears, and its advice works under the shipped worker file. */
+/** On Kafka 4.4.0, which has KAFKA-20734: deploy and the task refuse exactly-once, and their advice works. */
 @Tag("full")
 @RequiresProgram("mvn")
 class DefectiveBrokerIT {
@@ -37,37 +38,39 @@ class DefectiveBrokerIT {
     private static final String TOPIC = "outbox.event.order";
 
     @Test
-    void theWarningClearsWhenItsAdviceIsFollowedAndNoEventIsLost(@TempDir Path home) throws Exception {
+    void exactlyOnceIsRefusedUntilAnyOfItsAdviceIsFollowedAndNoEventIsLost(@TempDir Path home) throws Exception {
         Releases.installBroker(home, "4.4.0");
         SharedPipeline.stopIdle();
-        try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(StackOptions.of(home))) {
+        try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(StackOptions.of(home));
+                Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
             LocalStack stack = pipeline.stack();
             StackProcess worker = stack.connectProcess();
             OutboxTable outbox = new OutboxTable(stack.postgres());
-            assertThat(run(stack, "deploy", home + "/connector-configs/outbox-connector.json"))
-                    .contains(CODE);
-            assertThat(Files.readString(worker.log())).contains(CODE);
-            write(outbox, 1, 100);
+            String atLeastOnce = home + "/connector-configs/outbox-connector-at-least-once.json";
+            write(outbox, 1, 50);
 
-            assertADeclaredFixStopsTheWarning(stack, home);
+            // The worker decides, so the connector's configuration alone changes nothing.
+            assertThat(run(stack, 1, "deploy", atLeastOnce)).contains(CODE);
+            assertThat(stack.connect().connectors()).isEmpty();
+            stack.connect().put("outbox", ConnectorVariant.named("outbox").json());
+            assertThat(FailedTask.awaitCause(stack.connect(), "outbox")).startsWith("KAFKA_20734:");
+            assertThat(topics.names()).doesNotContain(TOPIC);
 
-            // The connector's configuration alone changes nothing.
-            assertThat(run(stack, "deploy", home + "/connector-configs/outbox-connector-at-least-once.json"))
-                    .contains(CODE);
-            assertThat(run(stack, "status")).contains(CODE);
+            assertDeploysWith(stack, home, "accept.broker.defect", "KAFKA_20734");
+            assertDelivered(stack, 50);
+            assertDeploysWith(stack, home, "fixed.broker.version", "4.4.1");
+            write(outbox, 51, 100);
+            assertDelivered(stack, 100);
 
             worker.stop();
             write(outbox, 101, 200);
-            int logged = Files.readString(worker.log()).length();
             Files.write(
                     stack.workFolder().resolve("connect/worker.properties"),
                     List.of("exactly.once.source.support=disabled", "isolation.level=read_committed"),
                     StandardOpenOption.APPEND);
             worker.start();
             assertDelivered(stack, 200);
-            assertThat(run(stack, "status")
-                            + run(stack, "doctor")
-                            + Files.readString(worker.log()).substring(logged))
+            assertThat(run(stack, 0, "deploy", atLeastOnce) + run(stack, 0, "status") + run(stack, 0, "doctor"))
                     .doesNotContain(CODE);
 
             write(outbox, 201, 10_000);
@@ -78,19 +81,12 @@ class DefectiveBrokerIT {
         }
     }
 
-    private static void assertADeclaredFixStopsTheWarning(LocalStack stack, Path home) throws Exception {
-        Path declared = Files.writeString(
+    private static void assertDeploysWith(LocalStack stack, Path home, String option, String value) throws Exception {
+        Path file = Files.writeString(
                 home.resolve("declared.json"),
-                ConnectorVariant.named("outbox")
-                        .with("fixed.broker.version", "4.4.1")
-                        .json());
-        int logged = Files.readString(stack.connectProcess().log()).length();
+                ConnectorVariant.named("outbox").with(option, value).json());
 
-        String output = run(stack, "deploy", declared.toString()) + run(stack, "status") + run(stack, "doctor");
-
-        assertThat(output).doesNotContain(CODE);
-        assertThat(Files.readString(stack.connectProcess().log()).substring(logged))
-                .contains("fixed.broker.version = 4.4.1")
+        assertThat(run(stack, 0, "deploy", file.toString()) + run(stack, 0, "doctor"))
                 .doesNotContain(CODE);
     }
 
@@ -115,9 +111,9 @@ class DefectiveBrokerIT {
         }
     }
 
-    private static String run(LocalStack stack, String... arguments) throws Exception {
+    private static String run(LocalStack stack, int exitCode, String... arguments) throws Exception {
         return Outboxctl.startWith(TestStacks.environment(stack), arguments)
-                .expect(0, SOON)
+                .expect(exitCode, SOON)
                 .output();
     }
 }

@@ -50,8 +50,6 @@ record WrongFile(String setting, Mistake mistake, Outcome outcome) {
             row("event.converting.failure.handling.mode", "fial", DELIVERS, DELIVERS, REJECTED),
             row("heartbeat.interval.ms", "1o00", DELIVERS, DELIVERS, REJECTED),
             row("message.prefix.include.list", "(!?)", DELIVERS, DELIVERS, DELIVERS),
-            row("topic.creation.default.partitions", "-l", FAILS, FAILS, FAILS),
-            row("topic.creation.default.replication.factor", "-l", FAILS, FAILS, FAILS),
             row("key.converter", "io.outboxcdc.router.OutboxConvertr", DELIVERS, DELIVERS, REJECTED),
             row("value.converter", "io.outboxcdc.router.OutboxConvertr", DELIVERS, DELIVERS, REJECTED),
             row("extended.headers.enabled", "flase", DELIVERS, DELIVERS, REJECTED),

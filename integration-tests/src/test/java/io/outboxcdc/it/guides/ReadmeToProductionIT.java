@@ -75,7 +75,7 @@ class ReadmeToProductionIT extends SharedServers {
         edit("\"database.port\": \"" + stack.postgres().port() + "\"");
         String deployed = step(steps.next("curl -X PUT"));
         assertThat(deployed).endsWith(DELIVERS);
-        assertThat(warnings(deployed)).containsOnly("database.password", "DEAD_LETTERS_EXPIRE", WAL_LIMIT);
+        assertThat(warnings(deployed)).containsOnly("database.password", WAL_LIMIT);
 
         application.execute(ReadmeIT.block("INSERT INTO outbox"));
         assertThat(step(steps.next("tail"))).contains("eventType");

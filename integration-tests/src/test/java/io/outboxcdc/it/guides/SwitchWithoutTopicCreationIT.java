@@ -7,6 +7,7 @@ import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.SharedPipeline;
 import io.outboxcdc.it.fixture.TestHome;
+import io.outboxcdc.it.fixture.TestKafka;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.stack.LocalStack;
@@ -39,13 +40,15 @@ class SwitchWithoutTopicCreationIT {
     private Path home;
 
     @Test
-    void theUpdateIsRefusedUntilTheHeartbeatTopicExistsAndForcingItNeedsNoRecovery() throws Exception {
+    void aMissingHeartbeatTopicIsNamedAndCreatingItNeedsNoRecovery() throws Exception {
         SharedPipeline.stopIdle();
         StackOptions options = StackOptions.of(TestHome.path())
                 .withBrokerSettings(Map.of("auto.create.topics.enable", "false"), Map.of())
-                .withWorkerSettings(Map.of("exactly.once.source.support", "disabled"));
+                .withWorkerSettings(
+                        Map.of("exactly.once.source.support", "disabled", "topic.creation.enable", "false"));
         try (LocalStack stack = LocalStack.start(options, StartupProgress.SILENT);
                 Topics topics = new Topics(stack.bootstrapServers())) {
+            TestKafka.of(stack).createTopic(TOPIC, Map.of());
             StockConnector connector = StockConnector.start(stack, home);
             deliverOne(connector, topics);
             await().atMost(SOON).until(() -> new OutboxTable(stack.postgres()).slotIsRead("debezium"));
@@ -53,15 +56,19 @@ class SwitchWithoutTopicCreationIT {
             stack.connect().put("shop", ConnectorVariant.json(connector.settings()));
             deliverOne(connector, topics);
 
+            String stock = connector.settings().getOrDefault("connector.class", "");
             connector.follow("Switch");
             connector.chooseDeadLetters();
+            connector.settings().put("connector.class", stock);
             assertThat(connector.deploy(1)).contains("is not deployed", "[TOPIC_MISSING]", HEARTBEATS);
             deliverOne(connector, topics);
 
-            String forced = connector.deploy(1, "--accept=TOPIC_MISSING");
+            // OutboxConnector would create the topic, and only the task learns that its worker forbids that.
+            connector.follow("Switch");
+            String failed = connector.deploy(1);
             String status = Outboxctl.run(TestStacks.environment(stack), "status", "--connector=shop")
                     .text();
-            assertThat(List.of(forced, status))
+            assertThat(List.of(failed, status))
                     .allSatisfy(text -> assertThat(text)
                             .contains("TOPIC_MISSING:", HEARTBEATS)
                             .doesNotContain("slot recover", "deleted"));

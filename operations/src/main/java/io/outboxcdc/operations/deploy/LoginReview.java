@@ -6,6 +6,7 @@ import io.outboxcdc.pipeline.kafka.KafkaClients;
 import io.outboxcdc.pipeline.kafka.KafkaCluster;
 import io.outboxcdc.pipeline.model.ConnectorSettings;
 import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.sql.internal.task.TopicPlan;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.acl.AclOperation;
 
@@ -47,13 +48,20 @@ record LoginReview(Properties client, Pipeline pipeline, Optional<Pipeline> depl
                 KafkaClients.withTimeout(client, KafkaClients.timeout(client).orElse(KafkaClients.TIMEOUT)));
         try {
             boolean denied =
-                    !KafkaAcls.allows(admin, topic.get(), AclOperation.WRITE).orElse(true);
+                    !KafkaAcls.allows(admin, topic.get(), AclOperation.WRITE).orElse(true)
+                            || (needsCreate(kafka, topic.get()) && KafkaAcls.deniesCreation(admin, topic.get()));
             return denied && (named || writesEvents(admin, kafka))
                     ? Optional.of(refusal(topic.get(), named))
                     : Optional.empty();
         } finally {
             admin.close(Duration.ZERO);
         }
+    }
+
+    /** With {@code topic.creation} settings, Connect can create the topic under another login. */
+    private boolean needsCreate(KafkaCluster kafka, String topic) {
+        return !kafka.topicNames().contains(topic)
+                && pipeline.settings().under(TopicPlan.DEFAULT_GROUP).raw().isEmpty();
     }
 
     private Finding refusal(String heartbeats, boolean named) {
@@ -63,7 +71,7 @@ record LoginReview(Properties client, Pipeline pipeline, Optional<Pipeline> depl
                 "KAFKA_ACL",
                 "brokers",
                 (named ? "the connector's Kafka login" : "this Kafka login may write the connector's events, but")
-                        + " may not write topic " + heartbeats + ": the first heartbeat would stop the task",
+                        + " may not create or write topic " + heartbeats + ": the first heartbeat would stop the task",
                 (named ? "" : "If the workers have another login that may, add --accept KAFKA_ACL. ")
                         + KafkaAcls.grant(
                                 client, List.of(KafkaAcls.rule("Write Create DescribeConfigs", "topic", topics))));

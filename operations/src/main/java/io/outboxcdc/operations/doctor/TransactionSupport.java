@@ -13,6 +13,7 @@ import org.apache.kafka.common.config.TopicConfig;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +37,7 @@ public record TransactionSupport(KafkaCluster kafka, Optional<Log> log) {
     /** The producer's default, which the workers' leader and their other connectors use. */
     private static final long TIMEOUT_MILLIS = 60_000;
 
-    /** The transaction log. {@code inSync} is the lowest number of in-sync replicas among its partitions. */
+    /** The partition of the transaction log that has the fewest in-sync replicas to spare. */
     public record Log(long inSync, long minInSync) {}
 
     /** Only reads: asking for a transaction coordinator would create the log. */
@@ -45,13 +46,13 @@ public record TransactionSupport(KafkaCluster kafka, Optional<Log> log) {
         Admin admin = Admin.create(
                 KafkaClients.withTimeout(client, KafkaClients.timeout(client).orElse(KafkaClients.TIMEOUT)));
         try {
-            return new TransactionSupport(kafka, readLog(admin));
+            return new TransactionSupport(kafka, readLog(admin, kafka.capsMinInSync()));
         } finally {
             admin.close(Duration.ZERO);
         }
     }
 
-    private static Optional<Log> readLog(Admin admin) throws InterruptedException {
+    private static Optional<Log> readLog(Admin admin, boolean capped) throws InterruptedException {
         Optional<TopicDescription> topic = KafkaClients.answer(
                         admin.describeTopics(List.of(LOG)).allTopicNames())
                 .map(topics -> topics.get(LOG));
@@ -60,12 +61,11 @@ public record TransactionSupport(KafkaCluster kafka, Optional<Log> log) {
                 .map(config -> config.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG))
                 .map(entry -> Long.valueOf(entry.value()))
                 .orElse(1L);
-        return topic.map(found -> new Log(
-                found.partitions().stream()
-                        .mapToInt(partition -> partition.isr().size())
-                        .min()
-                        .orElse(0),
-                minInSync));
+        return topic.flatMap(found -> found.partitions().stream()
+                .map(partition -> new Log(
+                        partition.isr().size(),
+                        capped ? Math.min(minInSync, partition.replicas().size()) : minInSync))
+                .min(Comparator.comparingLong(log -> log.inSync() - log.minInSync())));
     }
 
     public List<Finding> findings() {
@@ -88,7 +88,7 @@ public record TransactionSupport(KafkaCluster kafka, Optional<Log> log) {
         }
         if (kafka.mayLoseTransactionMarkers()) {
             findings.add(Finding.error(
-                    "KAFKA_20734",
+                    MarkerDefect.CODE,
                     BROKERS,
                     "the brokers run Kafka " + MarkerDefect.minorVersion(kafka.metadataLevel()) + ": "
                             + MarkerDefect.EFFECT,
@@ -132,7 +132,7 @@ public record TransactionSupport(KafkaCluster kafka, Optional<Log> log) {
                             + onBrokers("%s=%d and %s=%d"
                                     .formatted(FACTOR, kafka.brokers(), MIN_ISR, Math.max(1, kafka.brokers() - 1)))));
         }
-        if (minInSync > factor) {
+        if (minInSync > factor && !kafka.capsMinInSync()) {
             return Optional.of(Finding.error(
                     "TOPIC_MIN_ISR",
                     "new topic " + LOG,

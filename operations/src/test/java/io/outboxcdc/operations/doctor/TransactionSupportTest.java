@@ -25,7 +25,7 @@ class TransactionSupportTest {
         "1, 1, 1, 60000, ''",
         "1, 3, 2, 900000, ERROR TOPIC_REPLICATION_FACTOR",
         "2, 3, 2, 900000, ERROR TOPIC_REPLICATION_FACTOR",
-        "1, 1, 2, 900000, ERROR TOPIC_MIN_ISR",
+        "1, 1, 2, 900000, ''",
         "3, 3, 2, 15000, ERROR transaction.max.timeout.ms"
     })
     void theBrokersSettingsDecideBeforeTheFirstTransaction(
@@ -33,6 +33,12 @@ class TransactionSupportTest {
         KafkaCluster kafka = cluster(brokers, KAFKA_4_2, 1, settings(factor, minInSync, timeout));
 
         assertThat(codes(kafka, Optional.empty())).isEqualTo(expected);
+    }
+
+    @Test
+    void brokersBefore37NeedMoreInSyncReplicasThanTheLogHas() {
+        assertThat(codes(cluster(1, 14, 1, settings(1, 2, 900_000)), Optional.empty()))
+                .isEqualTo("ERROR TOPIC_MIN_ISR");
     }
 
     @ParameterizedTest

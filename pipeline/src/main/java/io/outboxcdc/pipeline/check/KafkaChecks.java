@@ -3,6 +3,7 @@ package io.outboxcdc.pipeline.check;
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.kafka.KafkaAcls;
 import io.outboxcdc.pipeline.kafka.KafkaCluster;
+import io.outboxcdc.pipeline.model.ConnectorSettings;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.sql.internal.task.MarkerDefect;
 
@@ -95,14 +96,16 @@ final class KafkaChecks {
     }
 
     private static void lostMarkers(Pipeline pipeline, KafkaCluster kafka, Findings out) {
-        String fixedRelease = pipeline.settings().text(MarkerDefect.OPTION).orElse("");
-        if (kafka.mayLoseTransactionMarkers()
-                && !MarkerDefect.isFixed(kafka.metadataLevel(), fixedRelease)
-                && kafka.exactlyOnceWorkers().orElse(true)) {
+        ConnectorSettings settings = pipeline.settings();
+        if (kafka.exactlyOnceWorkers().orElse(true)
+                && MarkerDefect.forbidsTransactions(
+                        kafka.metadataLevel(),
+                        settings.text(MarkerDefect.OPTION).orElse(""),
+                        settings.text(MarkerDefect.ACCEPT_OPTION).orElse(""))) {
             boolean transactional = kafka.exactlyOnceWorkers().isPresent() || pipeline.requiresExactlyOnce();
             out.add(
-                    transactional ? Finding.Level.WARNING : Finding.Level.INFO,
-                    "KAFKA_20734",
+                    transactional ? Finding.Level.ERROR : Finding.Level.INFO,
+                    MarkerDefect.CODE,
                     "the brokers run Kafka " + MarkerDefect.minorVersion(kafka.metadataLevel()) + ", and the workers "
                             + (transactional ? "use" : "may use") + " exactly-once: " + MarkerDefect.EFFECT,
                     MarkerDefect.REMEDY);

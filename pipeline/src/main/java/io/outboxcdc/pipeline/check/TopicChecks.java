@@ -7,7 +7,9 @@ import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.model.Destination;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Router;
+import io.outboxcdc.sql.internal.task.TopicPlan;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -37,12 +39,13 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
         // Also check the topics of aggregate types that have not occurred yet.
         names.addAll(pipeline.chain().usualEventTopics());
         names.removeIf(name -> !pipeline.writes(name) && !name.contains("*"));
-        boolean creates = kafka.brokerSettings().flag("auto.create.topics.enable", true)
+        boolean creates = pipeline.usesOutboxConnector()
+                || kafka.brokerSettings().flag("auto.create.topics.enable", true)
                 || pipeline.settings().text("topic.creation.default.partitions").isPresent();
         for (String name : names) {
             boolean exists = kafka.topicNames().contains(name);
             Findings ofTopic = out.on((exists ? "topic " : "new topic ") + name);
-            Topic topic = exists ? kafka.topics().get(name) : kafka.asCreated(pipeline, name);
+            Topic topic = exists ? kafka.topics().get(name) : kafka.asCreated(pipeline, name, kind(pipeline, name));
             if (!exists && !creates) {
                 ofTopic.add(
                         ofMissing(pipeline, kafka, name),
@@ -50,9 +53,16 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
                         "neither Connect nor the brokers create topic " + name + ": its first record blocks the task",
                         "Create it, or set topic.creation.default.partitions and topic.creation.default.replication.factor.");
             } else if (topic != null) {
-                new TopicChecks(pipeline, name, topic, exists, ofTopic).check(kafka.brokers());
+                new TopicChecks(pipeline, name, topic, exists, ofTopic).check(kafka);
             }
         }
+    }
+
+    private static TopicPlan.Kind kind(Pipeline pipeline, String name) {
+        if (Destination.matches(pipeline.deadLetterTopics(), name)) {
+            return TopicPlan.Kind.DEAD_LETTERS;
+        }
+        return pipeline.heartbeatTopic().equals(Optional.of(name)) ? TopicPlan.Kind.HEARTBEATS : TopicPlan.Kind.EVENTS;
     }
 
     /** Only the heartbeat topic is certain to get a record. A topic that this login may not see can exist nevertheless. */
@@ -66,11 +76,11 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
         return certain ? Finding.Level.ERROR : Finding.Level.WARNING;
     }
 
-    private void check(int brokers) {
-        boolean deadLetters = Destination.matches(pipeline.deadLetterTopics(), name);
-        boolean heartbeats = pipeline.heartbeatTopic().equals(Optional.of(name));
+    private void check(KafkaCluster kafka) {
+        boolean deadLetters = kind(pipeline, name) == TopicPlan.Kind.DEAD_LETTERS;
+        boolean heartbeats = kind(pipeline, name) == TopicPlan.Kind.HEARTBEATS;
         boolean events = pipeline.isEventTopic(name) || (name.contains("*") && !deadLetters && !heartbeats);
-        replication(brokers, heartbeats);
+        replication(kafka, heartbeats);
         size(events || deadLetters);
         timestamps(events && pipeline.routers().stream().anyMatch(router -> router.requires(ColumnRole.TIMESTAMP)));
         if (topic.settings().list("cleanup.policy").contains("compact") && (events || deadLetters)) {
@@ -90,7 +100,9 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
                     "DEAD_LETTERS_EXPIRE",
                     out.object() + " has limited retention: unresolved dead letters disappear, and cannot be redriven",
                     set("retention.ms=-1,retention.bytes=-1")
-                            + (exists ? "" : " A group's include pattern must match the name after all transforms."));
+                            + (exists && pipeline.usesOutboxConnector()
+                                    ? " OutboxConnector does so if the limit is the brokers' default, and it has AlterConfigs."
+                                    : ""));
         }
         for (Router router : pipeline.routers()) {
             long needed = router.options().number("topic.partitions").orElse(0L);
@@ -130,7 +142,8 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
         return period >= 0 || topic.settings().number("retention.bytes").orElse(-1L) >= 0;
     }
 
-    private void replication(int brokers, boolean disposable) {
+    private void replication(KafkaCluster kafka, boolean disposable) {
+        int brokers = kafka.brokers();
         String fix = exists
                 ? "Add replicas with kafka-reassign-partitions."
                 : set("replication.factor=" + Math.min(3, brokers));
@@ -144,6 +157,7 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
             out.warn("TOPIC_REPLICATION_FACTOR", found + ": it cannot be created on " + brokers + " live brokers", fix);
         }
         if (topic.replicas() > 0
+                && !kafka.capsMinInSync()
                 && topic.settings().number("min.insync.replicas").orElse(1L) > topic.replicas()) {
             out.warn("TOPIC_MIN_ISR", found + ", below min.insync.replicas: brokers may reject every write", fix);
         }
@@ -216,7 +230,22 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
                         .noneMatch(router -> router.stock() && router.requires(ColumnRole.TIMESTAMP));
     }
 
-    private String set(String setting) {
-        return "Set " + setting + (exists ? " on the topic." : " in the connector's topic.creation group for it.");
+    /** For a new topic, names the connector's keys. Connect refuses them without both counts of the default group. */
+    private String set(String settings) {
+        if (exists) {
+            return "Set " + settings + " on the topic.";
+        }
+        String prefix = TopicPlan.prefix(pipeline.settings().raw(), name);
+        List<String> keys = new ArrayList<>();
+        for (String setting : settings.split(",", -1)) {
+            keys.add(prefix + setting);
+        }
+        for (String count : List.of(TopicPlan.PARTITIONS, TopicPlan.REPLICAS)) {
+            String key = TopicPlan.DEFAULT_GROUP + count;
+            if (pipeline.settings().text(key).isEmpty() && keys.stream().noneMatch(set -> set.startsWith(key + "="))) {
+                keys.add(key + "=-1");
+            }
+        }
+        return "Set " + String.join(", ", keys) + " in the connector.";
     }
 }

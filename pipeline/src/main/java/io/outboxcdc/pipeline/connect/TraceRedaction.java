@@ -36,7 +36,7 @@ final class TraceRedaction {
 
     /** The task's own refusals: a code, the cause and the repair, and never row data. */
     private static final Pattern CODED = Pattern.compile(
-            "(?:org\\.apache\\.kafka\\.connect\\.errors\\.ConnectException|io\\.outboxcdc\\.[\\w.$]+): (\\[?[A-Z]+_[A-Z_]+\\b.*)");
+            "(?:org\\.apache\\.kafka\\.connect\\.errors\\.ConnectException|io\\.outboxcdc\\.[\\w.$]+): (\\[?[A-Z]+_[A-Z0-9_]+\\b.*)");
 
     /** The worker configures its converters before the task starts, so such an exception cannot quote a record. */
     private static final Pattern CONVERTER_START = Pattern.compile(

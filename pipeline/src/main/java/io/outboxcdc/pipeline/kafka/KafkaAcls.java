@@ -3,7 +3,9 @@ package io.outboxcdc.pipeline.kafka;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +77,19 @@ public final class KafkaAcls {
                     .findFirst();
         } catch (ExecutionException e) {
             return e.getCause() instanceof TopicAuthorizationException ? Optional.of(false) : Optional.empty();
+        }
+    }
+
+    /** Whether the client's login lacks the ACL to create this topic. Creates nothing. */
+    public static boolean deniesCreation(Admin admin, String topic) throws InterruptedException {
+        try {
+            NewTopic wanted = new NewTopic(topic, Optional.empty(), Optional.empty());
+            admin.createTopics(List.of(wanted), new CreateTopicsOptions().validateOnly(true))
+                    .all()
+                    .get();
+            return false;
+        } catch (ExecutionException e) {
+            return e.getCause() instanceof TopicAuthorizationException;
         }
     }
 

@@ -3,6 +3,7 @@ package io.outboxcdc.pipeline.kafka;
 import io.outboxcdc.pipeline.model.ConnectorSettings;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.sql.internal.task.MarkerDefect;
+import io.outboxcdc.sql.internal.task.TopicPlan;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -28,6 +29,8 @@ public record KafkaCluster(
         Map<String, Topic> topics,
         Optional<Boolean> exactlyOnceWorkers,
         Map<String, String> denied) {
+
+    private static final int METADATA_3_7 = 15;
 
     private static final Map<String, String> BROKER_NAMES = Map.of(
             "max.message.bytes", "message.max.bytes",
@@ -69,6 +72,11 @@ public record KafkaCluster(
         return MarkerDefect.isPossible(metadataLevel);
     }
 
+    /** Since Kafka 3.7, a partition needs no more in-sync replicas than it has, whatever {@code min.insync.replicas} says. */
+    public boolean capsMinInSync() {
+        return metadataLevel >= METADATA_3_7;
+    }
+
     /** Whether the login may not read the pipeline's heartbeats. */
     public boolean hidesHeartbeats(Pipeline pipeline) {
         return pipeline.heartbeatTopic().filter(denied::containsKey).isPresent();
@@ -92,23 +100,20 @@ public record KafkaCluster(
     /** A topic. {@code replicas} is the lowest count among its partitions. */
     public record Topic(long partitions, long replicas, ConnectorSettings settings) {}
 
-    /** The topic as Connect would create it: the first matching creation group, then the default group, then the broker's defaults. */
-    public Topic asCreated(Pipeline pipeline, String name) {
+    /** The topic as it would be created: by OutboxConnector's task, or else by Connect or the brokers, which add no defaults. */
+    public Topic asCreated(Pipeline pipeline, String name, TopicPlan.Kind kind) {
         Map<String, String> config = new HashMap<>(brokerSettings.under("log.").raw());
         BROKER_NAMES.forEach(
                 (key, ofBroker) -> brokerSettings.text(ofBroker).ifPresent(value -> config.put(key, value)));
-        ConnectorSettings creation = pipeline.settings().under("topic.creation.");
-        Map<String, String> given = new HashMap<>(creation.under("default.").raw());
-        creation.list("groups").stream()
-                .map(group -> creation.under(group + "."))
-                .filter(group -> group.matches("include", name).orElse(false)
-                        && !group.matches("exclude", name).orElse(false))
-                .findFirst()
-                .ifPresent(group -> given.putAll(group.raw()));
-        given.entrySet()
-                .removeIf(entry -> BROKER_NAMES.containsKey(entry.getKey())
-                        && entry.getValue().trim().equals("-1"));
-        config.putAll(given);
+        boolean byTask = pipeline.usesOutboxConnector();
+        if (byTask) {
+            long ofBrokers = brokerSettings.number("default.replication.factor").orElse(1L);
+            long durable = Math.min(TopicPlan.DURABLE_REPLICAS, brokers);
+            config.put(TopicPlan.REPLICAS, String.valueOf(Math.max(ofBrokers, durable)));
+        }
+        TopicPlan plan = TopicPlan.of(pipeline.settings().raw(), name, byTask ? kind : TopicPlan.Kind.EVENTS);
+        config.putAll(plan.defaults());
+        config.putAll(plan.chosen());
         ConnectorSettings settings = new ConnectorSettings(config);
         return new Topic(
                 settings.number("partitions").orElse(0L),

@@ -23,6 +23,8 @@ import static org.assertj.core.api.Assertions.tuple;
 
 class KafkaChecksTest {
 
+    private static final String STOCK = "connector.class=PostgresConnector";
+
     private final Map<String, KafkaCluster.Topic> topics = new HashMap<>();
     private final Map<String, String> broker =
             new HashMap<>(Map.of("default.replication.factor", "3", "message.max.bytes", "1048588"));
@@ -35,10 +37,11 @@ class KafkaChecksTest {
 
     @ParameterizedTest
     @CsvSource({"29, 0", "30, 1", "33, 1", "34, 0"})
-    void warnsOfBrokersThatCanLoseATransactionMarker(int level, int warnings) {
+    void refusesBrokersThatCanLoseATransactionMarkerUnlessTheDefectIsAccepted(int level, int errors) {
         metadata = level;
 
-        assertThat(findings()).hasSize(warnings).noneMatch(Finding::blocksDeployment);
+        assertThat(findings()).hasSize(errors).allMatch(Finding::blocksDeployment);
+        assertThat(findings("accept.broker.defect=KAFKA_20734")).isEmpty();
     }
 
     @ParameterizedTest
@@ -50,7 +53,7 @@ class KafkaChecksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, [WARNING]", "false, []", ", [INFO]"})
+    @CsvSource({"true, [ERROR]", "false, []", ", [INFO]"})
     void theWorkersDecideWhetherAnAtLeastOnceConfigurationAvoidsThat(Boolean exactlyOnce, String severities) {
         metadata = 33;
         exactlyOnceWorkers = Optional.ofNullable(exactlyOnce);
@@ -96,8 +99,7 @@ class KafkaChecksTest {
         "outbox.event.order, cleanup.policy, compact, TOPIC_COMPACTED, WARNING",
         "outbox.event.order, message.timestamp.before.max.ms, 1000, TOPIC_TIMESTAMP_LIMIT, WARNING",
         "outbox.event.order, message.timestamp.after.max.ms, 1000, TOPIC_TIMESTAMP_LIMIT, WARNING",
-        "connect-offsets, segment.bytes, 1073741824, OFFSETS_TOPIC_SEGMENTS, WARNING",
-        "connect-offsets, min.insync.replicas, 4, TOPIC_MIN_ISR, WARNING"
+        "connect-offsets, segment.bytes, 1073741824, OFFSETS_TOPIC_SEGMENTS, WARNING"
     })
     void namesTheTopicThatCanRejectRecords(String name, String key, String value, String code, Finding.Level severity) {
         topic(name, 3, Map.of(key, value));
@@ -144,19 +146,25 @@ class KafkaChecksTest {
                 .toList();
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 1", "14, 1", "19, 0", "29, 0"})
+    void onlyBrokersBefore37NeedMoreInSyncReplicasThanATopicHas(int level, int warnings) {
+        metadata = level;
+        topic("connect-offsets", 3, Map.of("min.insync.replicas", "4"));
+
+        assertThat(findings()).hasSize(warnings).allMatch(found -> found.code().equals("TOPIC_MIN_ISR"));
+    }
+
     @Test
-    void kafkasDefaultReplicationFactorLeavesOneCopyOnThreeBrokers() {
+    void kafkasDefaultReplicationFactorLeavesOneCopyOnlyOfTopicsThatTheTaskDoesNotCreate() {
         broker.put("default.replication.factor", "1");
         topic("outbox-connect-offsets", 1, Map.of("cleanup.policy", "compact"));
 
-        assertThat(findings())
-                .allMatch(finding -> finding.code().equals("TOPIC_NOT_REPLICATED"))
-                .extracting(Finding::object)
-                .contains("new topic outbox.event.*", "new topic outbox.dead-letter", "topic outbox-connect-offsets");
-        assertThat(findings("topic.creation.default.replication.factor=3"))
-                .extracting(Finding::object)
-                .contains("new topic outbox.dead-letter")
-                .doesNotContain("new topic outbox.event.*");
+        assertThat(objectsOf("TOPIC_NOT_REPLICATED")).containsExactly("topic outbox-connect-offsets");
+        assertThat(objectsOf("TOPIC_NOT_REPLICATED", STOCK))
+                .contains("new topic outbox.event.*", "new topic outbox.dead-letter");
+        assertThat(objectsOf("TOPIC_NOT_REPLICATED", "topic.creation.default.replication.factor=1"))
+                .contains("new topic outbox.event.*");
     }
 
     @Test
@@ -172,15 +180,19 @@ class KafkaChecksTest {
     }
 
     @Test
-    void aRenamedDeadLetterTopicMissesItsCreationGroupAndExpires() {
+    void aNewDeadLetterTopicExpiresOnlyUnderDebeziumsClassOrItsOwnGroup() {
         broker.put("log.retention.hours", "168");
 
-        assertThat(findings()).isEmpty();
-        assertThat(findings(".dead.letter.topic=letters"))
-                .extracting(Finding::code, Finding::object)
-                .containsExactly(tuple("DEAD_LETTERS_EXPIRE", "new topic letters"));
-        assertThat(findings(".dead.letter.topic=letters", "topic.creation.deadletter.include=letters"))
+        assertThat(findings(".dead.letter.topic=letters", "topic.creation.default.retention.ms=1000"))
                 .isEmpty();
+        assertThat(objectsOf("DEAD_LETTERS_EXPIRE", STOCK)).containsExactly("new topic outbox.dead-letter");
+        assertThat(findings(
+                        "topic.creation.groups=letters",
+                        "topic.creation.letters.include=.*letter",
+                        "topic.creation.letters.retention.ms=1000"))
+                .singleElement()
+                .asString()
+                .contains("[DEAD_LETTERS_EXPIRE]", "topic.creation.letters.retention.ms=-1");
     }
 
     @Test
@@ -188,25 +200,31 @@ class KafkaChecksTest {
         broker.put("auto.create.topics.enable", "false");
 
         assertThat(findings()).isEmpty();
-        assertThat(findings("topic.creation.default.partitions="))
-                .extracting(Finding::code, Finding::object)
-                .contains(tuple("TOPIC_MISSING", "new topic outbox.dead-letter"));
+        assertThat(objectsOf("TOPIC_MISSING", STOCK)).contains("new topic outbox.dead-letter");
+        assertThat(objectsOf("TOPIC_MISSING", STOCK, "topic.creation.default.partitions=-1"))
+                .isEmpty();
+    }
+
+    private List<String> objectsOf(String code, String... changes) {
+        return findings(changes).stream()
+                .filter(finding -> finding.code().equals(code))
+                .map(Finding::object)
+                .toList();
     }
 
     @Test
     void ofTheTopicsThatNothingCreatesOnlyTheHeartbeatsBlockADeployment() {
         String heartbeats = "__debezium-heartbeat.outbox";
-        String noCreation = "topic.creation.default.partitions=";
-        assertThat(blockedByMissingTopic(noCreation)).isEmpty();
+        assertThat(blockedByMissingTopic(STOCK)).isEmpty();
         broker.put("auto.create.topics.enable", "false");
 
-        assertThat(blockedByMissingTopic(noCreation)).containsExactly("new topic " + heartbeats);
-        assertThat(blockedByMissingTopic(noCreation, "heartbeat.interval.ms=0")).isEmpty();
+        assertThat(blockedByMissingTopic(STOCK)).containsExactly("new topic " + heartbeats);
+        assertThat(blockedByMissingTopic(STOCK, "heartbeat.interval.ms=0")).isEmpty();
         denied = Map.of(heartbeats, "Grant Describe.");
-        assertThat(blockedByMissingTopic(noCreation)).isEmpty();
+        assertThat(blockedByMissingTopic(STOCK)).isEmpty();
         denied = Map.of();
         topic(heartbeats, 3, Map.of());
-        assertThat(blockedByMissingTopic(noCreation)).isEmpty();
+        assertThat(blockedByMissingTopic(STOCK)).isEmpty();
     }
 
     private Stream<String> blockedByMissingTopic(String... changes) {

@@ -22,10 +22,11 @@ public final class MarkerDefect {
                     + " which blocks, loses or duplicates events";
 
     public static final String REMEDY =
-            "If the brokers run a release that fixes KAFKA-20734, set the connector's " + OPTION
-                    + " to that release. Otherwise use a new 4.2 cluster, or deploy the at-least-once configuration, then restart"
-                    + " every worker with exactly.once.source.support=disabled and isolation.level=read_committed;"
-                    + " see docs/concepts/guarantees.md#switch-to-at-least-once.";
+            "Restart every worker with exactly.once.source.support=disabled and isolation.level=read_committed, and deploy"
+                    + " the connector without exactly.once.support=required; see docs/concepts/guarantees.md#switch-to-at-least-once."
+                    + " If the brokers run a release that fixes KAFKA-20734, set the connector's " + OPTION
+                    + " to that release instead. To accept the risk, set the connector's " + ACCEPT_OPTION + "=" + CODE
+                    + ".";
 
     private static final int METADATA_4_3 = 30;
     private static final int METADATA_4_4 = 33;

@@ -27,6 +27,9 @@ public enum TaskCode {
     RECORD_TOO_LARGE_FOR_KAFKA("Raise the limit, or grant DescribeConfigs on the topic."),
     DEAD_LETTER_INCOMPLETE(
             "Raise the size limits, or see [incomplete dead letters](../reference/dead-letter-reasons.md#incomplete-dead-letters)."),
+    DEAD_LETTERS_EXPIRE(
+            "Lift the [dead-letter topic's retention](../reference/dead-letter-reasons.md#incomplete-dead-letters), and restart the task."),
+    KAFKA_20734("[Switch to at-least-once](../concepts/guarantees.md#switch-to-at-least-once)."),
     ROW_UNREADABLE(Remedy.UNREADABLE_ROW),
     PLUGIN_CHANGED("Restart the worker, because a jar was deleted or replaced after it started."),
 
@@ -34,7 +37,7 @@ public enum TaskCode {
     RECORD_REFUSED(Duration.ZERO, "Relax the topic's timestamp or compaction settings."),
     TOPIC_MISSING(
             Duration.ofSeconds(15),
-            "Restart the task; without `topic.creation.*` settings, create the topic first."
+            "Restart the task. If the connector may not create topics, create the topic first."
                     + " Only if it was deleted with events in it, [recover the slot](recover-a-slot.md) to replay them."),
     TOPIC_STALLED(Duration.ofSeconds(40), "Check the topic's partitions, `min.insync.replicas` and quotas."),
     STREAM_FAILED(Duration.ofSeconds(45), "Fix the SQL error in the message."),

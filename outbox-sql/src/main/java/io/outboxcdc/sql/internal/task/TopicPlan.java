@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
@@ -30,6 +29,8 @@ public record TopicPlan(String name, Map<String, String> chosen, Map<String, Str
             Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1");
 
     private static final String PREFIX = "topic.creation.";
+
+    public static final String DEFAULT_GROUP = PREFIX + "default.";
 
     /** What a topic carries. */
     public enum Kind {
@@ -58,12 +59,13 @@ public record TopicPlan(String name, Map<String, String> chosen, Map<String, Str
      */
     public static TopicPlan of(Map<String, String> connector, String name, Kind kind) {
         Map<String, String> defaults = kind.defaults();
-        Map<String, String> chosen = group(connector, "default");
+        Map<String, String> chosen = group(connector, DEFAULT_GROUP);
         chosen.keySet().removeAll(defaults.keySet());
-        matchingGroup(connector, name).ifPresent(group -> {
+        String prefix = prefix(connector, name);
+        if (!prefix.equals(DEFAULT_GROUP)) {
             chosen.keySet().retainAll(List.of(PARTITIONS, REPLICAS));
-            chosen.putAll(group);
-        });
+            chosen.putAll(group(connector, prefix));
+        }
         chosen.keySet().removeAll(List.of("include", "exclude"));
         defaults.keySet().removeAll(chosen.keySet());
         // Connect requires both counts beside any other setting, and takes -1 for "no choice".
@@ -72,16 +74,18 @@ public record TopicPlan(String name, Map<String, String> chosen, Map<String, Str
         return new TopicPlan(name, Map.copyOf(chosen), Map.copyOf(defaults));
     }
 
-    private static Optional<Map<String, String>> matchingGroup(Map<String, String> connector, String name) {
+    /** What the keys of the group that applies to this topic begin with. */
+    public static String prefix(Map<String, String> connector, String name) {
         return list(connector.get(PREFIX + "groups")).stream()
-                .filter(group -> !group.equals("default"))
-                .map(group -> group(connector, group))
-                .filter(group -> matches(group, "include", name) && !matches(group, "exclude", name))
-                .findFirst();
+                .map(group -> PREFIX + group + ".")
+                .filter(prefix -> !prefix.equals(DEFAULT_GROUP))
+                .filter(prefix -> matches(connector.get(prefix + "include"), name)
+                        && !matches(connector.get(prefix + "exclude"), name))
+                .findFirst()
+                .orElse(DEFAULT_GROUP);
     }
 
-    private static Map<String, String> group(Map<String, String> connector, String group) {
-        String prefix = PREFIX + group + ".";
+    private static Map<String, String> group(Map<String, String> connector, String prefix) {
         Map<String, String> settings = new HashMap<>();
         connector.forEach((key, value) -> {
             if (key.startsWith(prefix) && value != null) {
@@ -91,9 +95,9 @@ public record TopicPlan(String name, Map<String, String> chosen, Map<String, Str
         return settings;
     }
 
-    private static boolean matches(Map<String, String> group, String key, String name) {
+    private static boolean matches(@Nullable String patterns, String name) {
         try {
-            return Pattern.matches(String.join("|", list(group.get(key))), name);
+            return Pattern.matches(String.join("|", list(patterns)), name);
         } catch (PatternSyntaxException e) {
             return false; // the worker refuses such a connector
         }

@@ -60,6 +60,11 @@ public interface TaskLink extends SourceCatalog {
         return letter;
     }
 
+    /** False if this topic is known to delete dead letters, by retention or compaction. */
+    default boolean keepsLetters(String topic) {
+        return true;
+    }
+
     /** Whether Connect may skip the record if the SMT throws. True if the connector's configuration is unknown. */
     default boolean maySkip(ConnectRecord<?> change) {
         return true;

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Puts a {@link GuardedChain} in the place of a task's transforms and converters. From 4.1, Connect wraps each in a {@code Plugin}. */
@@ -116,6 +117,22 @@ final class ChainInstaller {
         header.passBytes(HeaderConverter.class);
         ConnectField.TRANSFORMATION_STAGES.set(connectChain, kept);
         return Optional.of(chain);
+    }
+
+    /** Shows each record's topic after the last transform, and so before Connect would create it. Needs one transform. */
+    static void observeTopics(WorkerTaskAccess worker, Consumer<String> observer) throws ReflectiveOperationException {
+        Object connectChain = ConnectField.TRANSFORMATION_CHAIN.of(worker.workerTask());
+        List<Object> stages = new ArrayList<>((List<?>) ConnectField.TRANSFORMATION_STAGES.of(connectChain));
+        if (stages.isEmpty()) {
+            return;
+        }
+        Call observe = record -> {
+            observer.accept(((SourceRecord) record).topic());
+            return record;
+        };
+        stages.add(PrivateMethods.newStage(
+                stages.get(0).getClass(), delegate(Transformation.class, observer, "apply", observe), worker.worker()));
+        ConnectField.TRANSFORMATION_STAGES.set(connectChain, stages);
     }
 
     private static Stage stage(Object stage, String name, DisabledSafeguards disabled)

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import java.lang.reflect.InaccessibleObjectException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Guards the Kafka side of one task. {@link #install} uses reflection to wrap Connect's producer and transform chain, and the other
@@ -29,6 +30,7 @@ public final class DeliveryGuard {
 
     private final ProducerWatch watch;
     private final DisabledSafeguards disabled;
+    private final TaskTopics topics;
     private final Optional<OutageWait> outageWait; // suspends the task during an outage, if the runtime allows it
     private final Optional<GuardedChain> chain; // checks each record before it is sent, if needed and possible
 
@@ -40,6 +42,7 @@ public final class DeliveryGuard {
             SourceTask task,
             SourceTaskContext context,
             Map<String, String> settings,
+            Set<String> letterTopics,
             RejectionHistory history,
             DisabledSafeguards disabled) {
         ProducerWatch watch = null;
@@ -50,7 +53,7 @@ public final class DeliveryGuard {
             watch.start();
             // From here on, Connect closes the watch with the producer, even if the constructor below fails the task.
             worker.replaceProducer(watch.producer.proxy(watch::close));
-            return Optional.of(new DeliveryGuard(watch, worker, history, disabled));
+            return Optional.of(new DeliveryGuard(watch, worker, letterTopics, history, disabled));
         } catch (ReflectiveOperationException
                 | InaccessibleObjectException
                 | SecurityException
@@ -66,18 +69,34 @@ public final class DeliveryGuard {
     }
 
     private DeliveryGuard(
-            ProducerWatch watch, WorkerTaskAccess worker, RejectionHistory history, DisabledSafeguards disabled) {
+            ProducerWatch watch,
+            WorkerTaskAccess worker,
+            Set<String> letterTopics,
+            RejectionHistory history,
+            DisabledSafeguards disabled)
+            throws ReflectiveOperationException {
         this.watch = watch;
         this.disabled = disabled;
+        if (isTransactional()) {
+            BrokerDefects.refusal(watch.admin, watch.settings).ifPresent(refusal -> {
+                throw refusal;
+            });
+        }
         outageWait = installOutageWait(worker);
+        topics = new TaskTopics(watch, worker.mayCreateTopics(), letterTopics, outageWait.orElse(NEVER_RETRY));
+        watch.repeat(topics::protectLetters);
         chain = installChain(worker, outageWait.orElse(NEVER_RETRY), history);
+        try {
+            ChainInstaller.observeTopics(worker, topics::beforeRecord);
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            failOrDisable(Safeguard.OUTPUT_GUARD, e);
+        }
     }
 
     private Optional<OutageWait> installOutageWait(WorkerTaskAccess worker) {
         OutageWait wait = null;
         try {
             wait = worker.outageWait(isTransactional());
-            watch.catalog.beforeCreation(TopicCreationWait.of(watch.admin, watch.settings, wait)::await);
         } catch (ReflectiveOperationException | RuntimeException e) {
             failOrDisable(Safeguard.OUTAGE_WAIT, e);
         }
@@ -128,7 +147,7 @@ public final class DeliveryGuard {
     public @Nullable SourceRecord finishEvent(SourceRecord event, boolean schemaIsInferred) throws RejectedException {
         SourceRecord sent = chain.isPresent() ? chain.get().finishEvent(event, schemaIsInferred) : event;
         if (sent != null) {
-            watch.catalog.awaitCreatable(sent.topic());
+            topics.beforeRecord(sent.topic());
         }
         return sent;
     }
@@ -136,8 +155,13 @@ public final class DeliveryGuard {
     /** Returns a dead letter as Connect is to send it. */
     public SourceRecord finishLetter(SourceRecord letter) {
         SourceRecord sent = chain.isPresent() ? chain.get().finishLetter(letter) : letter;
-        watch.catalog.awaitCreatable(sent.topic());
+        topics.beforeLetter(sent.topic());
         return sent;
+    }
+
+    /** Whether a dead letter will remain in this topic. */
+    public boolean keepsLetters(String topic) {
+        return topics.keepsLetters(topic);
     }
 
     /** How many writes Kafka has answered. */

@@ -53,7 +53,15 @@ public final class GuardOption {
                         "",
                         GuardOption::requireFixedRelease,
                         ConfigDef.Importance.LOW,
-                        "The brokers' release, if it fixes KAFKA-20734. The warning about that defect then stops.")
+                        "The brokers' release, if it fixes KAFKA-20734. The task then uses exactly-once on Kafka 4.3 and 4.4.")
+                .define(
+                        MarkerDefect.ACCEPT_OPTION,
+                        ConfigDef.Type.STRING,
+                        "",
+                        ConfigDef.ValidString.in("", MarkerDefect.CODE),
+                        ConfigDef.Importance.LOW,
+                        "With " + MarkerDefect.CODE
+                                + ", the task uses exactly-once on brokers that can lose its events.")
                 .define(
                         RecoveryOption.ROWS_KEPT,
                         ConfigDef.Type.BOOLEAN,
@@ -69,10 +77,6 @@ public final class GuardOption {
                 throw new ConfigException(option, release, objection);
             });
         }
-    }
-
-    static String fixedBrokerVersion(Map<String, String> settings) {
-        return Objects.toString(settings.get(MarkerDefect.OPTION), "");
     }
 
     public static Duration waitLimit(Map<String, String> settings) {

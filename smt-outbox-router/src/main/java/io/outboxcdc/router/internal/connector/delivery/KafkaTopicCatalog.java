@@ -17,14 +17,12 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Consumer;
 
 /**
  * Reads topics and their limits from Kafka. When Kafka is unavailable or denies access, the last known values stay in effect and
@@ -73,8 +71,6 @@ final class KafkaTopicCatalog implements TopicCatalog {
     private final Map<String, Cached<TopicLimits>> limits = new ConcurrentHashMap<>();
     private Cached<Set<String>> names = new Cached<>(Set.of(), Duration.ZERO);
     private final Map<String, Cached<Request>> prefetched = new HashMap<>();
-    private final Set<String> written = new HashSet<>();
-    private Consumer<String> creationWait = topic -> {};
     private long refreshedNanos = System.nanoTime();
     private volatile boolean warned;
     private volatile boolean denied;
@@ -82,18 +78,6 @@ final class KafkaTopicCatalog implements TopicCatalog {
     /** The caller closes the client. */
     public KafkaTopicCatalog(Admin admin) {
         this.admin = admin;
-    }
-
-    /** Sets what {@link #awaitCreatable} runs for a topic that is not known to exist. */
-    public void beforeCreation(Consumer<String> wait) {
-        creationWait = wait;
-    }
-
-    /** Blocks while a broker restart prevents a topic's creation, which Connect attempts only for the task's first record to it. */
-    void awaitCreatable(String topic) {
-        if (written.add(topic) && limits(topic).equals(TopicLimits.UNKNOWN)) {
-            creationWait.accept(topic);
-        }
     }
 
     /** Renews the limits in the background when that is due, so that {@link #limits} need not wait. Never blocks. */

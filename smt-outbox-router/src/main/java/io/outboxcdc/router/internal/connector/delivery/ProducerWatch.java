@@ -76,9 +76,11 @@ final class ProducerWatch {
         RUNNING.add(this);
         if (offsetsTopic.isPresent()) {
             watchdog.execute(() -> OffsetsCompaction.enable(admin, offsetsTopic.orElseThrow()));
-            watchdog.execute(() -> BrokerDefects.warn(admin, GuardOption.fixedBrokerVersion(settings)));
+            // The brokers can be upgraded under a running task.
+            watchdog.scheduleWithFixedDelay(
+                    () -> BrokerDefects.refusal(admin, settings).ifPresent(producer::fail), 1, 1, TimeUnit.MINUTES);
             // The cluster's size and version decide whether a transaction writes to one broker after another.
-            watchdog.scheduleWithFixedDelay(() -> producer.turns().readCluster(admin), 0, 5, TimeUnit.MINUTES);
+            repeat(() -> producer.turns().readCluster(admin));
         } else {
             // The producer may still hold records that it has collected, and a paused task does not poll to send them.
             watchdog.scheduleWithFixedDelay(
@@ -89,6 +91,12 @@ final class ProducerWatch {
         long interval = StallDetector.INTERVAL.toMillis();
         watchdog.scheduleWithFixedDelay(
                 () -> detector.check().ifPresent(producer::fail), interval, interval, TimeUnit.MILLISECONDS);
+    }
+
+    /** Runs the action now, and then every five minutes. */
+    @SuppressWarnings("FutureReturnValueIgnored") // close() cancels it
+    void repeat(Runnable action) {
+        watchdog.scheduleWithFixedDelay(action, 0, 5, TimeUnit.MINUTES);
     }
 
     void close() {

@@ -68,7 +68,7 @@ final class StallDetector {
             return Optional.of(new DeliveryException(
                     TaskCode.TOPIC_MISSING,
                     "Cannot write to " + missing + ": the topic does not exist."
-                            + " Restart the task; without topic.creation.* settings, create the topic first. "
+                            + " Restart the task. If the connector may not create topics, create it first. "
                             + recoveryAdvice(missing)));
         }
         List<String> unanswered =

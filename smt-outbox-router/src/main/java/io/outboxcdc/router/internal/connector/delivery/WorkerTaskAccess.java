@@ -80,6 +80,11 @@ record WorkerTaskAccess(Object worker, Object workerTask) {
         return ((AbstractConfig) ConnectField.WORKER_CONFIG.of(workerTask)).getLong("offset.flush.interval.ms");
     }
 
+    /** The worker's {@code topic.creation.enable}. */
+    boolean mayCreateTopics() throws ReflectiveOperationException {
+        return (Boolean) PrivateMethods.call(ConnectField.WORKER_CONFIG.of(workerTask), "topicCreationEnable");
+    }
+
     AbstractConfig producerConfig() throws ReflectiveOperationException {
         return (AbstractConfig) ConnectField.PRODUCER_CONFIG.of(producer());
     }

@@ -16,6 +16,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Finds the router that holds in a connector's configuration, and the settings under which holding would be unsafe. */
 public record HoldOptions(Map<String, String> config) {
@@ -108,6 +110,13 @@ public record HoldOptions(Map<String, String> config) {
 
     public boolean hasRouter() {
         return !routers().isEmpty();
+    }
+
+    /** The routers' dead-letter topics, before any later transform. */
+    public Set<String> letterTopics() {
+        return routers().stream()
+                .map(prefix -> settings(prefix).deadLetterTopic())
+                .collect(Collectors.toSet());
     }
 
     /** The size above which some router's dead letter omits columns. */

@@ -163,6 +163,11 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
     }
 
     @Override
+    public boolean keepsLetters(String topic) {
+        return guard.map(installed -> installed.keepsLetters(topic)).orElse(true);
+    }
+
+    @Override
     public boolean maySkip(ConnectRecord<?> record) {
         return maySkip;
     }

@@ -63,7 +63,8 @@ public final class TaskDelivery {
             if (!DebeziumField.DRIVER_STREAM.exists()) {
                 disabled.add(Safeguard.KEEPALIVES, "this version of Debezium hides the driver's stream");
             }
-            guard = DeliveryGuard.install(task, context, config, link, disabled);
+            guard = DeliveryGuard.install(
+                    task, context, config, new HoldOptions(config).letterTopics(), link, disabled);
         }
         OffsetKey.DELIVERY_GUARD.put(labels, guard.isPresent());
         // Rely on exactly-once only with the delivery guard. Without it, a Kafka transaction can commit before its

@@ -265,7 +265,7 @@ public enum RouterOption {
             "Incomplete dead letters",
             OptionKind.text("fail", Check.oneOf(Choice.OnIncomplete.class)),
             LOW,
-            "How to handle a dead letter that omits a value, if its row cannot be recorded as kept: fail fails the task;"
+            "How to handle a dead letter that omits a value or will expire, if its row cannot be recorded as kept: fail fails the task;"
                     + " send continues, which loses the event unless you keep its row yourself."),
     MAX_HELD(
             "hold.max.aggregates",

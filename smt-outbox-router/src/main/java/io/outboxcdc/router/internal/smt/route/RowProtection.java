@@ -5,6 +5,7 @@ public enum RowProtection {
     KEPT("its row is kept"),
     /** The table has no kept rows, or the task has no connection to PostgreSQL. */
     UNSUPPORTED("this task cannot record the table's rows as kept"),
+    NO_ROW("a logical message has no row"),
     ROW_MISSING("the table has no row with its id"),
     REFUSED("PostgreSQL refused to record its row as kept, which needs the primary and outboxctl schema apply");
 

@@ -11,8 +11,8 @@ import org.apache.kafka.connect.errors.ConnectException;
 import java.util.function.Supplier;
 
 /**
- * An offset may pass an event only if a whole copy of it remains. A dead letter that omits a value is none, so its row must be
- * recorded as kept. Otherwise the log has the last copy, and the task must fail before the offset releases it.
+ * An offset may pass an event only if a whole copy of it remains. A dead letter that omits a value or expires is none, so its
+ * row must be recorded as kept. Otherwise the log has the last copy, and the task must fail before the offset releases it.
  */
 public record WholeCopyRule(Settings settings) {
 
@@ -34,13 +34,24 @@ public record WholeCopyRule(Settings settings) {
         }
         OutboxEvent event = verdict.event();
         if (event.isMessage()) {
-            throw failure(verdict, "a logical message has no row", raiseLimits());
+            throw failure(verdict, RowProtection.NO_ROW.clause, raiseLimits());
         }
         RowProtection row = keepRow.get();
         boolean wholeCopyRemains = letter.complete() || row == RowProtection.KEPT;
         if (!wholeCopyRemains && settings.onIncomplete() == Choice.OnIncomplete.FAIL) {
             String remedy = event.table().lacksValue(event.row()) ? DECODE : raiseLimits();
             throw failure(verdict, row.clause, remedy + ACCEPT);
+        }
+    }
+
+    /** Returns only if the dead letter may be sent to a topic that will delete it. */
+    public void enforceOnExpiry(Verdict.DeadLetter verdict, String topic, Supplier<RowProtection> keepRow) {
+        RowProtection row = verdict.event().isMessage() ? RowProtection.NO_ROW : keepRow.get();
+        if (row != RowProtection.KEPT && settings.onIncomplete() == Choice.OnIncomplete.FAIL) {
+            throw new ConnectException(TaskCode.DEAD_LETTERS_EXPIRE.message(DeadLetterRecord.problem(verdict)
+                    + " Topic " + topic + " would not keep its dead letter, and " + row.clause
+                    + ". A restart resumes at this event. Create or alter the topic with "
+                    + "retention.ms=-1,retention.bytes=-1,cleanup.policy=delete, and restart the task." + ACCEPT));
         }
     }
 
