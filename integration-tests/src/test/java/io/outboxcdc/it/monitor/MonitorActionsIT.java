@@ -64,7 +64,16 @@ class MonitorActionsIT {
     @BeforeAll
     static void start() throws Exception {
         watched = WatchedPipeline.start(
-                folder, Map.of("action.restart", "off", "action.heartbeat", "off", "state.stalled.after", "3s"));
+                folder,
+                Map.of(
+                        "action.restart",
+                        "off",
+                        "action.heartbeat",
+                        "off",
+                        "action.stop",
+                        "off",
+                        "state.stalled.after",
+                        "3s"));
     }
 
     @BeforeEach
@@ -179,8 +188,12 @@ class MonitorActionsIT {
     }
 
     @Test
-    void aConnectorWithAMissingSlotIsStoppedBeforeItCreatesOne() throws Exception {
-        try (MonitorProcess monitor = monitor("action.stop=on", "action.restart=on")) {
+    void debeziumsClassIsStoppedBeforeItReplacesAMissingSlot() throws Exception {
+        ObjectNode good = watched.connectorConfig();
+        ObjectNode stock = good.deepCopy();
+        ConnectorVariant.debeziumsClass(Map.of()).forEach(stock::put);
+        watched.reconfigure(stock);
+        try (MonitorProcess monitor = monitor("action.restart=on")) {
             await().atMost(SOON).until(() -> metric(monitor, "present{") == 1);
             watched.execute("ALTER ROLE outbox_cdc NOLOGIN");
             watched.execute("SELECT pg_terminate_backend(active_pid) FROM pg_replication_slots WHERE active");
@@ -200,6 +213,7 @@ class MonitorActionsIT {
         } finally {
             watched.execute("ALTER ROLE outbox_cdc LOGIN");
             watched.beginAnew();
+            watched.reconfigure(good);
         }
     }
 
@@ -364,7 +378,7 @@ class MonitorActionsIT {
     /** One more monitor on the pipeline, with a state file of this test and these settings in place of the others. */
     private MonitorProcess monitor(String... settings) throws Exception {
         List<String> lines = new ArrayList<>(Files.readAllLines(folder.resolve("monitor.properties")));
-        lines.removeIf(line -> line.startsWith("alert.webhook"));
+        lines.removeIf(line -> line.startsWith("alert.webhook") || line.startsWith("action.stop"));
         lines.add("state.file=" + own.resolve("state.json"));
         lines.addAll(List.of("action.restart=off", "action.heartbeat=off"));
         lines.addAll(List.of(settings));

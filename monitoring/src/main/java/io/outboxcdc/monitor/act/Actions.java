@@ -187,7 +187,12 @@ public final class Actions {
     private void stop(Instant now, SlotStatus status, ConnectorRef connector, ConnectorFacts facts) {
         SlotState state = status.finding().state();
         boolean gone = state == SlotState.MISSING || state == SlotState.LOST;
-        if (!settings.stop() || !gone || facts.reported().connector() == RunState.STOPPED) {
+        boolean wanted = switch (settings.stop()) {
+            case NONE -> false;
+            case THOSE_THAT_COULD_SKIP -> gone && StopRule.couldSkipEvents(status.observation(), facts);
+            case ALL -> gone;
+        };
+        if (!wanted || facts.reported().connector() == RunState.STOPPED) {
             return;
         }
         ExpectedSlot expected = status.expected();

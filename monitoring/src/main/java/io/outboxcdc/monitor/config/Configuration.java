@@ -51,9 +51,16 @@ public record Configuration(
             Set<String> disabled,
             boolean incidents) {}
 
+    /** Which connectors the monitor stops when their slot is missing or lost. */
+    public enum Stop {
+        NONE,
+        THOSE_THAT_COULD_SKIP,
+        ALL
+    }
+
     /** What the monitor may do by itself. */
     public record Actions(
-            boolean restart, boolean heartbeat, long heartbeatBytes, boolean stop, boolean keep, boolean terminate) {}
+            boolean restart, boolean heartbeat, long heartbeatBytes, Stop stop, boolean keep, boolean terminate) {}
 
     /**
      * A database for which the monitor runs maintenance.

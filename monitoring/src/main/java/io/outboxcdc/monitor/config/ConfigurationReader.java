@@ -4,6 +4,7 @@ import io.outboxcdc.health.read.DatabaseTarget;
 import io.outboxcdc.health.state.Thresholds;
 import io.outboxcdc.monitor.config.Configuration.Actions;
 import io.outboxcdc.monitor.config.Configuration.Alerts;
+import io.outboxcdc.monitor.config.Configuration.Stop;
 import io.outboxcdc.pipeline.check.SecretRules;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.service.ConfigurationException;
@@ -100,7 +101,9 @@ public final class ConfigurationReader {
                         entries.isOn(Option.ACTION_RESTART),
                         entries.isOn(Option.ACTION_HEARTBEAT),
                         entries.size(Option.ACTION_HEARTBEAT_BYTES),
-                        entries.isOn(Option.ACTION_STOP),
+                        entries.parsed(Option.ACTION_STOP, Values::bool)
+                                .map(on -> on ? Stop.ALL : Stop.NONE)
+                                .orElse(Stop.THOSE_THAT_COULD_SKIP),
                         entries.isOn(Option.ACTION_KEEP),
                         entries.isOn(Option.ACTION_TERMINATE)),
                 databases.stream()

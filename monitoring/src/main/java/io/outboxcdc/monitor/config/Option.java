@@ -183,8 +183,10 @@ enum Option {
     ACTION_STOP(
             "action.stop",
             Kind.SWITCH,
-            "off",
-            "Stop the connector when its slot is missing or lost, so that it cannot silently create a new one."),
+            "",
+            "Stop the connector when its slot is missing or lost, so that it cannot silently create a new one. If unset,"
+                    + " stop only an outbox's connector of Debezium's class, unless its snapshot mode is always or"
+                    + " when_needed, or the recovery service takes over."),
     ACTION_TERMINATE(
             "action.terminate",
             Kind.SWITCH,

@@ -12,11 +12,15 @@ import io.outboxcdc.health.state.SlotState;
 import io.outboxcdc.health.state.StateFinding;
 import io.outboxcdc.health.state.TimeLag;
 import io.outboxcdc.monitor.config.Configuration;
+import io.outboxcdc.monitor.config.Configuration.Stop;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
+import io.outboxcdc.pipeline.postgres.slot.ServiceReport;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
@@ -87,7 +91,7 @@ class ActionsTest {
                 List.of(),
                 List.of(new ConnectTarget(
                         "main", url, Optional.empty(), Optional.empty(), Set.of("outbox"), Map.of(), List.of())));
-        actions = new Actions(new Configuration.Actions(true, false, 0, false, false, false), sources, Map.of());
+        actions = new Actions(new Configuration.Actions(true, false, 0, Stop.NONE, false, false), sources, Map.of());
     }
 
     @AfterEach
@@ -140,7 +144,8 @@ class ActionsTest {
     @Test
     void aRestartedMonitorRemembersItsActions() {
         standStill(NOW, Duration.ofMinutes(1), false);
-        Actions next = new Actions(new Configuration.Actions(true, false, 0, false, false, false), sources, Map.of());
+        Actions next =
+                new Actions(new Configuration.Actions(true, false, 0, Stop.NONE, false, false), sources, Map.of());
         next.restore(actions.save());
         actions = next;
 
@@ -282,15 +287,86 @@ class ActionsTest {
         see(NOW, SlotState.LOST, healthy().build());
         assertThat(stops).hasValue(0);
 
-        actions = new Actions(new Configuration.Actions(false, false, 0, true, false, false), sources, Map.of());
+        actions = new Actions(new Configuration.Actions(false, false, 0, Stop.ALL, false, false), sources, Map.of());
         see(NOW, SlotState.LOST, healthy().build());
         assertThat(stops).hasValue(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # class,           snapshot.mode, snapshot.events, slot,    task failed, service,  stopped
+            PostgresConnector, no_data,       route,           MISSING, false,       ,         true
+            PostgresConnector, initial,       route,           LOST,    true,        ,         true
+            PostgresConnector, when_needed,   route,           MISSING, false,       ,         false
+            PostgresConnector, always,        route,           LOST,    false,       ,         false
+            PostgresConnector, when_needed,   drop,            MISSING, false,       ,         true
+            PostgresConnector, no_data,       route,           OK,      false,       ,         false
+            PostgresConnector, no_data,       route,           LOST,    false,       WATCHING, false
+            PostgresConnector, no_data,       route,           MISSING, true,        WATCHING, false
+            PostgresConnector, no_data,       route,           MISSING, false,       WATCHING, true
+            PostgresConnector, no_data,       route,           MISSING, true,        WAITING,  true
+            OutboxConnector,   no_data,       route,           MISSING, false,       ,         false
+            """)
+    void byDefaultOnlyAConnectorThatCouldSkipEventsIsStopped(
+            String type,
+            String mode,
+            String events,
+            SlotState state,
+            boolean failed,
+            ServiceReport.@Nullable Activity service,
+            boolean stopped) {
+        actions = new Actions(
+                new Configuration.Actions(false, false, 0, Stop.THOSE_THAT_COULD_SKIP, false, false),
+                sources,
+                Map.of());
+        SampleBuilder sample = healthy()
+                .config(Map.of(
+                        "connector.class",
+                        (type.startsWith("Outbox") ? "io.outboxcdc.router." : "io.debezium.connector.postgresql.")
+                                + type,
+                        "slot.name",
+                        "outbox",
+                        "snapshot.mode",
+                        mode,
+                        "transforms",
+                        "outbox",
+                        "transforms.outbox.type",
+                        "io.outboxcdc.router.OutboxRouter",
+                        "transforms.outbox.snapshot.events",
+                        events))
+                .registered(0)
+                .recoveryService(Optional.ofNullable(service).map(activity -> new ServiceReport(activity, "")));
+        if (failed) {
+            sample.taskFailure("reset");
+        }
+
+        see(NOW, state, (state == SlotState.MISSING ? sample.slotMissing() : sample).build());
+
+        assertThat(stops).hasValue(stopped ? 1 : 0);
+    }
+
+    @Test
+    void aFailedConnectorOfAnOwnTableIsLeftToItsUnattendedRecovery() {
+        actions = new Actions(
+                new Configuration.Actions(false, false, 0, Stop.THOSE_THAT_COULD_SKIP, false, false),
+                sources,
+                Map.of());
+
+        for (String kept : List.of("true", "false")) {
+            Map<String, String> config = Map.of("slot.name", "outbox", "recovery.rows.kept", kept);
+            see(
+                    NOW,
+                    SlotState.MISSING,
+                    healthy().config(config).taskFailure("reset").slotMissing().build());
+
+            assertThat(stops).hasValue(kept.equals("true") ? 0 : 1);
+        }
     }
 
     /** The monitor's own URL may be the one that leads to the wrong server. */
     @Test
     void aConnectorIsNotStoppedForASlotThatIsMissingOnAnotherServer() {
-        actions = new Actions(new Configuration.Actions(false, false, 0, true, false, false), sources, Map.of());
+        actions = new Actions(new Configuration.Actions(false, false, 0, Stop.ALL, false, false), sources, Map.of());
 
         see(NOW, SlotState.MISSING, healthy().serverChange("another one").build());
 
@@ -299,7 +375,7 @@ class ActionsTest {
 
     @Test
     void aConnectorThatReadsAnotherServerByNowIsNotStoppedForTheSlotItHasLeft() {
-        actions = new Actions(new Configuration.Actions(false, false, 0, true, false, false), sources, Map.of());
+        actions = new Actions(new Configuration.Actions(false, false, 0, Stop.ALL, false, false), sources, Map.of());
         see(
                 NOW,
                 SlotState.OK,
@@ -318,7 +394,7 @@ class ActionsTest {
 
     @Test
     void nothingIsStartedAgainWhereThatIsSwitchedOff() {
-        actions = new Actions(new Configuration.Actions(false, false, 0, false, false, false), sources, Map.of());
+        actions = new Actions(new Configuration.Actions(false, false, 0, Stop.NONE, false, false), sources, Map.of());
 
         see(NOW, healthy().taskFailure("reset").build());
         see(NOW.plus(AN_HOUR), healthy().taskFailure("reset").build());

@@ -37,7 +37,7 @@ class ConfigurationReaderTest {
                 assertThat(slot.connector()).isEmpty();
             });
         });
-        assertThat(configuration.actions().stop()).isFalse();
+        assertThat(configuration.actions().stop()).isEqualTo(Configuration.Stop.THOSE_THAT_COULD_SKIP);
         assertThat(configuration.thresholds()).isEqualTo(Thresholds.USUAL);
     }
 
@@ -102,7 +102,7 @@ class ConfigurationReaderTest {
         assertThat(configuration.clusters().get(0).connectors()).containsExactly("orders");
         assertThat(configuration.clusters().get(0).kafka()).containsEntry("bootstrap.servers", "kafka:9092");
         assertThat(configuration.alerts().holds()).containsEntry("OutboxSlotMissing", Duration.ofSeconds(90));
-        assertThat(configuration.actions().stop()).isTrue();
+        assertThat(configuration.actions().stop()).isEqualTo(Configuration.Stop.ALL);
         assertThat(configuration.secrets()).containsExactly("secret");
         assertThat(configuration.toString()).doesNotContain("secret");
     }
