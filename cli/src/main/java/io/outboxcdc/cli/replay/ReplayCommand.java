@@ -36,7 +36,7 @@ import java.util.Properties;
         name = "replay",
         description = {
             "Replays events from the outbox through the running connector, in order, with their original ids and the header "
-                    + HeaderText.REPLAY + ".",
+                    + HeaderText.REPLAY + ". In a topic that may be compacted, each aggregate's later events follow.",
             "Deletes and reinserts their rows in short transactions, so it needs the privileges of the outbox's owner. New events can"
                     + " arrive between replayed ones. If interrupted, rerun the same command to continue."
         },
@@ -122,20 +122,32 @@ public final class ReplayCommand extends PipelineCommand {
                         replay.marker().name(),
                         rate));
         DeliveryReport report = new DeliveryReport(output);
-        report.compaction(arrivals.watch(Replay.TYPES));
+        plan.compacted().ifPresent(topics -> output.put("compacted_topics", topics));
+        if (plan.later() > 0) {
+            output.say("That includes " + Words.count(plan.later(), "later event")
+                    + " of the same aggregates, so that the newest stays last in a compacted topic."
+                    + (plan.compacted().isEmpty() ? " With access to Kafka, this applies only to such topics." : ""));
+        }
         report.otherSlots(OtherSlots.read(replay.connection(), replay.tables(), slots), true);
         if (!confirmation.proceeds()) {
             return output.finishDryRun(0);
         }
         arrivals.start();
         long replayed = replay.apply(plan, output::say);
-        output.put("replayed", replayed);
-        boolean rejected = report.arrived(replayed, arrivals.awaitAll(Replay.IDS, replay.marker()::isOn, slots, wait));
+        boolean caughtUp = replay.catchUp(plan, slots, output::say);
+        long reinserted = replay.reinserted();
+        output.put("replayed", reinserted);
+        boolean rejected =
+                report.arrived(reinserted, arrivals.awaitAll(Replay.IDS, replay.marker()::isOn, slots, wait));
+        if (!caughtUp) {
+            output.say(
+                    "An aggregate kept getting new events. Until its next one, a compacted topic can have an older last value.");
+        }
         if (replayed < planned) {
             output.say("The other events were rejected, or their rows were updated or deleted during the replay.");
             return output.finish("incomplete", 3);
         }
-        return rejected ? output.finish("incomplete", 3) : finish("replayed", plan);
+        return rejected || !caughtUp ? output.finish("incomplete", 3) : finish("replayed", plan);
     }
 
     private int finish(String status, ReplayPlan plan) {

@@ -64,6 +64,7 @@ public final class Arrivals implements AutoCloseable {
     private final Consumer<String> progress;
     private final List<Route> routes = new ArrayList<>();
     private final Map<TopicPartition, Long> next = new HashMap<>();
+    private List<String> uncompactedTypes = List.of();
     private Optional<Properties> client;
     private @Nullable TopicScanner scanner;
 
@@ -98,8 +99,20 @@ public final class Arrivals implements AutoCloseable {
                         .filter(policy -> policy.value().contains("compact"))
                         .isPresent())
                 .toList();
+        List<String> doubtful = names.get().stream()
+                .filter(name -> compacted.contains(name) || !configs.containsKey(name))
+                .toList();
+        uncompactedTypes = routes.stream()
+                .filter(route -> doubtful.stream().noneMatch(route::accepts))
+                .map(Route::type)
+                .toList();
         return Optional.of(compacted)
                 .filter(found -> !found.isEmpty() || configs.keySet().containsAll(names.get()));
+    }
+
+    /** The watched aggregate types of which it is known that no topic is compacted. */
+    List<String> uncompactedTypes() {
+        return uncompactedTypes;
     }
 
     /** Starts watching Kafka. Call it before the first row is reinserted. */

@@ -18,25 +18,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
- * Replays a fixed set of rows through the running pipeline, by deleting and reinserting them in short transactions. Writers are not
+ * Replays a selection of rows, and their {@link LaterEvents}, through the running pipeline, by deleting and reinserting them in short transactions. Writers are not
  * blocked.
  *
- * <p>One thread calls {@link #plan} and then {@link #apply}, once each. The state is in the database session: {@code plan} fills the
+ * <p>One thread calls {@link #plan}, {@link #apply} and {@link #catchUp}, once each. The state is in the database session: {@code plan} fills the
  * temporary table {@code planned}, and {@code apply} fills {@code reinserted}. Both turn auto-commit off. Closing the connection
  * drops the tables, and releases the lock that keeps other replays out.
  */
 public record Replay(Connection connection, OutboxTables outbox, List<MappedTable> tables, ReplayMarker marker) {
-    /** A query for the aggregate types of the planned events. */
-    public static final String TYPES = "SELECT DISTINCT aggregate_type FROM planned";
-
     /** A query for the ids of the replayed events. */
     public static final String IDS = "SELECT id FROM reinserted";
 
     /** Numbers the queued rows. Each is copied as one text {@code entry}, from which {@link #BATCH} restores all its columns. */
     private static final String PLAN =
-            "CREATE TEMPORARY TABLE planned AS SELECT row_number() OVER (ORDER BY %s) AS number, aggregate_type, queued::text AS entry FROM %s AS queued";
+            "INSERT INTO planned SELECT ? + row_number() OVER (ORDER BY %s), id, aggregate_type, aggregate_id, queued::text FROM %s AS queued";
+
+    private static final String CREATE_PLANNED =
+            "CREATE TEMPORARY TABLE planned (number bigint PRIMARY KEY, id text, aggregate_type text, aggregate_id text, entry text)";
+
+    /** Each round concerns only the aggregates that got an event during the last one, so few need more. */
+    private static final int MAX_ROUNDS = 10;
 
     /** Marks the rows of held aggregates. A hold stores 255 characters of the type, and an empty type matches every type. */
     private static final String MARK_HELD = """
@@ -58,11 +62,64 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
         AdvisoryLock.REPLAY.acquire(connection);
         listUnresolved(arrivals);
         Sql.execute(connection, ReplayMarker.CREATE_PARSER);
+        LaterEvents later = new LaterEvents(connection);
+        later.choose(tables, selection);
+        Optional<List<String>> compacted = arrivals.watch(LaterEvents.TYPES);
+        boolean follows = later.exempt(arrivals.uncompactedTypes());
+        Sql.execute(connection, CREATE_PLANNED);
         connection.setAutoCommit(false);
+        ReplayQueue queue = select(follows ? LaterEvents::condition : selection::condition, slots);
+        if (follows) {
+            later.trim(queue);
+        }
+        List<Skipped> skipped = Skipped.remove(connection, queue);
+        WalEstimate.requireRoom(connection, queue.table(), plan.batchSize(), slots);
+        long events = store(queue, 0);
+        return plan.withEvents(events, follows ? later.count() : 0, compacted, skipped);
+    }
+
+    /** Returns the number of replayed events, which excludes rejected rows and those updated or deleted since the plan. */
+    public long apply(ReplayPlan plan, Consumer<String> progress) throws SQLException, InterruptedException {
+        RowOrigins.prepare(connection, outbox, progress);
+        Sql.execute(connection, "CREATE TEMPORARY TABLE reinserted (id text)");
+        return reinsert(plan, 0, progress);
+    }
+
+    /**
+     * Replays the later events that were written during the replay, and that it may have overtaken. Returns false if some aggregate
+     * never paused.
+     */
+    public boolean catchUp(ReplayPlan plan, List<String> slots, Consumer<String> progress)
+            throws SQLException, InterruptedException {
+        LaterEvents later = new LaterEvents(connection);
+        long before = 0;
+        long planned = plan.events();
+        for (int round = 0; later.narrowToPlannedAfter(before); round++) {
+            if (round == MAX_ROUNDS) {
+                return false;
+            }
+            ReplayQueue queue = select(LaterEvents::condition, slots);
+            later.trim(queue);
+            queue.removeIf(
+                    "refusal IS NOT NULL OR EXISTS (SELECT FROM planned WHERE planned.id = " + queue.table() + ".id)");
+            long events = store(queue, planned);
+            reinsert(plan.withEvents(events, events, plan.compacted(), List.of()), planned, progress);
+            before = planned;
+            planned += events;
+        }
+        return true;
+    }
+
+    public long reinserted() throws SQLException {
+        return Sql.number(connection, "SELECT count(*) FROM reinserted");
+    }
+
+    /** Queues the published rows that meet a condition, and marks those to skip. */
+    private ReplayQueue select(Function<MappedTable, String> condition, List<String> slots) throws SQLException {
         ReplayQueue queue = new ReplayQueue(connection, tables);
         queue.select(
-                order -> selection.condition(order.table()) + " AND "
-                        + order.table().published(),
+                order ->
+                        condition.apply(order.table()) + " AND " + order.table().published(),
                 marker::refusal);
         queue.analyze();
         HoldTables holds = HoldTables.of(connection, MappedTable.ids(tables), false);
@@ -71,28 +128,30 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
         }
         Sql.execute(connection, MARK_UNRESOLVED.formatted(queue.table()));
         queue.markDiscarded();
-        List<Skipped> skipped = Skipped.remove(connection, queue);
-        WalEstimate.requireRoom(connection, queue.table(), plan.batchSize(), slots);
-        Sql.execute(connection, PLAN.formatted(RowOrder.COLUMNS, queue.table()));
-        Sql.execute(connection, "CREATE INDEX ON planned (number)");
-        long events = queue.size();
-        connection.commit();
-        return plan.withEvents(events, skipped);
+        return queue;
     }
 
-    /** Returns the number of replayed events, which excludes rejected rows and those updated or deleted since the plan. */
-    public long apply(ReplayPlan plan, Consumer<String> progress) throws SQLException, InterruptedException {
-        RowOrigins.prepare(connection, outbox, progress);
-        Sql.execute(connection, "CREATE TEMPORARY TABLE reinserted (id text)");
+    /** Appends the queue to the {@code earlier} planned events, commits, and returns its size. */
+    private long store(ReplayQueue queue, long earlier) throws SQLException {
+        Sql.execute(connection, PLAN.formatted(RowOrder.COLUMNS, queue.table()), earlier);
+        Sql.execute(connection, "ANALYZE planned");
+        long events = queue.size();
+        connection.commit();
+        return events;
+    }
+
+    private long reinsert(ReplayPlan plan, long earlier, Consumer<String> progress)
+            throws SQLException, InterruptedException {
         long replayed = 0;
         long next = System.nanoTime();
         for (long batch = 0; batch < plan.batches(); batch++) {
+            long after = earlier + batch * plan.batchSize();
             TimeUnit.NANOSECONDS.sleep(next - System.nanoTime());
             next = System.nanoTime() + plan.interval().toNanos();
             // Commit the positions first, since even a failed move damages them. That commit drops the first queue.
-            queueBatch(plan, batch).savePositions();
+            queueBatch(plan, after).savePositions();
             connection.commit();
-            ReplayQueue queue = queueBatch(plan, batch);
+            ReplayQueue queue = queueBatch(plan, after);
             List<ReplayQueue.Refusal> refused = queue.loadReplacing(marker::markedHeaders);
             queue.move();
             Sql.execute(connection, "INSERT INTO reinserted SELECT id FROM " + queue.table());
@@ -104,9 +163,9 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
         return replayed;
     }
 
-    private ReplayQueue queueBatch(ReplayPlan plan, long batch) throws SQLException {
+    private ReplayQueue queueBatch(ReplayPlan plan, long after) throws SQLException {
         ReplayQueue queue = new ReplayQueue(connection, tables);
-        queue.insert(BATCH.formatted(queue.table(), batch * plan.batchSize(), (batch + 1) * plan.batchSize()));
+        queue.insert(BATCH.formatted(queue.table(), after, after + plan.batchSize()));
         return queue;
     }
 

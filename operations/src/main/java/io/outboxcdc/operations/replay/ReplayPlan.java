@@ -7,16 +7,25 @@ import io.outboxcdc.pipeline.model.ColumnRole;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a replay would do: a pure function of the request, the tables and the slots.
  *
  * @param blockers why it must not run
- * @param events the selected rows that lack the marker; counted only if there is no blocker
+ * @param events the rows to replay; counted only if there is no blocker
+ * @param later how many of the events were not selected, but follow a selected one in a topic that may be compacted
+ * @param compacted the compacted topics; empty if that is unknown
  * @param rate the maximum events per second
  * @param skipped the other selected rows
  */
-public record ReplayPlan(List<String> blockers, long events, int rate, List<Skipped> skipped) {
+public record ReplayPlan(
+        List<String> blockers,
+        long events,
+        long later,
+        Optional<List<String>> compacted,
+        int rate,
+        List<Skipped> skipped) {
 
     private static final int MAX_BATCH = 5_000;
 
@@ -37,7 +46,7 @@ public record ReplayPlan(List<String> blockers, long events, int rate, List<Skip
         if (!lostSlots.isEmpty()) {
             blockers.add(undeliverable("replay", lostSlots));
         }
-        return new ReplayPlan(List.copyOf(blockers), 0, rate, List.of());
+        return new ReplayPlan(List.copyOf(blockers), 0, 0, Optional.empty(), rate, List.of());
     }
 
     /** Why an operation that reinserts rows is refused. */
@@ -46,8 +55,8 @@ public record ReplayPlan(List<String> blockers, long events, int rate, List<Skip
                 + " would not be delivered. Check --connector, or run outboxctl slot recover.";
     }
 
-    ReplayPlan withEvents(long count, List<Skipped> others) {
-        return new ReplayPlan(blockers, count, rate, others);
+    ReplayPlan withEvents(long count, long following, Optional<List<String>> topics, List<Skipped> others) {
+        return new ReplayPlan(blockers, count, following, topics, rate, others);
     }
 
     int batchSize() {
