@@ -26,8 +26,7 @@ final class SchemaReport {
         });
         if ("off".equals(plan.settings().get("outbox.replication"))
                 && "off".equals(plan.settings().get("outbox.polling"))) {
-            output.say(
-                    "No slot is registered. schema apply --set replication=on creates one, which delivers only later events.");
+            output.say("No slot is registered. schema apply --set replication=on creates one.");
         }
     }
 

@@ -85,13 +85,19 @@ class SlotReportTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SEQUENCE, false", "CLOCK, false", "OTHER_TIME, true", "TRANSACTION, true"})
-    void anUnprovenOrderIsAWarning(InsertOrder.Basis basis, boolean warns) {
+    @CsvSource({
+        "SEQUENCE, true, false",
+        "CLOCK, true, false",
+        "CLOCK, false, true",
+        "OTHER_TIME, true, true",
+        "TRANSACTION, true, true"
+    })
+    void anUnprovenOrderIsAWarning(InsertOrder.Basis basis, boolean writersLock, boolean warns) {
         StringWriter text = new StringWriter();
         Rehearsal plan = new Rehearsal(
                 2,
                 0,
-                List.of(new InsertOrder("shop_events", basis, "at")),
+                List.of(new InsertOrder("shop_events", basis, "at", writersLock)),
                 RemovedCounts.NONE,
                 List.of(),
                 Optional.empty(),

@@ -55,7 +55,7 @@ final class GivenPostgres {
         }
         if (!walLevel.equals("logical")) {
             throw new StackException(("PostgreSQL at %s has wal_level = %s, logical is needed. "
-                            + "Run ALTER SYSTEM SET wal_level = 'logical' as superuser, then restart PostgreSQL.")
+                            + "Run ALTER SYSTEM SET wal_level = 'logical' as superuser, also enable track_commit_timestamp, then restart PostgreSQL.")
                     .formatted(address, walLevel));
         }
     }

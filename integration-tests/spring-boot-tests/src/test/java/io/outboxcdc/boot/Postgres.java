@@ -22,6 +22,7 @@ final class Postgres {
             return EmbeddedPostgres.builder()
                     .setServerConfig("wal_level", walLevel)
                     .setServerConfig("outbox.shared_roles", "on")
+                    .setServerConfig("track_commit_timestamp", "on")
                     .setPGStartupWait(Duration.ofMinutes(2))
                     .start();
         } catch (IOException e) {

@@ -42,6 +42,7 @@ class ReplayOrderIT {
         try (EmbeddedPostgres postgres = EmbeddedPostgres.builder()
                 .setServerConfig("wal_level", "logical")
                 .setServerConfig("track_commit_timestamp", trackCommitTimestamp)
+                .setServerConfig("outbox.writers_lock", "on")
                 .setPGStartupWait(Program.PATIENCE)
                 .start()) {
             String url = postgres.getJdbcUrl("postgres", "postgres");

@@ -22,8 +22,10 @@ final class GivenDatabase implements SqlDatabase, AutoCloseable {
     }
 
     static GivenDatabase start(Map<String, String> settings) throws IOException {
-        EmbeddedPostgres.Builder builder =
-                EmbeddedPostgres.builder().setPort(ReservedPorts.next()).setPGStartupWait(Duration.ofMinutes(3));
+        EmbeddedPostgres.Builder builder = EmbeddedPostgres.builder()
+                .setServerConfig("track_commit_timestamp", "on")
+                .setPort(ReservedPorts.next())
+                .setPGStartupWait(Duration.ofMinutes(3));
         settings.forEach(builder::setServerConfig);
         return new GivenDatabase(EmbeddedServer.start(builder));
     }

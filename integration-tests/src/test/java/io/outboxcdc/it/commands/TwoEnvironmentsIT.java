@@ -221,6 +221,10 @@ class TwoEnvironmentsIT {
                 .execute("ALTER ROLE outbox_cdc PASSWORD '" + staging.stack().cdcPassword() + "'");
         production.written.add(production.outbox().insert(OutboxRow.of("order")));
         assertThat(run(moved, "deploy " + productionsFile()).text()).contains("OFFSET_GAP");
+        assertThat(production.outbox().text("SELECT owes_events FROM outbox_slot"))
+                .isEqualTo("f");
+        String refusal = run(moved, "slot recover --yes").expect(1).errors();
+        production.outbox().execute(refusal.replaceAll("(?s).*(UPDATE .*;).*", "$1"));
         eventually(() -> assertThat(run(moved, "status").text()).contains("OFFSET_GAP"));
         run(moved, "slot recover --yes").expect(0);
 

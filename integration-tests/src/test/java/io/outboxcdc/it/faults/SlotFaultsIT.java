@@ -2,6 +2,7 @@ package io.outboxcdc.it.faults;
 
 import io.outboxcdc.it.fixture.DocumentedSql;
 import io.outboxcdc.it.fixture.TestHome;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.stack.OutboxPipeline;
 import org.junit.jupiter.api.Test;
@@ -172,6 +173,7 @@ class SlotFaultsIT extends PipelineTrials {
         Path only = Files.createTempDirectory(folder, "script");
         Files.copy(SCRIPTS.resolve(script), only.resolve(script));
         try (Connection connection = stack.stack().postgres().connect()) {
+            Sql.execute(connection, "SET outbox.existing_rows = delivered");
             SqlScripts.inFolder(only).applyTo(connection);
         }
     }

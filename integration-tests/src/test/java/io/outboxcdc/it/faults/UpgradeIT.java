@@ -172,6 +172,7 @@ class UpgradeIT {
     private void apply(TestServer server, String... scripts) throws SQLException, IOException {
         try (Connection connection = server.connect()) {
             ScriptFolder.only(Files.createTempDirectory(folder, "scripts"), scripts)
+                    .with("outbox.existing_rows", "delivered")
                     .applyTo(connection);
         }
     }

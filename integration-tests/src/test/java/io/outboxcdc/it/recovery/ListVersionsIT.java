@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ListVersionsIT {
 
     @ParameterizedTest(name = "Connect {0}, Debezium {1}")
-    @CsvSource({"3.9.2, 3.2.2.Final, reinsert", "3.7.2, 3.4.3.Final, list", "4.2.2, 3.7.1.Final, list"})
+    @CsvSource({"3.9.2, 3.2.2.Final, list", "3.7.2, 3.4.3.Final, list", "4.2.2, 3.7.1.Final, list"})
     void aLostSlotIsRecoveredBesideWriters(String connect, String debezium, String method, @TempDir Path home)
             throws Exception {
         Releases.install(WorkerInstallation.in(home), connect, debezium);

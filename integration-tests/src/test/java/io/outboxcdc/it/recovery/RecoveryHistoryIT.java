@@ -60,7 +60,7 @@ class RecoveryHistoryIT extends WatchedRecovery {
         outbox.execute("DELETE FROM outbox; DELETE FROM outbox_slot");
         outbox.insert(row);
         try (Connection connection = pipeline.stack().postgres().connect()) {
-            SqlScripts.bundled().applyTo(connection);
+            SqlScripts.bundled().with("outbox.existing_rows", "delivered").applyTo(connection);
         }
         pipeline.stack().connect().resume(NAME);
         List<UUID> expected = deliverHistory(row);

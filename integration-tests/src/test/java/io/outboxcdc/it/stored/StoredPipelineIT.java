@@ -57,7 +57,7 @@ class StoredPipelineIT extends OnSharedPipeline {
         release.restore("database", outbox);
         // As the manual says for a restore. A recovery list cannot survive one, and StoredListIT reads it.
         outbox.execute("DELETE FROM outbox_slot" + (release.minor() >= 6 ? "; DELETE FROM outbox_recovery" : ""));
-        run(0, "schema apply --set=replication=on");
+        run(0, "schema apply --set=replication=on --set=existing_rows=delivered");
 
         kafka().createTopics(List.of(
                 new NewTopic(ORDERS, 3, (short) 1),

@@ -119,11 +119,17 @@ enum Disturbance {
             await().atMost(SOON).until(() -> twins.retainedBytes(NAME) <= Twins.SEGMENT_BYTES);
         }
     },
-    /** The installed slot is being read, so a further connector may let Debezium create its own. */
+    /** The installed slot is being read, but a further connector would skip the rows, so it needs its slot first. */
     SECOND_CONNECTOR {
         @Override
         void apply(Twins twins) throws Exception {
+            twins.events.write(100);
             addConnector(twins, "second");
+            String error = FailedTask.awaitCause(twins.stack.connect(), "second");
+            assertThat(error).startsWith("SLOT_MISSING");
+
+            twins.database.execute(error.substring(error.indexOf("SELECT")));
+            twins.stack.connect().restart("second");
             await().atMost(SOON)
                     .until(() -> twins.stack.connect().offsets("second").isPresent());
             twins.pipeline.topics.await("second.marker", twins.pipeline.awaitDelivery(), SOON);

@@ -1,5 +1,7 @@
 package io.outboxcdc.operations.deploy;
 
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.operations.recovery.ReplayOrder;
 import io.outboxcdc.operations.slot.LossEstimator;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.operations.slot.SlotContext.Connector;
@@ -9,6 +11,7 @@ import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
@@ -63,6 +66,18 @@ final class DatabaseReview {
         } catch (SQLException e) {
             findings.add(unreadable(e));
             return Optional.empty();
+        }
+    }
+
+    List<Finding> replayOrder(boolean newConnector) {
+        try (Connection connection = database.connect()) {
+            return new ReplayOrder(connection, OutboxTables.of(Optional.of(Pipeline.of(settings))))
+                    .findings(newConnector);
+        } catch (SQLException e) {
+            return List.of(unreadable(e));
+        } catch (OperationException e) {
+            // Other checks report a table that the settings do not fit.
+            return List.of();
         }
     }
 

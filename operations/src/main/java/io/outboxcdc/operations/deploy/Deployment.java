@@ -111,6 +111,10 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
         }
         if (facts.database().isPresent()) {
             request.database().ifPresent(address -> problems.addAll(SchemaCheck.run(connect, address, meant)));
+            request.database()
+                    .filter(address -> pipeline.slot().isPresent())
+                    .ifPresent(address ->
+                            problems.addAll(new DatabaseReview(address, meant).replayOrder(existing.isEmpty())));
             // The offset may be another pipeline's, and then advice to delete it would do harm.
             Optional<Finding> doubt = problems.stream()
                     .filter(found -> OTHER_PIPELINE.contains(found.code())

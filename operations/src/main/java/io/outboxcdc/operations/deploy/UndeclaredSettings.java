@@ -129,14 +129,15 @@ record UndeclaredSettings(Map<String, String> settings, ConfigCheck check) {
         String database = "database.";
         return check.knownKeys().contains(name)
                 || UNDECLARED.contains(name)
-                // outboxctl reads it with any connector class.
+                // outboxctl reads these with any connector class.
                 || name.equals(RecoveryOption.ROWS_KEPT)
+                || name.equals(RecoveryOption.WRITERS_LOCK)
                 || (name.startsWith(database) && PGProperty.forName(name.substring(database.length())) != null)
                 || (name.equals(Cadence.FLUSH_SETTING)
                         && Cadence.declaredFlush(Pipeline.of(settings)).isPresent());
     }
 
-    /** The shipped files have a flush mode that came in Debezium 3.4. Before that, the task reports the safeguard that it lacks. */
+    /** The shipped files have a flush mode that came in Debezium 3.4. Earlier versions always use that mode. */
     private boolean isHarmless(String setting) {
         return LEFTOVER.test(setting)
                 || (setting.equals("lsn.flush.mode") && "connector".equals(settings.get(setting)));

@@ -33,6 +33,7 @@ final class AuditAndRecoveryCheck {
         }
         return Stream.of(audit(target), findings, recovery(target))
                 .flatMap(List::stream)
+                .distinct()
                 .toList();
     }
 

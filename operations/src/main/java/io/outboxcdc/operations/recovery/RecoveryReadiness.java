@@ -3,7 +3,6 @@ package io.outboxcdc.operations.recovery;
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.operations.recovery.listing.ListSupport;
-import io.outboxcdc.operations.replay.InsertOrder;
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.Sql;
@@ -44,14 +43,8 @@ public record RecoveryReadiness(Connection connection, Pipeline pipeline) {
         }
         for (MappedTable table : tables) {
             new RecoveryLogins(connection, table.id()).finding().ifPresent(findings::add);
-            if (!Sql.tracksCommitTimes(connection)) {
-                InsertOrder order = InsertOrder.of(connection, table);
-                if (!order.isProven()) {
-                    findings.add(Finding.warning(
-                            "RECOVERY_ORDER", "table " + table.id(), order.describe(), InsertOrder.FIX));
-                }
-            }
         }
+        findings.addAll(new ReplayOrder(connection, outbox).findings(false));
         return findings;
     }
 

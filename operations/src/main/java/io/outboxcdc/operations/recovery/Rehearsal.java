@@ -4,6 +4,7 @@ import io.outboxcdc.operations.recovery.selection.Account;
 import io.outboxcdc.operations.recovery.selection.OlderRows;
 import io.outboxcdc.operations.recovery.selection.RemovedCounts;
 import io.outboxcdc.operations.recovery.selection.Selected;
+import io.outboxcdc.operations.recovery.selection.SelectionScope;
 import io.outboxcdc.operations.replay.InsertOrder;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.SideEffects;
@@ -31,11 +32,15 @@ public record Rehearsal(
         Optional<OlderRows> older,
         Optional<Reinsertion> reinsertion,
         Account account) {
-    static Rehearsal of(Selected selected, Optional<Reinsertion> reinsertion) throws SQLException {
+    static Rehearsal of(SelectionScope scope, Selected selected, Optional<Reinsertion> reinsertion)
+            throws SQLException {
+        boolean writersLock = new ReplayOrder(scope.connection(), scope.outbox()).writersLock();
         return new Rehearsal(
                 selected.rows().size(),
                 selected.duplicates(),
-                selected.rows().ordersWithoutCommitTime(),
+                selected.rows().ordersWithoutCommitTime().stream()
+                        .map(order -> order.assuming(writersLock))
+                        .toList(),
                 selected.removed(),
                 selected.letters(),
                 selected.older(),

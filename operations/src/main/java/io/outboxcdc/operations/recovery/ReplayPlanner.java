@@ -117,8 +117,7 @@ record ReplayPlanner(
                 return Optional.of("the slot is kept");
             }
         }
-        return new ListSupport(connection, target.scope().tables())
-                .obstacle(target.connector().client());
+        return new ListSupport(connection, target.scope().tables()).obstacle();
     }
 
     /** Kafka can lose records while no task runs to notice it. Such a loss would look like an expiry. */

@@ -39,7 +39,7 @@ record SlotListing(MissingEvents missing, ProgressLog progress) {
         try {
             Selected selected = missing.selectCompared();
             Trial trial = new Trial(
-                    Rehearsal.of(selected, Optional.empty()),
+                    Rehearsal.of(missing.scope(), selected, Optional.empty()),
                     new ListSupport(connection(), missing.scope().outbox()).obstacle(selected.rows()));
             missing.cache(selected);
             return trial;

@@ -106,7 +106,8 @@ public final class SlotReplay {
                 effects.rehearse(connection, queue, maxWritePause);
             }
             List<String> otherSlots = OtherSlots.read(connection, tables, List.of(slot));
-            return Rehearsal.of(selected, Optional.of(new Rehearsal.Reinsertion(refused, effects, otherSlots, wal)));
+            return Rehearsal.of(
+                    scope, selected, Optional.of(new Rehearsal.Reinsertion(refused, effects, otherSlots, wal)));
         } finally {
             Sql.endTransaction(connection);
         }

@@ -14,8 +14,9 @@ import java.util.List;
  * writers' lock. {@code now()} and the transaction id are taken earlier, and a savepoint has a higher id than the statements after it.
  *
  * @param column empty text for {@link Basis#TRANSACTION}
+ * @param writersLock whether the user has stated that writers lock the aggregate before they insert
  */
-public record InsertOrder(String table, Basis basis, String column) {
+public record InsertOrder(String table, Basis basis, String column, boolean writersLock) {
 
     public static final String FIX =
             "Set track_commit_timestamp=on, or give the table a column created_at timestamptz DEFAULT clock_timestamp(). Both apply only to later rows.";
@@ -43,6 +44,10 @@ public record InsertOrder(String table, Basis basis, String column) {
                 AND seqincrement = 1 AND seqcache = 1 AND NOT seqcycle
             ORDER BY attnum""";
 
+    public InsertOrder(String table, Basis basis, String column) {
+        this(table, basis, column, false);
+    }
+
     public static InsertOrder of(Connection connection, MappedTable table) throws SQLException {
         List<String> sequences =
                 Sql.texts(connection, SEQUENCE_COLUMNS, table.id().sql());
@@ -66,9 +71,13 @@ public record InsertOrder(String table, Basis basis, String column) {
                 .orElse(new InsertOrder(table.name(), time.isEmpty() ? Basis.TRANSACTION : Basis.OTHER_TIME, time));
     }
 
-    /** Whether this is the commit order of writers that lock the aggregate before they insert. */
+    public InsertOrder assuming(boolean lock) {
+        return new InsertOrder(table, basis, column, lock);
+    }
+
+    /** Whether this is the commit order. */
     public boolean isProven() {
-        return basis == Basis.SEQUENCE || basis == Basis.CLOCK;
+        return writersLock && (basis == Basis.SEQUENCE || basis == Basis.CLOCK);
     }
 
     public String describe() {
@@ -76,7 +85,7 @@ public record InsertOrder(String table, Basis basis, String column) {
                 + switch (basis) {
                     case SEQUENCE, CLOCK ->
                         column
-                                + ", which is the commit order if writers lock the aggregate first and leave that column to its default";
+                                + ", which is the commit order only if writers lock the aggregate first and leave that column to its default";
                     case OTHER_TIME ->
                         column
                                 + ", which can precede a writer's lock, so an aggregate's events may be replayed out of order";

@@ -33,7 +33,7 @@ public record SchemaUpgrade(Connection connection, Duration patience, Consumer<S
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
     private static final Pattern SET_ADVICE =
-            Pattern.compile("SET outbox\\.(slot_name|publication_name|replication) = ");
+            Pattern.compile("SET outbox\\.(slot_name|publication_name|replication|existing_rows|writers_lock) = ");
 
     /**
      * Excludes other installers until the connection closes. Call it before reading the plan. A pooler would keep such a lock, so
@@ -82,7 +82,7 @@ public record SchemaUpgrade(Connection connection, Duration patience, Consumer<S
             apply(scripts.only(script), logins).notices().stream()
                     .filter(notice -> !notice.endsWith(", skipping"))
                     .flatMap(String::lines)
-                    .forEach(line -> progress.accept("  " + line));
+                    .forEach(line -> progress.accept("  " + withFlags(line)));
         }
     }
 

@@ -43,7 +43,8 @@ final class SlotChecks {
                                 : "miss every row committed before"),
                 "If the slot existed before, run outboxctl slot recover; see " + RECOVER
                         + " If you have changed slot.name, restore it, or see docs/how-to/move-to-a-new-slot.md."
-                        + " For a new pipeline, run outboxctl schema apply. For a table of your own, after the publication:"
+                        + " For a new pipeline, run outboxctl schema apply. For a table of your own, snapshot.mode=initial with the router's snapshot.events=route publishes its rows."
+                        + " If it has no undelivered row, create the slot after the publication:"
                         + " SELECT pg_create_logical_replication_slot('"
                         + pipeline.slot().orElseThrow().replace("'", "''")
                         + "', 'pgoutput');");

@@ -25,6 +25,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.replication.LogSequenceNumber;
 
 import java.sql.Connection;
@@ -40,6 +41,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** One table of cases checks that the task, the tools and the retention SQL agree about what is a gap. */
 class GapRuleIT extends EachPostgresVersion {
+
+    private static final String REGISTRY = "SELECT r::text FROM outbox_slot r";
 
     /** A cluster with one partition. The receipts say that cluster A acknowledged it up to offset 10. */
     private record Cluster(String id, long end) implements Logs {
@@ -83,7 +86,6 @@ class GapRuleIT extends EachPostgresVersion {
               0,   0, other,  true,  A, 10, '',                                  false, true
               0,   0, ,       true,  A, 10, '',                                  false, true
               0,   0, outbox, true,  A,  9, '',                                  true,  false
-              0,   0, outbox, true,  B, 10, '',                                  true,  false
              -8,  -8, outbox, false, A, 10, '',                                  true,  false
              -8,   0, outbox, true,  A, 10, '',                                  true,  false
              -8,   0, outbox, false, A, 10, '',                                  false, true
@@ -98,7 +100,6 @@ class GapRuleIT extends EachPostgresVersion {
                ,  -8, outbox, true,  A, 10, '',                                  true,  false
                ,  -8, outbox, true,  A, 10, slot advance,                        false, false
                ,   0, outbox, true,  A,  9, '',                                  true,  false
-               ,   0, outbox, true,  B, 10, '',                                  true,  false
                ,   0, other,  true,  A, 10, '',                                  true,  false
                ,   0, ,       true,  A, 10, '',                                  true,  false
             """)
@@ -150,8 +151,9 @@ class GapRuleIT extends EachPostgresVersion {
         }
     }
 
-    @Test
-    void aWorkerOfAnotherKafkaClusterNamesBothAndLeavesTheSlotToItsOwnConnector() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWorkerOfAnotherKafkaClusterNamesBothAndWritesNothing(boolean hasOffset) throws Exception {
         database.apply();
         database.run(Events.INSERT);
         new Upkeep(database).confirmAll();
@@ -160,16 +162,26 @@ class GapRuleIT extends EachPostgresVersion {
         record(slot, "outbox", true);
         database.run(Events.INSERT);
         Configuration config = Configuration.from(settings());
+        String registry = database.one(REGISTRY);
+        Map<String, ?> offset = hasOffset ? Map.of("lsn_commit", slot.position()) : Map.of();
         ContinuityGuard staging = new ContinuityGuard();
         staging.deliverTo(Optional.of(new LossDetector(new Cluster("B", 10))), Optional.empty(), true);
 
         assertThatThrownBy(() -> staging.start(
-                        config, new PostgresConnectorConfig(config), new NoDataSnapshotter(), Map::of, Map.of()))
-                .hasMessageContainingAll("cluster A", "cluster B", "database.hostname", "bootstrap.servers");
+                        config, new PostgresConnectorConfig(config), new NoDataSnapshotter(), () -> offset, Map.of()))
+                .hasMessageContainingAll(
+                        "OFFSET_GAP", "cluster A", "cluster B", "database.hostname", "bootstrap.servers");
 
         assertThat(database.insertsInSlot()).isEqualTo(1);
         assertThat(taskFails(settings(), Map.of("lsn_commit", slot.position()), new Cluster("A", 10)))
                 .isFalse();
+        assertThat(database.one(REGISTRY)).isEqualTo(registry);
+
+        database.run("SELECT pg_drop_replication_slot('outbox')");
+        assertThatThrownBy(() -> staging.start(
+                        config, new PostgresConnectorConfig(config), new NoDataSnapshotter(), () -> offset, Map.of()))
+                .hasMessageStartingWith("SLOT_MISSING:");
+        assertThat(database.one(REGISTRY)).isEqualTo(registry);
     }
 
     @Test

@@ -1,11 +1,14 @@
 package io.outboxcdc.it.sql.recovery;
 
 import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.PrintedAdvice;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Recovery;
+import io.outboxcdc.operations.recovery.ReplayOrder;
 import io.outboxcdc.operations.replay.InsertOrder;
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.Sql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +34,7 @@ class InsertOrderIT extends EachPostgresVersion {
     private static final String NOW = ", created_at timestamptz DEFAULT now()";
     private static final String INSERT =
             "INSERT INTO outbox (aggregate_type, aggregate_id, payload) VALUES ('order', '1', 'key-' || ?::int)";
+    private static final Map<String, String> LOCK = Map.of("recovery.writers.lock", "true");
     private static final int WRITERS = 6;
     private static final int ROUNDS = 10;
 
@@ -70,6 +74,19 @@ class InsertOrderIT extends EachPostgresVersion {
 
         assertThat(ordersOfAPlan()).singleElement().matches(order -> !order.isProven());
         assertThat(doctorsCodes()).contains("RECOVERY_ORDER");
+    }
+
+    @Test
+    void aNewConnectorIsRefusedUntilItStatesThatWritersLock() throws Exception {
+        createAndWrite(UUID_KEY + ", created_at timestamptz DEFAULT clock_timestamp()");
+        assertThat(ordersOfAPlan(Map.of())).singleElement().matches(order -> !order.isProven());
+
+        List<Finding> refusal = ofNewConnector(Map.of());
+
+        assertThat(refusal).singleElement().matches(Finding::blocksDeployment);
+        assertThat(ofNewConnector(
+                        new PrintedAdvice("RECOVERY_ORDER", refusal.get(0).fix()).settings()))
+                .isEmpty();
     }
 
     @Test
@@ -116,15 +133,32 @@ class InsertOrderIT extends EachPostgresVersion {
     }
 
     private List<InsertOrder> ordersOfAPlan() throws SQLException {
+        return ordersOfAPlan(LOCK);
+    }
+
+    private List<InsertOrder> ordersOfAPlan(Map<String, String> overrides) throws SQLException {
         try (Connection connection = database.connect()) {
-            return Recovery.replay(connection, OutboxTables.of(Optional.empty()), Instant.EPOCH, 0)
+            return Recovery.replay(connection, connector(overrides), Instant.EPOCH, 0)
                     .rehearse()
                     .orders();
         }
     }
 
+    private List<Finding> ofNewConnector(Map<String, String> overrides) throws SQLException {
+        try (Connection connection = database.connect()) {
+            return new ReplayOrder(connection, connector(overrides)).findings(true);
+        }
+    }
+
+    private static OutboxTables connector(Map<String, String> overrides) {
+        Map<String, String> settings = ConnectorVariant.shipped("outbox-connector.json");
+        settings.remove(ConnectorVariant.ROUTER + "table.field.event.headers");
+        settings.putAll(overrides);
+        return OutboxTables.of(Optional.of(Pipeline.of(settings)));
+    }
+
     private List<String> doctorsCodes() throws SQLException {
-        return RecoveryReadinessIT.findings(database, "postgres", Map.of()).stream()
+        return RecoveryReadinessIT.findings(database, "postgres", LOCK).stream()
                 .map(Finding::code)
                 .toList();
     }

@@ -185,8 +185,9 @@ class SlotCreationIT extends EachPostgresVersion {
         database.run(RECEIPT, Events.INSERT);
     }
 
+    /** With a snapshot, so that the outbox's rows are no obstacle. */
     private TaskStart newSlot() {
-        return TaskStart.on(database).with("slot.name", "other");
+        return TaskStart.on(database).with("slot.name", "other").with("snapshot.mode", "initial");
     }
 
     private static void assertRefused(TaskStart task, String installed) {

@@ -2,6 +2,7 @@ package io.outboxcdc.it.sql.recovery;
 
 import io.debezium.config.Configuration;
 import io.debezium.connector.postgresql.PostgresConnectorConfig;
+import io.debezium.snapshot.mode.InitialSnapshotter;
 import io.debezium.snapshot.mode.NoDataSnapshotter;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
@@ -45,7 +46,9 @@ record TaskStart(Map<String, String> settings) {
             return task.start(
                             config,
                             new PostgresConnectorConfig(config),
-                            new NoDataSnapshotter(),
+                            "initial".equals(settings.get("snapshot.mode"))
+                                    ? new InitialSnapshotter()
+                                    : new NoDataSnapshotter(),
                             () -> offset,
                             Map.of())
                     .position();

@@ -40,7 +40,8 @@ class RunbookSchemaStepsIT extends EachPostgresVersion {
         database.apply();
         database.run(Events.INSERT, "SELECT pg_drop_replication_slot('outbox')", "DELETE FROM outbox_slot");
 
-        schema(database, "apply", "--set=replication=on").expect(0);
+        schema(database, "apply", "--set=replication=on", "--set=existing_rows=delivered")
+                .expect(0);
         database.run(Events.INSERT);
 
         assertThat(database.query(REGISTERED)).containsExactly("outbox");

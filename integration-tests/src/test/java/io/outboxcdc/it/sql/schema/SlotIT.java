@@ -74,14 +74,13 @@ class SlotIT extends EachPostgresVersion {
 
         database.run(
                 "REVOKE INSERT ON outbox FROM outbox_writer", "DELETE FROM outbox_slot WHERE slot_name = 'outbox'");
-        List<Applied> made = database.apply(ScriptFolder.only(slot, "40_slot.sql"));
+        database.apply(ScriptFolder.only(slot, "40_slot.sql").with("outbox.existing_rows", "delivered"));
         assertThatThrownBy(() -> database.runAs("shop", Events.INSERT)).hasMessageContaining("permission denied");
         database.run(DocumentedSql.of("how-to/recover-a-slot.md", "Without outboxctl")
                 .get(0));
         database.apply(ScriptFolder.only(grants, "50_grants.sql"));
         database.runAs("shop", Events.INSERT);
 
-        assertThat(made.get(0).notices()).singleElement().asString().contains("will not be published");
         assertThat(database.insertsInSlot()).isEqualTo(3);
     }
 

@@ -4,8 +4,6 @@ import io.outboxcdc.delivery.table.ListTables;
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.operations.replay.ReplayQueue;
-import io.outboxcdc.operations.schema.SchemaVersion;
-import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
@@ -13,15 +11,11 @@ import io.outboxcdc.sql.internal.task.GapRule;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /** Finds what keeps a pipeline from publishing a recovery list. Each obstacle completes the sentence "Rows are reinserted, because". */
 public record ListSupport(Connection connection, OutboxTables captured) {
-    /** The first version that leaves the slot where it is until the task confirms it. */
-    private static final SchemaVersion FIRST_DEBEZIUM = new SchemaVersion(3, 4);
-
     private static final String OF_OUTBOX = """
             SELECT CASE
                 WHEN (SELECT bool_and(relid <> c.oid) FROM pg_partition_tree(c.oid)
@@ -47,9 +41,9 @@ public record ListSupport(Connection connection, OutboxTables captured) {
     private static final String SOURCES =
             "SELECT from_relid::regclass::text FROM %s WHERE target = ? GROUP BY from_relid";
 
-    /** Checks the connector, the worker and the outboxes, in auto-commit mode. */
-    public Optional<String> obstacle(ConnectClient connect) throws SQLException {
-        Optional<String> obstacle = ofSettings().or(() -> ofWorker(connect));
+    /** Checks the connector and the outboxes, in auto-commit mode. */
+    public Optional<String> obstacle() throws SQLException {
+        Optional<String> obstacle = ofSettings();
         if (obstacle.isEmpty()) {
             obstacle = ofOutboxes(true);
         }
@@ -58,7 +52,7 @@ public record ListSupport(Connection connection, OutboxTables captured) {
                 : ofCreation(new ListTables(captured.selected(connection).get(0).id()));
     }
 
-    /** The obstacles that depend on neither this login nor the worker. It only reads the catalog. */
+    /** The obstacles that do not depend on this login. It only reads the catalog. */
     public Optional<String> obstacleForAnyLogin() throws SQLException {
         return ofSettings().isPresent() ? ofSettings() : ofOutboxes(false);
     }
@@ -106,22 +100,10 @@ public record ListSupport(Connection connection, OutboxTables captured) {
         if (pipeline.topicPrefix().isEmpty()) {
             return Optional.of("a config provider supplies topic.prefix");
         }
-        if (GapRule.letsSlotLead(key -> pipeline.settings().keyword(key, ""), true)) {
+        if (GapRule.letsSlotLead(key -> pipeline.settings().keyword(key, ""))) {
             return Optional.of("lsn.flush.mode or offset.mismatch.strategy lets the slot pass the offset");
         }
         return Optional.empty();
-    }
-
-    /** The connector reports Debezium's version. */
-    private static Optional<String> ofWorker(ConnectClient connect) {
-        boolean recent = connect.get("/connector-plugins?connectorsOnly=false")
-                .valueStream()
-                .filter(plugin -> plugin.path("class").asText().equals("io.outboxcdc.router.OutboxConnector"))
-                .flatMap(plugin -> SchemaVersion.parse(plugin.path("version").asText()).stream())
-                .min(Comparator.naturalOrder())
-                .filter(version -> version.compareTo(FIRST_DEBEZIUM) >= 0)
-                .isPresent();
-        return recent ? Optional.empty() : Optional.of("the worker has a Debezium older than " + FIRST_DEBEZIUM);
     }
 
     private Optional<String> ofSource(String source, MappedTable outbox, MappedTable first) throws SQLException {

@@ -44,14 +44,9 @@ public record GapRule(
         return Set.of("trust_slot", "trust_greater_lsn").contains(keyword(settings, "offset.mismatch.strategy"));
     }
 
-    /**
-     * Whether the settings let the slot pass the offset. A Debezium without {@code lsn.flush.mode}, which came with 3.4, leaves
-     * the driver to confirm keepalives.
-     */
-    public static boolean letsSlotLead(UnaryOperator<String> settings, boolean hasFlushMode) {
-        return trustsSlot(settings)
-                || !hasFlushMode
-                || keyword(settings, "lsn.flush.mode").equals("connector_and_driver");
+    /** Whether the settings let the slot pass the offset. */
+    public static boolean letsSlotLead(UnaryOperator<String> settings) {
+        return trustsSlot(settings) || keyword(settings, "lsn.flush.mode").equals("connector_and_driver");
     }
 
     public Result result() {

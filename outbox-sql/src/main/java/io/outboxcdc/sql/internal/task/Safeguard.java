@@ -10,7 +10,7 @@ public enum Safeguard {
             "Use Apache Kafka Connect 3.7 to 4.4."),
     GAP_DETECTION(
             "the task resumes at a slot that is past its offset, without reporting a gap",
-            "Use Debezium 3.4 or later with lsn.flush.mode=connector and the default offset.mismatch.strategy."),
+            "Use lsn.flush.mode=connector and the default offset.mismatch.strategy."),
     KAFKA_RECEIPT(
             "the task may not notice when Kafka loses records that it has acknowledged",
             "Run outboxctl schema apply, connect to the primary, keep the delivery guard and acks=all, and restart the task."),

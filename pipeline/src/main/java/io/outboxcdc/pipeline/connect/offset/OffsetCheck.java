@@ -81,8 +81,8 @@ public record OffsetCheck(
     }
 
     private Optional<GapRule> rule() {
-        // Only the task knows whether its Debezium has lsn.flush.mode, and it says so in the offset.
-        boolean mayLead = GapRule.letsSlotLead(option -> pipeline.settings().keyword(option, ""), true)
+        // The offset says whether the settings allowed it when the offset was stored.
+        boolean mayLead = GapRule.letsSlotLead(option -> pipeline.settings().keyword(option, ""))
                 || offset.filter(StoredOffset::slotMayLead).isPresent();
         Optional<SlotRow> row = registration.map(SlotRegistration::row);
         long stored = offset.flatMap(StoredOffset::farthest).map(Lsn::position).orElse(0L);

@@ -45,11 +45,26 @@ record CaptureSettings(Configuration config) {
         return prefixes.isEmpty() ? !routesOnlyRows() : !prefixes.equals(NO_MESSAGES);
     }
 
+    /** The settings of each transform that routes events, which can be Debezium's. */
+    List<Configuration> routers() {
+        return transforms()
+                .filter(this::isRouter)
+                .map(prefix -> config.subset(prefix, true))
+                .toList();
+    }
+
     private boolean routesOnlyRows() {
-        return Stream.of(text("transforms").split(",", -1))
-                .map(alias -> "transforms." + alias.strip() + ".")
-                .allMatch(prefix -> text(prefix + "type").matches("(.*\\.)?(Outbox|Event)Router")
-                        && text(prefix + "message.prefix").isEmpty());
+        return transforms()
+                .allMatch(prefix ->
+                        isRouter(prefix) && text(prefix + "message.prefix").isEmpty());
+    }
+
+    private Stream<String> transforms() {
+        return Stream.of(text("transforms").split(",", -1)).map(alias -> "transforms." + alias.strip() + ".");
+    }
+
+    private boolean isRouter(String prefix) {
+        return text(prefix + "type").matches("(.*\\.)?(Outbox|Event)Router");
     }
 
     private String keyword(String key, String byDefault) {

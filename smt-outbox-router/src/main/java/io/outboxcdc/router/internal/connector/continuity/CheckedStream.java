@@ -41,14 +41,14 @@ final class CheckedStream {
     /** {@code start} is 0 if Debezium is about to create the slot. */
     CheckedStream(
             StreamSettings settings,
-            ServerSnapshot server,
+            StartCheck check,
             ReceiptWriter receipts,
             Map<String, Object> labels,
             long start,
             QuietOffsets quiet,
             TransactionSampler sampler) {
         this.settings = settings;
-        this.attachment = new SlotAttachment(settings, server);
+        this.attachment = new SlotAttachment(settings, check);
         this.quiet = quiet;
         this.sampler = sampler;
         this.receipts = receipts;

@@ -128,8 +128,8 @@ public final class ContinuityGuard {
                         .filter(name -> !name.isBlank())
                         .orElse(config.getString("topic.heartbeat.prefix", "__debezium-heartbeat") + "."));
         TransactionSampler sampler = new TransactionSampler(settings, config.asMap(), check);
-        stream = Optional.of(new CheckedStream(
-                settings, check.server(), receipts, labels, position, new QuietOffsets(resumed), sampler));
+        stream = Optional.of(
+                new CheckedStream(settings, check, receipts, labels, position, new QuietOffsets(resumed), sampler));
         boolean unfinished = new OffsetFacts(stored).isOfUnfinishedSnapshot() && !snapshotTaken();
         boolean snapshot = unfinished || snapshotter.shouldSnapshotData(!stored.isEmpty(), false);
         // Only an existing slot can overlap the snapshot. At position 0, Debezium creates the slot, which then begins
@@ -259,7 +259,7 @@ public final class ContinuityGuard {
                 settings.connector()));
         if (decision instanceof TrustSlot) {
             LOG.warn(
-                    "Slot {} is past the stored offset. Only lsn.flush.mode=connector (Debezium 3.4) with the default"
+                    "Slot {} is past the stored offset. Only lsn.flush.mode=connector with the default"
                             + " offset.mismatch.strategy can rule out a gap.",
                     settings.slot());
         }

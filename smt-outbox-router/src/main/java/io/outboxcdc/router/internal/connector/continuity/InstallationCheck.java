@@ -57,7 +57,7 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
         for (Names outbox : registry.outboxes()) {
             boolean excludesOwnOutbox = !passesFilters(outbox.table()) && listsConfiguredSlot(outbox);
             // That can be intended, if the connector captures other tables or logical messages.
-            if (excludesOwnOutbox && !capture.mayWantMessages() && capturesNoTable()) {
+            if (excludesOwnOutbox && !capture.mayWantMessages() && captured().isEmpty()) {
                 throw new ConfigException(
                         "With %s, the connector captures no table, and would skip the events of slot %s. Include the installed outbox, %s."
                                 .formatted(capture.filters(), settings.slot(), outbox.table()));
@@ -148,9 +148,10 @@ record InstallationCheck(Session session, StreamSettings settings, CaptureSettin
         return published().contains(outbox) || (capture.hasIncludeList() && debeziumWillPublish());
     }
 
-    private boolean capturesNoTable() throws SQLException {
-        List<TableId> candidates = debeziumWillPublish() ? tables(ALL_TABLES) : published();
-        return candidates.stream().noneMatch(this::passesFilters);
+    /** The tables whose changes the connector receives. */
+    List<TableId> captured() throws SQLException {
+        List<TableId> candidates = !settings.pgoutput() || debeziumWillPublish() ? tables(ALL_TABLES) : published();
+        return candidates.stream().filter(this::passesFilters).toList();
     }
 
     /** Whether {@code publication.autocreate.mode} makes Debezium publish every table that passes the filters. */

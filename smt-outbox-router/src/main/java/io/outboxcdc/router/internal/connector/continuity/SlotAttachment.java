@@ -33,17 +33,26 @@ public final class SlotAttachment {
 
     private final StreamSettings settings;
     private final ServerSnapshot server;
+    private final Optional<EarlierRows> earlierRows;
     private volatile State state = State.CONNECTING;
     private volatile Supplier<QuietRange> quiet = () -> QuietRange.NONE;
     private volatile long restart;
 
-    SlotAttachment(StreamSettings settings, ServerSnapshot server) {
+    SlotAttachment(StreamSettings settings, StartCheck check) {
         this.settings = settings;
-        this.server = server;
+        this.server = check.server();
+        this.earlierRows = check.earlierRows();
     }
 
     public String name() {
         return settings.slot();
+    }
+
+    /** To be called when Debezium has created the slot. Throws if the slot skips events, and must be dropped. */
+    public void created(Optional<String> exportedSnapshot) throws SQLException {
+        if (earlierRows.isPresent()) {
+            earlierRows.get().requireNoneBefore(exportedSnapshot);
+        }
     }
 
     /** To be called when the stream has started, before it is read. {@code reported} is its latest quiet range. */

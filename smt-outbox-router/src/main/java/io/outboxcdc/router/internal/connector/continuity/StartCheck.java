@@ -17,9 +17,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** What a starting task found in PostgreSQL and Kafka, and its decision on whether and where to read. */
+/**
+ * What a starting task found in PostgreSQL and Kafka, and its decision on whether and where to read.
+ *
+ * @param earlierRows empty unless Debezium is to create the slot
+ */
 record StartCheck(
-        Map<String, ?> stored, ServerSnapshot server, RegistryTables registry, KafkaEvidence kafka, Decision decision) {
+        Map<String, ?> stored,
+        ServerSnapshot server,
+        RegistryTables registry,
+        KafkaEvidence kafka,
+        Decision decision,
+        Optional<EarlierRows> earlierRows) {
 
     /** Compares the stored offset with the slot and with Kafka. Throws if the task must wait or fail. */
     static StartCheck run(
@@ -82,8 +91,12 @@ record StartCheck(
                 continuity = continuity.withStored(Map.of());
                 decision = continuity.decide();
             }
+            Optional<EarlierRows> earlierRows = Optional.empty();
             if (decision instanceof Decision.CreateSlot) {
                 installation.beforeCreating(server.standby(), kafka.cluster());
+                boolean snapshot = snapshotter.shouldSnapshotData(false, false);
+                earlierRows = Optional.of(new EarlierRows(settings, capture, installation.captured(), snapshot));
+                earlierRows.get().requireNone(session);
             } else if (isFailure(decision, TaskCode.SLOT_MISSING)
                     && server.registration().isEmpty()
                     && former.isPresent()) {
@@ -95,7 +108,7 @@ record StartCheck(
                 decision = Fail.gap(
                         TaskReason.STATE_MISMATCH, "follows a recovery list that the stored offset does not cover");
             }
-            check = new StartCheck(continuity.stored(), server, registry, kafka, decision);
+            check = new StartCheck(continuity.stored(), server, registry, kafka, decision, earlierRows);
             probed = probe.wasUsed();
         }
         check.throwUnlessReadable(
@@ -130,6 +143,10 @@ record StartCheck(
                     waiting + "Kafka has not answered for every partition that it was delivered to.");
         }
         if (decision instanceof Fail fail) {
+            // This can be a stray copy of the connector, which must not disturb the pipeline's own.
+            if (kafka.otherCluster()) {
+                throw failure(settings, fail);
+            }
             Optional<SlotRow> registration = server.registration();
             boolean recorded = registration
                     .flatMap(SlotRow::receipt)
@@ -165,10 +182,14 @@ record StartCheck(
         return failure(settings, fail);
     }
 
-    static ConnectException failure(StreamSettings settings, Fail fail) {
-        String recover = settings.embedded()
+    static String recovery(StreamSettings settings) {
+        return settings.embedded()
                 ? "the steps in docs/how-to/use-rabbitmq-or-nats.md#recover-a-slot"
                 : "outboxctl slot recover --connector " + settings.connector();
+    }
+
+    static ConnectException failure(StreamSettings settings, Fail fail) {
+        String recover = recovery(settings);
         String repair = switch (fail.code()) {
             case OFFSET_OF_ANOTHER_SERVER -> "Check database.hostname. If this is the right server, run: " + recover;
             case SHARD_CUTOVER_GAP ->

@@ -27,18 +27,15 @@ public record StreamSettings(
         JdbcConfiguration jdbc,
         Predicate<TableId> captures) {
 
-    private static final String FLUSH_MODE = "lsn.flush.mode";
-
     public static StreamSettings of(Configuration config, PostgresConnectorConfig parsed) {
         UnaryOperator<String> options = key -> config.getString(key, "");
-        boolean hasFlushMode = PostgresConnectorConfig.ALL_FIELDS.fieldWithName(FLUSH_MODE) != null;
         return new StreamSettings(
                 config.getString("name", "NAME"),
                 config.getString(PostgresConnectorConfig.SLOT_NAME),
                 config.getString(PostgresConnectorConfig.PUBLICATION_NAME),
                 options.apply("plugin.name").strip().equalsIgnoreCase("pgoutput"),
                 GapRule.trustsSlot(options),
-                GapRule.letsSlotLead(options, hasFlushMode),
+                GapRule.letsSlotLead(options),
                 config.hasKey("offset.storage"),
                 parsed.getJdbcConfig(),
                 parsed.getTableFilters().dataCollectionFilter()::isIncluded);

@@ -68,7 +68,14 @@ public final class GuardOption {
                         false,
                         ConfigDef.Importance.LOW,
                         "States that nothing deletes an outbox row before it is delivered, even during an outage. Slot recovery"
-                                + " then runs unattended on your own table, or on one from which other roles can delete.");
+                                + " then runs unattended on your own table, or on one from which other roles can delete.")
+                .define(
+                        RecoveryOption.WRITERS_LOCK,
+                        ConfigDef.Type.BOOLEAN,
+                        false,
+                        ConfigDef.Importance.LOW,
+                        "States that every writer locks the aggregate before it inserts an event. Replays then keep the commit"
+                                + " order without track_commit_timestamp.");
     }
 
     private static void requireFixedRelease(String option, Object value) {

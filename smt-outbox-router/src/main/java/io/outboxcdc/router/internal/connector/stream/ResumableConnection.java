@@ -7,6 +7,7 @@ import io.debezium.connector.postgresql.connection.WalPositionLocator;
 import io.debezium.connector.postgresql.spi.SlotCreationResult;
 import io.debezium.jdbc.JdbcConnection;
 import io.outboxcdc.router.internal.connector.continuity.SlotAttachment;
+import io.outboxcdc.sql.internal.task.Jdbc;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,6 +85,13 @@ public final class ResumableConnection implements ReplicationConnection {
         connection.setNetworkTimeout(Runnable::run, 0);
         Optional<SlotCreationResult> created = debezium.createReplicationSlot();
         connection.setNetworkTimeout(Runnable::run, timeout);
+        try {
+            slot.created(created.map(SlotCreationResult::snapshotName));
+        } catch (SQLException | RuntimeException e) {
+            // The next start would take the slot for the operator's.
+            Jdbc.execute(connection, "SELECT pg_drop_replication_slot(?)", slot.name());
+            throw e;
+        }
         return created;
     }
 

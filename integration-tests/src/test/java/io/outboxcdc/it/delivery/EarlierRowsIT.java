@@ -1,0 +1,157 @@
+package io.outboxcdc.it.delivery;
+
+import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.FailedTask;
+import io.outboxcdc.it.fixture.OperatedPipeline;
+import io.outboxcdc.it.fixture.OutboxRow;
+import io.outboxcdc.it.fixture.PrintedAdvice;
+import io.outboxcdc.it.fixture.StackReset;
+import io.outboxcdc.it.fixture.Topics;
+import io.outboxcdc.sql.internal.task.Jdbc;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Rows that precede a slot reach Kafka, in order, unless the user states that they need not. */
+@Tag("full")
+class EarlierRowsIT extends OperatedPipeline {
+
+    private static final String TOPIC = "outbox.event.order";
+    private static final String SLOTS = "SELECT count(*) FROM pg_replication_slots";
+
+    enum Advice {
+        RECOVER,
+        SNAPSHOT,
+        CREATE_SLOT
+    }
+
+    private final List<UUID> written = new ArrayList<>();
+    private final Map<String, String> settings = ConnectorVariant.shipped("outbox-connector.json");
+
+    @BeforeEach
+    void reset() throws Exception {
+        StackReset.removeConnectors(connect());
+        StackReset.apply(pipeline.stack());
+        topics.close();
+        topics = new Topics(pipeline.stack().bootstrapServers());
+    }
+
+    @Test
+    void theRowsOfAnAdoptedOutboxPrecedeLaterEvents() throws Exception {
+        outbox.execute("SELECT pg_drop_replication_slot('outbox'); DELETE FROM outbox_slot");
+        write(50);
+
+        assertThat(run(1, "schema apply --set replication=on").errors()).contains("existing_rows=publish");
+        assertThat(run(0, "schema apply --set replication=on --set existing_rows=publish")
+                        .text())
+                .contains("outboxctl slot recover");
+        write(1);
+        put();
+        assertThat(FailedTask.awaitCause(connect(), "outbox")).contains("OFFSET_GAP", "slot recover");
+        run(0, "slot recover --yes");
+
+        assertDelivered();
+        assertThat(outbox.text("SELECT owes_events FROM outbox_slot")).isEqualTo("f");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aDeletedOffsetDoesNotHideTheLossOfAnOwnTablesSlot(Advice advice) throws Exception {
+        useOwnTable();
+        put();
+        await().atMost(SOON).until(() -> connect().offsets("outbox").isPresent());
+        if (advice != Advice.SNAPSHOT) {
+            assertDelivered();
+        }
+        dropSlot("outbox", "outbox");
+        write(100);
+        connect().deleteOffsets("outbox");
+        connect().resume("outbox");
+
+        PrintedAdvice error = awaitRefusal();
+        switch (advice) {
+            case RECOVER -> run(0, error.first("outboxctl (slot recover --connector \\w+)") + " --yes --accept-loss");
+            case SNAPSHOT -> {
+                settings.put("snapshot.mode", error.first("snapshot.mode=(\\w+)"));
+                settings.put(ConnectorVariant.ROUTER + "snapshot.events", error.first("snapshot.events=(\\w+)"));
+                put();
+            }
+            case CREATE_SLOT -> {
+                written.subList(1, written.size()).clear();
+                outbox.execute(error.first("(SELECT .*\\))"));
+                connect().restart("outbox");
+            }
+        }
+        // A snapshot and the stream would otherwise both have the next row.
+        topics.await(TOPIC, written.get(written.size() - 1), SOON);
+
+        assertDelivered();
+    }
+
+    /** The creation of a slot waits for open transactions, whose rows then precede it. */
+    @Test
+    void aRowThatIsCommittedWhileTheTaskCreatesTheSlotIsNotSkipped() throws Exception {
+        useOwnTable();
+        try (Connection writer = outbox.connect()) {
+            writer.setAutoCommit(false);
+            written.add(UUID.randomUUID());
+            Jdbc.execute(
+                    writer,
+                    "INSERT INTO outbox (id, aggregate_type, aggregate_id, payload) VALUES (?, 'order', '1', '{}')",
+                    written.get(0));
+            put();
+            await().atMost(SOON).until(() -> outbox.number(SLOTS) == 1);
+            writer.commit();
+        }
+
+        awaitRefusal();
+        run(0, "slot recover --yes --accept-loss");
+
+        assertDelivered();
+    }
+
+    private PrintedAdvice awaitRefusal() throws SQLException {
+        String error = FailedTask.awaitCause(connect(), "outbox");
+        assertThat(error).contains("SLOT_MISSING");
+        assertThat(outbox.number(SLOTS)).isZero();
+        return new PrintedAdvice("SLOT_MISSING", error);
+    }
+
+    /** A table without the supporting tables, and without a slot. */
+    private void useOwnTable() throws SQLException {
+        outbox.execute("SELECT pg_drop_replication_slot('outbox')");
+        outbox.execute("""
+                DROP PUBLICATION outbox;
+                DROP OWNED BY outbox_owner CASCADE;
+                CREATE TABLE outbox (id uuid PRIMARY KEY, aggregate_type text, aggregate_id text, event_type text, payload jsonb, headers jsonb);
+                GRANT SELECT ON outbox TO outbox_cdc;
+                CREATE PUBLICATION outbox FOR TABLE outbox""");
+    }
+
+    private void put() {
+        connect().put("outbox", ConnectorVariant.json(settings));
+    }
+
+    private void write(int events) throws SQLException {
+        for (int event = 0; event < events; event++) {
+            written.add(outbox.insert(OutboxRow.of("order").key("1")));
+        }
+    }
+
+    private void assertDelivered() throws SQLException {
+        written.add(delivered(OutboxRow.of("order").key("1")));
+        assertThat(topics.idsOf(TOPIC)).isEqualTo(written);
+    }
+}

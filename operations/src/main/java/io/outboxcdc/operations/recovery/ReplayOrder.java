@@ -1,0 +1,69 @@
+package io.outboxcdc.operations.recovery;
+
+import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.operations.replay.InsertOrder;
+import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.sql.internal.task.RecoveryOption;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Whether a pipeline's replays follow commit order. That needs commit timestamps, or the user's statement that writers lock. */
+public record ReplayOrder(Connection connection, OutboxTables outbox) {
+
+    private static final String CODE = "RECOVERY_ORDER";
+
+    private static final String STATED =
+            "SELECT (SELECT lower(settings ->> 'writers_lock') FROM %s ORDER BY applied_at DESC LIMIT 1) IS NOT DISTINCT FROM 'on'";
+
+    private static final String NEEDS_LOCK =
+            "ALTER SYSTEM SET track_commit_timestamp = on; then restart the server. If every writer locks the aggregate"
+                    + " (docs/how-to/write-events.md#lock-the-aggregate), state that instead. Set "
+                    + RecoveryOption.WRITERS_LOCK + "=true in the connector.";
+
+    /** Warnings, or errors for a new connector of an own table. For the shipped table, the scripts have refused a new pipeline. */
+    public List<Finding> findings(boolean newConnector) throws SQLException {
+        if (Sql.tracksCommitTimes(connection) || outbox.pipeline().routers().isEmpty()) {
+            return List.of();
+        }
+        boolean writersLock = writersLock();
+        List<Finding> findings = new ArrayList<>();
+        for (MappedTable table : outbox.selectedIfAny(connection)) {
+            InsertOrder order = InsertOrder.of(connection, table).assuming(writersLock);
+            if (!order.isProven()) {
+                boolean refused = newConnector && !writersLock && !OutboxTables.hasMaintenance(connection, table.id());
+                findings.add(new Finding(
+                        CODE,
+                        refused ? Finding.Level.ERROR : Finding.Level.WARNING,
+                        "table " + table.id(),
+                        order.describe(),
+                        writersLock ? InsertOrder.FIX : NEEDS_LOCK));
+            }
+        }
+        return findings;
+    }
+
+    /** The user states this in the connector, or when installing the schema. */
+    boolean writersLock() throws SQLException {
+        if (outbox.pipeline()
+                .settings()
+                .keyword(RecoveryOption.WRITERS_LOCK, "")
+                .equals("true")) {
+            return true;
+        }
+        for (MappedTable table : outbox.selectedIfAny(connection)) {
+            TableId record = Sql.related(table.id(), "schema_version");
+            if (new CatalogReader(connection).isReadable(record)
+                    && Sql.isTrue(connection, STATED.formatted(record.sql()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,106 @@
+package io.outboxcdc.router.internal.connector.continuity;
+
+import io.debezium.config.Configuration;
+import io.debezium.relational.TableId;
+import io.outboxcdc.router.internal.smt.config.Check;
+import io.outboxcdc.router.internal.smt.config.RouterOption;
+import io.outboxcdc.sql.internal.task.TaskCode;
+import org.apache.kafka.connect.errors.ConnectException;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Keeps a task from creating a slot that would skip events. Without an offset or a registry, only the table tells a first start from
+ * the loss of a slot. An operator who knows better creates the slot, which unlike an option cannot also excuse a later loss.
+ *
+ * @param captured the tables whose changes the connector will receive
+ * @param snapshot whether Debezium will read their rows
+ */
+record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableId> captured, boolean snapshot) {
+
+    /** A table without the payload column is no outbox: a predicate keeps it from the router, or it takes Debezium's signals. */
+    private static final String TABLE = """
+            SELECT format('%I.%I', nspname, c.relname),
+                has_schema_privilege(n.oid, 'USAGE') AND has_any_column_privilege(c.oid, 'SELECT') AND NOT row_security_active(c.oid),
+                sum(pg_relation_size(part)) > 0, sum(pg_stat_get_tuples_deleted(part)) > 0
+            FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace,
+                LATERAL (SELECT c.oid UNION SELECT relid::oid FROM pg_partition_tree(c.oid)) AS parts (part)
+            WHERE nspname = ? AND c.relname = ? AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND lower(attname) = lower(?))
+            GROUP BY 1, 2""";
+
+    private record Outbox(String name, boolean readable, boolean hasPages, boolean hadDeletes) {}
+
+    /** Throws if a slot that begins at the session's snapshot would skip events. */
+    void requireNone(Session session) throws SQLException {
+        for (Configuration router : capture.routers()) {
+            String payload =
+                    router.getString(RouterOption.PAYLOAD.key, "payload").strip();
+            boolean publishesRows = snapshot
+                    && !router.getString(RouterOption.SNAPSHOT_EVENTS.key, "")
+                            .strip()
+                            .equalsIgnoreCase("drop");
+            for (TableId table : routedBy(router)) {
+                for (Outbox outbox : session.list(
+                        TABLE,
+                        row -> new Outbox(row.getString(1), row.getBoolean(2), row.getBoolean(3), row.getBoolean(4)),
+                        table.schema(),
+                        table.table(),
+                        payload)) {
+                    requireNone(session, outbox, publishesRows);
+                }
+            }
+        }
+    }
+
+    /** Repeats the check as of the new slot's start, because its creation waits for open transactions while writers continue. */
+    void requireNoneBefore(Optional<String> exportedSnapshot) throws SQLException {
+        try (Session session = Session.plain(settings)) {
+            if (exportedSnapshot.isPresent()) {
+                session.execute("BEGIN ISOLATION LEVEL REPEATABLE READ");
+                session.execute("SET TRANSACTION SNAPSHOT '" + exportedSnapshot.get() + "'");
+            }
+            requireNone(session);
+        }
+    }
+
+    private void requireNone(Session session, Outbox outbox, boolean publishesRows) throws SQLException {
+        boolean hasRows = outbox.readable
+                ? session.one("SELECT EXISTS (SELECT FROM " + outbox.name + ")", row -> row.getBoolean(1))
+                : outbox.hasPages;
+        if (hasRows && !publishesRows) {
+            throw refusal(
+                    "the rows of " + outbox.name,
+                    "To publish them in order, run: " + StartCheck.recovery(settings)
+                            + ". With snapshot.mode=initial and the router's snapshot.events=route, they are published in any order.");
+        }
+        // An empty table proves nothing if its writer deletes each row, and a snapshot cannot publish such events.
+        if (!hasRows && outbox.hadDeletes) {
+            throw refusal(
+                    "the events whose rows were deleted from " + outbox.name,
+                    "To publish them, insert them again and run: " + StartCheck.recovery(settings) + ".");
+        }
+    }
+
+    private ConnectException refusal(String skipped, String publish) {
+        return new ConnectException(TaskCode.SLOT_MISSING.message(
+                ("Slot %s does not exist, and a new one would skip %s. %s If they were delivered, create the slot after its"
+                                + " publication, and restart the task: SELECT pg_create_logical_replication_slot('%1$s', '%s')")
+                        .formatted(settings.slot(), skipped, publish, capture.plugin())));
+    }
+
+    private List<TableId> routedBy(Configuration router) {
+        List<Pattern> patterns = Check.expressions(router.getString(RouterOption.TABLES.key, "")).stream()
+                .filter(text -> !text.isBlank())
+                .map(text -> Pattern.compile(text, Pattern.CASE_INSENSITIVE))
+                .toList();
+        return captured.stream()
+                .filter(table -> patterns.isEmpty()
+                        || patterns.stream()
+                                .anyMatch(pattern ->
+                                        pattern.matcher(table.toString()).matches()))
+                .toList();
+    }
+}
