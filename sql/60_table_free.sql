@@ -8,8 +8,7 @@
 --
 -- Settings (SET before this script, or see README.md):
 --   outbox.table_free         off (default) or on; off leaves installed objects unchanged
---   outbox.message_prefix     outbox (default); the connector's message.prefix.include.list and the router's
---                             message.prefix must match it
+--   outbox.message_prefix     outbox (default); the router's message.prefix must match it
 --   outbox.topic_prefix       outbox.event. (default), as for 20_outbox.sql
 --   outbox.max_message_bytes  450000 (default); escaping can double a message's size in a dead letter, which
 --                             must stay below the router's max.record.bytes

@@ -20,7 +20,6 @@ spec:
     slot.failover: "true"
     slot.drop.on.stop: "false"
     publication.name: outbox
-    publication.autocreate.mode: disabled
     table.include.list: public.outbox
     snapshot.mode: no_data
     lsn.flush.mode: connector
@@ -31,9 +30,7 @@ spec:
     binary.handling.mode: bytes
     decimal.handling.mode: string
     event.processing.failure.handling.mode: fail
-    event.converting.failure.handling.mode: fail
     heartbeat.interval.ms: 1000
-    message.prefix.include.list: (?!)
     max.batch.size: 16384
     max.queue.size: 32768
     max.queue.size.in.bytes: 8388608

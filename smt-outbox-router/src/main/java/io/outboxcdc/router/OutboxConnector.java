@@ -6,12 +6,15 @@ import io.outboxcdc.router.internal.connector.continuity.IdentityProbe;
 import io.outboxcdc.router.internal.connector.delivery.GuardOption;
 import io.outboxcdc.router.internal.connector.delivery.RequestsInFlight;
 import io.outboxcdc.router.internal.connector.hold.HoldOptions;
+import io.outboxcdc.sql.internal.task.ConnectorDefaults;
+import io.outboxcdc.sql.internal.task.UnsafeSetting;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.connect.connector.Task;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,8 +24,8 @@ import java.util.Optional;
  * the offset's LSN, which messages of overlapping transactions can share, and may then duplicate or skip changes. The
  * {@linkplain OutboxConnectorTask task} also fails on a gap or a stall.
  *
- * <p>It accepts Debezium's options and reports Debezium's version. Records and offsets are compatible, so you can
- * switch between the two classes.
+ * <p>It accepts Debezium's options, with safer defaults, and reports Debezium's version. Records and offsets are
+ * compatible, so you can switch between the two classes.
  */
 public final class OutboxConnector extends PostgresConnector {
 
@@ -43,7 +46,22 @@ public final class OutboxConnector extends PostgresConnector {
     /** On request, the result also says which server the connector would read. */
     @Override
     public Config validate(Map<String, String> settings) {
-        return IdentityProbe.answer(settings, super.validate(settings));
+        Map<String, String> effective = ConnectorDefaults.addTo(settings);
+        return refuseUnsafe(effective, IdentityProbe.answer(effective, super.validate(effective)));
+    }
+
+    /** This comes last, because Debezium tests the login only if it has found no error. */
+    private static Config refuseUnsafe(Map<String, String> settings, Config validation) {
+        Map<String, ConfigValue> values = new LinkedHashMap<>();
+        validation.configValues().forEach(value -> values.put(value.name(), value));
+        for (UnsafeSetting unsafe : UnsafeSetting.in(settings)) {
+            if (!UnsafeSetting.acceptedIn(settings).contains(unsafe.key)) {
+                values.computeIfAbsent(unsafe.key, ConfigValue::new)
+                        .addErrorMessage("%s. %s To take the risk, add %s to %s."
+                                .formatted(unsafe.problem(settings), unsafe.fix(), unsafe.key, UnsafeSetting.ACCEPTED));
+            }
+        }
+        return new Config(List.copyOf(values.values()));
     }
 
     /** Debezium validates only its own options. */
@@ -73,14 +91,14 @@ public final class OutboxConnector extends PostgresConnector {
 
     /**
      * Returns Debezium's task configurations with {@code connector.class} set to Debezium's own class. Debezium selects its
-     * PostgreSQL services by that option, and accepts no subclass there. Nothing else is added: in a rolling upgrade, a worker
-     * with an older plugin may run the task.
+     * PostgreSQL services by that option, and accepts no subclass there. The safe defaults are added too. They are options
+     * of Debezium, so they also apply in a rolling upgrade, where a worker with an older plugin may run the task.
      */
     @Override
     public List<Map<String, String>> taskConfigs(int maxTasks) {
         return super.taskConfigs(maxTasks).stream()
                 .map(settings -> {
-                    Map<String, String> forDebezium = new HashMap<>(settings);
+                    Map<String, String> forDebezium = ConnectorDefaults.addTo(settings);
                     forDebezium.put("connector.class", PostgresConnector.class.getName());
                     return forDebezium;
                 })

@@ -6,6 +6,7 @@ import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.client.upkeep.OutboxUpkeep;
 import io.outboxcdc.client.upkeep.UpkeepStep;
+import io.outboxcdc.delivery.audit.ChangedPublication;
 import io.outboxcdc.delivery.topic.EventTopics;
 import io.outboxcdc.pipeline.binding.Access;
 import io.outboxcdc.pipeline.deadletter.KeptRows;

@@ -2,6 +2,7 @@ package io.outboxcdc.health.state;
 
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.Words;
+import io.outboxcdc.pipeline.check.finding.CommandHints;
 
 import java.util.Optional;
 
@@ -122,10 +123,7 @@ public record StateDecision(Thresholds thresholds) {
                 : StateFinding.of(
                         SlotState.PUBLICATION_BROKEN,
                         "the publication was changed, and Kafka lacks " + Words.count(sample.omittedEvents(), "event"),
-                        RecoveryAdvice.or(
-                                "Run outboxctl slot recover "
-                                        + sample.expected().slot() + ", which replays them.",
-                                sample));
+                        RecoveryAdvice.or("Run " + recover(sample) + ", which replays them.", sample));
     }
 
     /** Some teams recreate their publication at each deployment, so a change alone is no fault of the slot. */
@@ -135,8 +133,16 @@ public record StateDecision(Thresholds thresholds) {
                         SlotState.OK,
                         "the publication was changed, and no comparison with Kafka has ruled out skipped events"
                                 + (rows.obstacle().isEmpty() ? "" : ": " + rows.obstacle()),
-                        "With access to Connect and Kafka, the monitor compares by itself. If this persists, run outboxctl slot recover "
-                                + sample.expected().slot() + "."));
+                        "With access to Connect and Kafka, the monitor compares by itself. If this persists, run "
+                                + recover(sample) + "."));
+    }
+
+    private static String recover(Observation sample) {
+        return "outboxctl slot recover"
+                + sample.expected()
+                        .connector()
+                        .map(connector -> CommandHints.option("--connector", connector.name()))
+                        .orElse(" " + sample.expected().slot());
     }
 
     private static Optional<StateFinding> isUnreserved(Observation sample, ServerFacts server, SlotFacts slot) {

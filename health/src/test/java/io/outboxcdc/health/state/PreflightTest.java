@@ -38,7 +38,7 @@ class PreflightTest {
         "errors.tolerance, all, rows that fail are dropped",
         "slot.drop.on.stop, true, [slot.drop.on.stop]",
         "heartbeat.interval.ms, , [heartbeat.interval.ms]",
-        "publication.autocreate.mode, , publication.autocreate.mode=all_tables",
+        "publication.autocreate.mode, all_tables, publication.autocreate.mode=all_tables",
         "publication.autocreate.mode, filtered, [publication.autocreate.mode]"
     })
     void unsafeConnectorSettingsAreExplained(String setting, String value, String finding) throws IOException {

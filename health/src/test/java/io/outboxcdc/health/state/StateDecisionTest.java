@@ -91,7 +91,7 @@ class StateDecisionTest {
                         healthy().slotMissing().serverChange("this is a different server")),
                 Arguments.of(
                         SlotState.PUBLICATION_BROKEN,
-                        "the connector has skipped.operations=c,u,d,t: every new row",
+                        "skipped.operations=c,u,d,t: every new row",
                         healthy().config(Map.of("skipped.operations", "c,u,d,t"))),
                 Arguments.of(SlotState.OK, "up to date", healthy().publication("dbz_publication")),
                 Arguments.of(SlotState.UNRESERVED, "next checkpoint", healthy().walStatus("unreserved")),

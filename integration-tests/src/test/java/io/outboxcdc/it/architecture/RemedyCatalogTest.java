@@ -3,6 +3,7 @@ package io.outboxcdc.it.architecture;
 import io.outboxcdc.health.alert.AlertRule;
 import io.outboxcdc.it.fixture.FindingSources;
 import io.outboxcdc.sql.internal.task.TaskCode;
+import io.outboxcdc.sql.internal.task.UnsafeSetting;
 import org.apache.commons.io.FileUtils;
 import org.junit.jupiter.api.Test;
 
@@ -49,8 +50,10 @@ class RemedyCatalogTest {
             }
         }
 
+        Stream.of(UnsafeSetting.values()).forEach(unsafe -> settings.add(unsafe.key));
+
         assertThat(findings).contains("SLOT_UNUSED");
-        assertThat(settings).contains("errors.tolerance", "wal_sender_timeout");
+        assertThat(settings).contains("errors.tolerance", "publication.autocreate.mode", "wal_sender_timeout");
         assertListed("finding", findings);
         assertListed("setting", settings);
     }

@@ -106,7 +106,7 @@ class DoctorCommandIT extends OnSharedPipeline {
         String[] pair = change.split("=", 2);
         switch (kind) {
             case "sql" -> new OutboxTable(pipeline.stack().postgres()).execute(change);
-            case "setting" -> settings.put(pair[0], pair[1]);
+            case "setting" -> settings.putAll(Map.of(pair[0], pair[1], "accept.unsafe.settings", pair[0]));
             case "topic" -> kafka().configure(TOPIC, pair[0], pair[1]);
             default -> control(change);
         }

@@ -71,10 +71,12 @@ class FollowedDeployAdviceIT extends OperatedPipeline {
                 "offset.mismatch.strategy", "trust_offset",
                 "publication.autocreate.mode", "all_tables",
                 "snapshot.mode", "initial");
-        List<String> omitted = List.of("heartbeat.interval.ms", "message.prefix.include.list");
+        List<String> omitted = List.of("heartbeat.interval.ms");
         Map<String, String> settings = create(name);
         settings.putAll(unsafe);
+        settings.put("accept.unsafe.settings", String.join(",", unsafe.keySet()));
         settings.keySet().removeAll(omitted);
+        settings.remove("message.prefix.include.list");
         outbox.execute("GRANT SELECT ON " + name + " TO outbox_cdc");
         start(name, settings);
         List<String> codes =
@@ -88,7 +90,10 @@ class FollowedDeployAdviceIT extends OperatedPipeline {
             String file = PrintedAdvice.of(code, findings).first("Copy the setting from connector-configs/(.*json)");
             settings.put(code, ConnectorVariant.shipped(file).get(code));
         }
+        settings.remove("accept.unsafe.settings");
         if (name.endsWith("debezium")) {
+            String messages = "message.prefix.include.list";
+            settings.put(messages, PrintedAdvice.of(messages, findings).first("set it to (\\S+),"));
             settings.putAll(PrintedAdvice.of("connector.class", findings).settings());
         }
         written.add(insert(name, PAYLOAD));

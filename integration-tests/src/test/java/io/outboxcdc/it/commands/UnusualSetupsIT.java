@@ -203,8 +203,10 @@ class UnusualSetupsIT extends OnSharedPipeline {
     @Test
     void noRowIsLostWhereTheWorkerIsToTolerateErrors() throws SQLException {
         String name = "tolerant";
-        ConnectorVariant tolerant =
-                ConnectorVariant.named(name).withDeadLetters().with("errors.tolerance", "all");
+        ConnectorVariant tolerant = ConnectorVariant.named(name)
+                .withDeadLetters()
+                .with("errors.tolerance", "all")
+                .with("accept.unsafe.settings", "errors.tolerance");
         tolerant.createTable(outbox, "jsonb");
         tolerant.deploy(connect());
         UUID first = UUID.randomUUID();

@@ -105,6 +105,7 @@ class DeliveryGuardIT {
                     "outbox",
                     shipped.with(OPTION, "false")
                             .with("offset.mismatch.strategy", "trust_slot")
+                            .with("accept.unsafe.settings", "offset.mismatch.strategy")
                             .json());
             awaitGuardState(connect, true);
             assertThat(doctor(pipeline.stack()))

@@ -158,7 +158,13 @@ class FailedWriteIT {
         List<UUID> written = writeFiftyWithALargeFifth(100_000, "50000");
         written.remove(4);
 
-        deploy(Map.of("errors.tolerance", "all", ConnectorVariant.ROUTER + "on.invalid.event", "dead-letter"));
+        deploy(Map.of(
+                "errors.tolerance",
+                "all",
+                "accept.unsafe.settings",
+                "errors.tolerance",
+                ConnectorVariant.ROUTER + "on.invalid.event",
+                "dead-letter"));
 
         assertFirstCopies(written);
         assertThat(hasFailed()).isFalse();

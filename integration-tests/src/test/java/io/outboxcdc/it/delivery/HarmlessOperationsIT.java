@@ -124,7 +124,8 @@ class HarmlessOperationsIT extends OperatedPipeline {
     @ValueSource(strings = {"", STOCK})
     @Tag("ci")
     void aMisspelledColumnLosesNothingEvenIfErrorsAreTolerated(String settings) throws Exception {
-        deploy(settings + " errors.tolerance=all transforms.outbox.table.fields.additional.placement=tenannt:header");
+        deploy(settings + " errors.tolerance=all accept.unsafe.settings=errors.tolerance"
+                + " transforms.outbox.table.fields.additional.placement=tenannt:header");
         UUID id = shop.insert("a", "1");
 
         await().atMost(Duration.ofSeconds(15)).until(shop::awaitFailure, trace -> trace.contains("tenannt"));

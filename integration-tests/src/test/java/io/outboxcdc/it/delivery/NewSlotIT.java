@@ -121,6 +121,7 @@ class NewSlotIT extends OperatedPipeline {
     @RequiresProgram("psql")
     void aLaterSlotIsRefusedAndTheLinkedStepsLoseNothing(String flushMode) throws Exception {
         settings.put("lsn.flush.mode", flushMode);
+        settings.put("accept.unsafe.settings", "lsn.flush.mode");
         deliverAndStop();
         outbox.execute("SELECT pg_create_logical_replication_slot('orders', 'pgoutput')");
         settings.put("slot.name", "orders");

@@ -56,7 +56,7 @@ class OtherReadersIT extends WatchedRecovery {
             assertThat(run(0, "doctor --connector=outbox").everything()).doesNotContain("heartbeat.action.query");
             assertRecoversBy("list");
             // A connector whose slot may lead cannot publish a list.
-            deploy(Map.of("lsn.flush.mode", "connector_and_driver"));
+            deploy(Map.of("lsn.flush.mode", "connector_and_driver", "accept.unsafe.settings", "lsn.flush.mode"));
             assertRecoversBy("reinsert");
 
             assertThat(outbox.number(MESSAGES)).isZero();

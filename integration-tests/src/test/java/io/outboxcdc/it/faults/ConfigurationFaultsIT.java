@@ -71,7 +71,8 @@ class ConfigurationFaultsIT extends PipelineTrials {
     void aFlushModeThatIsTakenBackLosesNothing() throws Exception {
         try (Trial trial = stack.trialWithoutLoad("lsn.flush.mode changed and changed back")) {
             write(trial);
-            trial.hurt(() -> stack.deployAnew(Map.of("lsn.flush.mode", "connector_and_driver")));
+            trial.hurt(() -> stack.deployAnew(
+                    Map.of("lsn.flush.mode", "connector_and_driver", "accept.unsafe.settings", "lsn.flush.mode")));
             write(trial);
             stack.awaitConfirmed();
             stack.execute(

@@ -44,8 +44,15 @@ class ShortStallIT extends PipelineTrials {
 
     @Test
     void aDriverThatConfirmsKeepalivesSkipsNothing() throws Exception {
-        stack.deployAnew(
-                Map.of("max.queue.size", "200", "max.batch.size", "100", "lsn.flush.mode", "connector_and_driver"));
+        stack.deployAnew(Map.of(
+                "max.queue.size",
+                "200",
+                "max.batch.size",
+                "100",
+                "lsn.flush.mode",
+                "connector_and_driver",
+                "accept.unsafe.settings",
+                "lsn.flush.mode"));
         assertPauseIsHarmless();
     }
 

@@ -130,8 +130,11 @@ class CopyAndRestoreIT {
     void aRestoreIsRecoveredUnattendedAndReportedIfItDiscardedEvents(
             String name, boolean promoted, int discarded, int undelivered, String flushMode) throws Exception {
         String topic = name + ".event.order";
-        try (RepairPipeline own =
-                new RepairPipeline(servers.stack(), name, Layout.SHIPPED, Map.of("lsn.flush.mode", flushMode))) {
+        try (RepairPipeline own = new RepairPipeline(
+                servers.stack(),
+                name,
+                Layout.SHIPPED,
+                Map.of("lsn.flush.mode", flushMode, "accept.unsafe.settings", "lsn.flush.mode"))) {
             List<UUID> expected = new ArrayList<>(write(own.address, 2));
             topics.await(topic, expected.get(1), SOON);
             if (discarded > 0) {

@@ -196,7 +196,7 @@ class ExcludedRowsIT extends OperatedPipeline {
             throws Exception {
         deliver(name);
         stop(name, name);
-        configure(name, Map.of(key, value));
+        configure(name, Map.of(key, value, "accept.unsafe.settings", key));
         connect().resume(name);
         write(name);
         String end = outbox.walPosition();

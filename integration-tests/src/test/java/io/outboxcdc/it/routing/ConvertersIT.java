@@ -139,7 +139,9 @@ class ConvertersIT extends OperatedPipeline {
     void aConverterThatFitsNoRowFailsTheTaskAndLosesNothingEvenIfErrorsAreTolerated() throws Exception {
         ConvertedOutbox unfit = new ConvertedOutbox(pipeline.stack(), topics, "unfit")
                 .withDeadLetters()
-                .start("jsonb", "value.converter=BinaryDataConverter errors.tolerance=all");
+                .start(
+                        "jsonb",
+                        "value.converter=BinaryDataConverter errors.tolerance=all accept.unsafe.settings=errors.tolerance");
 
         UUID id = unfit.insert("a", PAYLOAD);
 

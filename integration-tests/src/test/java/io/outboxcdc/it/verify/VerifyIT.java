@@ -84,7 +84,13 @@ class VerifyIT extends VerifiedPipeline {
     @Tag("faults")
     void rowsThatAToleranceOfErrorsSkipsAreLostByTheirIds() throws Exception {
         stopConnector();
-        deploy(Map.of("errors.tolerance", "all", "transforms.outbox.on.invalid.event", "fail"));
+        deploy(Map.of(
+                "errors.tolerance",
+                "all",
+                "accept.unsafe.settings",
+                "errors.tolerance",
+                "transforms.outbox.on.invalid.event",
+                "fail"));
         UUID before = outbox.insert(OutboxRow.of("tolerant"));
         List<String> skipped =
                 List.of(insertBad("tolerant").toString(), insertBad("tolerant").toString());

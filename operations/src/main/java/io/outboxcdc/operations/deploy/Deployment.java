@@ -17,6 +17,7 @@ import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
+import io.outboxcdc.sql.internal.task.UnsafeSetting;
 
 import java.sql.SQLException;
 import java.time.Duration;
@@ -73,7 +74,10 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
         List<Finding> problems = new ArrayList<>();
         ConfigCheck check;
         try {
-            check = ConfigCheck.of(connect.validate(name(), request.settings()));
+            // The checks below report the unsafe settings, for any connector class.
+            Map<String, String> settings = UnsafeSetting.accepting(
+                    request.settings(), request.settings().keySet());
+            check = ConfigCheck.of(connect.validate(name(), settings));
         } catch (ConnectRestException e) {
             problems.add(Finding.error(
                     "KAFKA_CONNECT",

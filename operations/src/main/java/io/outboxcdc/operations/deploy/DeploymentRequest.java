@@ -4,7 +4,9 @@ import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.sql.internal.task.UnsafeSetting;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +27,15 @@ public record DeploymentRequest(
         Optional<DatabaseAddress> database,
         Optional<Properties> kafka,
         Set<String> accepted) {
+
+    /** The worker refuses an unsafe setting too, so its acceptance is both a code and a part of the settings. */
+    public DeploymentRequest {
+        if (Pipeline.of(settings).usesOutboxConnector()) {
+            settings = UnsafeSetting.accepting(settings, accepted);
+        }
+        accepted = new HashSet<>(accepted);
+        accepted.addAll(UnsafeSetting.acceptedIn(settings));
+    }
 
     /** Reads the database and Kafka for a configuration. A source that cannot be read adds a finding. */
     public Facts facts(

@@ -6,6 +6,7 @@ import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.service.Excerpt;
 import io.outboxcdc.service.NearestName;
 import io.outboxcdc.sql.internal.task.RecoveryOption;
+import io.outboxcdc.sql.internal.task.UnsafeSetting;
 import org.postgresql.PGProperty;
 
 import java.util.Arrays;
@@ -132,6 +133,7 @@ record UndeclaredSettings(Map<String, String> settings, ConfigCheck check) {
                 // outboxctl reads these with any connector class.
                 || name.equals(RecoveryOption.ROWS_KEPT)
                 || name.equals(RecoveryOption.WRITERS_LOCK)
+                || name.equals(UnsafeSetting.ACCEPTED)
                 || (name.startsWith(database) && PGProperty.forName(name.substring(database.length())) != null)
                 || (name.equals(Cadence.FLUSH_SETTING)
                         && Cadence.declaredFlush(Pipeline.of(settings)).isPresent());

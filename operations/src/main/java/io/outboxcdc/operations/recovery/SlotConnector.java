@@ -20,6 +20,7 @@ import io.outboxcdc.pipeline.operation.PostgresOnly;
 import io.outboxcdc.sql.internal.task.ListPosition;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.ServerIdentity;
+import io.outboxcdc.sql.internal.task.UnsafeSetting;
 
 import java.net.URI;
 import java.sql.Connection;
@@ -120,7 +121,8 @@ public record SlotConnector(
         if (Pipeline.of(settings).takesSnapshot()) {
             settings.put("snapshot.mode", "no_data");
         }
-        return settings;
+        // The connector runs with these already, and their refusal must not block its recovery.
+        return UnsafeSetting.accepting(settings, settings.keySet());
     }
 
     /** The position in the recovery list that the stored offset names, if it names one. */

@@ -17,10 +17,6 @@ final class CaptureChecks {
 
     static void run(Pipeline pipeline, Facts facts, Findings out) {
         ConnectorSettings settings = pipeline.settings();
-        if (pipeline.skips("c")) {
-            String key = "skipped.operations";
-            out.critical(key, found(settings, key) + "every new row of the outbox is dropped", "Set it to u,d,t.");
-        }
         // A router may list more tables than the connector captures, as it does while a table is replaced.
         if (pipeline.namesAllTables() && pipeline.namedTables().stream().noneMatch(pipeline::isOutbox)) {
             pipeline.namedTables().forEach(table -> excluded(pipeline, table, out));

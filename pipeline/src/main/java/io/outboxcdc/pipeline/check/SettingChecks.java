@@ -1,8 +1,10 @@
 package io.outboxcdc.pipeline.check;
 
+import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.ConnectorSettings;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Router;
+import io.outboxcdc.sql.internal.task.UnsafeSetting;
 
 import java.util.List;
 
@@ -14,22 +16,13 @@ record SettingChecks(Pipeline pipeline, Findings out) {
     /** An enumerated setting with Debezium's default, a pattern for its unsafe values, and the safe value. */
     private record Rule(boolean error, String key, String byDefault, String unsafe, String safe, String effect) {}
 
-    private static final List<Rule> RULES = List.of(
-            new Rule(true, "errors.tolerance", "none", "all", "none", "rows that fail are dropped and confirmed"),
-            new Rule(
-                    true,
-                    "event.processing.failure.handling.mode",
-                    "fail",
-                    "(?!fail$).*",
-                    "fail",
-                    "a change that cannot be decoded is skipped"),
-            new Rule(
-                    false,
-                    "event.converting.failure.handling.mode",
-                    "warn",
-                    "(?!fail$).*",
-                    "fail",
-                    "a column that cannot be converted is published as NULL"));
+    private static final List<Rule> RULES = List.of(new Rule(
+            false,
+            "event.converting.failure.handling.mode",
+            "warn",
+            "(?!fail$).*",
+            "fail",
+            "a column that cannot be converted is published as NULL"));
 
     private static final List<Rule> BINLOG_RULES = List.of(
             new Rule(
@@ -69,21 +62,6 @@ record SettingChecks(Pipeline pipeline, Findings out) {
                     "the offset of an idle outbox expires with its binlog file"));
 
     private static final List<Rule> POSTGRES_RULES = List.of(
-            new Rule(true, "slot.drop.on.stop", "false", "true", "false", "events written during a stop are lost"),
-            new Rule(
-                    true,
-                    "lsn.flush.mode",
-                    "",
-                    "connector_and_driver",
-                    "connector",
-                    "the slot can pass what Kafka has"),
-            new Rule(
-                    true,
-                    "offset.mismatch.strategy",
-                    "no_validation",
-                    "(?!no_validation$).*",
-                    "no_validation",
-                    "events are silently skipped when offset and slot disagree"),
             new Rule(false, "lsn.flush.mode", "", "manual", "connector", "the slot never advances and retains all WAL"),
             new Rule(
                     false,
@@ -95,6 +73,12 @@ record SettingChecks(Pipeline pipeline, Findings out) {
 
     void run() {
         ConnectorSettings settings = pipeline.settings();
+        for (UnsafeSetting unsafe : UnsafeSetting.in(settings.raw())) {
+            // A critical finding means that rows are being skipped now.
+            Finding.Level level =
+                    unsafe == UnsafeSetting.SKIPPED_INSERTS ? Finding.Level.CRITICAL : Finding.Level.ERROR;
+            out.add(level, unsafe.key, unsafe.problem(settings.raw()), unsafe.fix());
+        }
         apply(RULES, settings);
         if (pipeline.readsBinlog()) {
             apply(BINLOG_RULES, settings);
@@ -150,7 +134,10 @@ record SettingChecks(Pipeline pipeline, Findings out) {
         if (settings.text(messages)
                 .or(() -> settings.text("message.prefix.exclude.list"))
                 .isEmpty()) {
-            out.warn(messages, "no " + messages + ": any role can send messages to Kafka or stop the task", COPY);
+            out.warn(
+                    messages,
+                    "no " + messages + ": any role can send messages to Kafka or stop the task",
+                    "List the prefixes of your messages, or set it to (?!), which matches none.");
         }
     }
 

@@ -1,5 +1,7 @@
 package io.outboxcdc.pipeline.model;
 
+import io.outboxcdc.sql.internal.task.ConnectorDefaults;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +24,9 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
     private static final Pattern LITERAL_TABLE = Pattern.compile("\\^?([\\w-]+)(?:\\\\?\\.|\\[\\.])([\\w-]+)\\$?");
 
     public static Pipeline of(Map<String, String> config) {
-        ConnectorSettings settings = new ConnectorSettings(config);
+        ConnectorSettings given = new ConnectorSettings(config);
+        ConnectorSettings settings =
+                isOutboxConnector(given) ? new ConnectorSettings(ConnectorDefaults.addTo(config)) : given;
         List<Router> routers = new ArrayList<>();
         for (String alias : settings.list("transforms")) {
             ConnectorSettings options = settings.under("transforms." + alias + ".");
@@ -186,6 +190,10 @@ public record Pipeline(ConnectorSettings settings, List<Router> routers, boolean
     }
 
     public boolean usesOutboxConnector() {
+        return isOutboxConnector(settings);
+    }
+
+    private static boolean isOutboxConnector(ConnectorSettings settings) {
         return settings.plugin("connector.class").matches("Outbox(Connector)?");
     }
 

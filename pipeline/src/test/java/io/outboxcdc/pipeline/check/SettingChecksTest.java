@@ -2,6 +2,7 @@ package io.outboxcdc.pipeline.check;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.sql.internal.task.ConnectorDefaults;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -119,13 +120,7 @@ class SettingChecksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "heartbeat.interval.ms",
-        "message.prefix.include.list",
-        "publication.autocreate.mode",
-        "event.converting.failure.handling.mode",
-        "value.converter"
-    })
+    @CsvSource({"heartbeat.interval.ms", "value.converter"})
     void aMissingSettingWhoseDefaultIsLessSafeIsAnAdvice(String setting) throws IOException {
         Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector.json"));
         settings.remove(setting);
@@ -141,6 +136,14 @@ class SettingChecksTest {
     void debeziumsOwnClassIsAnAdvice(String name) throws IOException {
         Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector.json"));
         settings.put("connector.class", name);
+        assertThat(findings(settings))
+                .as("the defaults that only OutboxConnector changes")
+                .extracting(Finding::code)
+                .contains(
+                        "message.prefix.include.list",
+                        "publication.autocreate.mode",
+                        "event.converting.failure.handling.mode");
+        settings.putAll(ConnectorDefaults.addTo(settings));
         settings.put("heartbeat.action.query", "SELECT pg_logical_emit_message(false, 'heartbeat', '')");
         settings.put("database.initial.statements", "SELECT pg_logical_emit_message(true, 'heartbeat', '')");
 
@@ -230,6 +233,23 @@ class SettingChecksTest {
     })
     void aSecretIsShownAsAsterisksAndAReferenceAsItIs(String setting, String value, String shown) {
         assertThat(SecretRules.shown(setting, value)).isEqualTo(shown);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            heartbeat.interval.ms=1000                                | outbox  | false
+            transforms.outbox.message.prefix=a.b,c                    | a.b,c   | true
+            transforms.outbox.message.prefix=a.b                      | axb     | false
+            message.prefix.include.list=audit                         | audit   | true
+            message.prefix.exclude.list=audit                         | other   | true
+            transforms.outbox.type=DecodeLogicalDecodingMessageContent | any     | true
+            """)
+    void aLogicalMessageIsReadOnlyIfTheFileAsksForIt(String setting, String prefix, boolean read) {
+        assertThat(Shipped.with(setting)
+                        .settings()
+                        .excludedBy("message.prefix", prefix)
+                        .isEmpty())
+                .isEqualTo(read);
     }
 
     @Test

@@ -31,7 +31,6 @@ final class ConnectorConfigs {
             "database.user",
             "database.password",
             "plugin.name",
-            "publication.autocreate.mode",
             "table.include.list",
             "snapshot.mode",
             "exactly.once.support",
@@ -88,6 +87,7 @@ final class ConnectorConfigs {
                 .retain(SHARED)
                 .put("connector.class", "io.debezium.connector.postgresql.PostgresConnector")
                 .put("publication.name", STOCK_PUBLICATION)
+                .put("publication.autocreate.mode", "disabled")
                 .put("transforms.outbox.type", "io.debezium.transforms.outbox.EventRouter")
                 .put("transforms.outbox.route.by.field", "aggregate_type")
                 .put("transforms.outbox.table.field.event.key", "aggregate_id")

@@ -36,6 +36,7 @@ class NatsIT extends BrokerContract {
     void debeziumsConnectorClassDeliversAndKeepsTheSameRows() throws Exception {
         pipeline.configure(text -> text.replace(
                         "io.outboxcdc.router.OutboxConnector", "io.debezium.connector.postgresql.PostgresConnector")
+                + "\ndebezium.source.message.prefix.include.list=(?!)"
                 + "\ndebezium.source.heartbeat.action.query="
                 + ConnectorVariant.HEARTBEAT_QUERY.get("heartbeat.action.query"));
 

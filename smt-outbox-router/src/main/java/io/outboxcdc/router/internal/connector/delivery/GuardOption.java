@@ -4,6 +4,7 @@ import io.outboxcdc.router.internal.connector.output.OutputLimits;
 import io.outboxcdc.sql.internal.task.MarkerDefect;
 import io.outboxcdc.sql.internal.task.RecoveryOption;
 import io.outboxcdc.sql.internal.task.TaskCode;
+import io.outboxcdc.sql.internal.task.UnsafeSetting;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.slf4j.Logger;
@@ -62,6 +63,12 @@ public final class GuardOption {
                         ConfigDef.Importance.LOW,
                         "With " + MarkerDefect.CODE
                                 + ", the task uses exactly-once on brokers that can lose its events.")
+                .define(
+                        UnsafeSetting.ACCEPTED,
+                        ConfigDef.Type.STRING,
+                        "",
+                        ConfigDef.Importance.LOW,
+                        "The settings that may have a value that loses events, separated by commas. Validation refuses any other.")
                 .define(
                         RecoveryOption.ROWS_KEPT,
                         ConfigDef.Type.BOOLEAN,

@@ -1,7 +1,5 @@
-package io.outboxcdc.cli.maintain;
+package io.outboxcdc.delivery.audit;
 
-import io.outboxcdc.delivery.audit.Audit;
-import io.outboxcdc.delivery.audit.PublicationComparison;
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.pipeline.Words;
@@ -24,12 +22,12 @@ import java.util.Optional;
 import java.util.Properties;
 
 /** Runs the comparison that retention waits for after a change of the publication, for an installation without a monitor. */
-record ChangedPublication(Connection connection, DatabaseAddress database, Properties kafka, PrintWriter err) {
+public record ChangedPublication(Connection connection, DatabaseAddress database, Properties kafka, PrintWriter err) {
 
     private static final String IS_READ = "SELECT FROM pg_replication_slots WHERE slot_name = ? AND active";
 
     /** A failure is only reported, because writers need new partitions. */
-    void compare(Pipeline pipeline) throws InterruptedException {
+    public void compare(Pipeline pipeline) throws InterruptedException {
         try {
             for (Shard shard : pipeline.slot().map(slot -> Shard.of(slot).all()).orElse(List.of())) {
                 compare(shard.isPartial() ? pipeline.ofShard(shard) : pipeline, shard.slot());
@@ -43,7 +41,8 @@ record ChangedPublication(Connection connection, DatabaseAddress database, Prope
         OutboxTables outboxes = OutboxTables.of(Optional.of(pipeline));
         List<TableId> tables = outboxes.routed(connection);
         Optional<Long> since = new ComparisonMark(connection, slot).read(tables).before();
-        long changed = PublicationChange.read(connection, pipeline.publication().orElse(""), tables).last();
+        long changed = PublicationChange.read(connection, pipeline.publication().orElse(""), tables)
+                .last();
         if (since.isEmpty() || changed < since.get() || !Sql.hasRows(connection, IS_READ, slot)) {
             return;
         }
@@ -51,13 +50,15 @@ record ChangedPublication(Connection connection, DatabaseAddress database, Prope
         if (outboxes.selected(connection).stream().map(MappedTable::rowFilter).anyMatch(Optional::isPresent)) {
             return;
         }
-        PublicationComparison comparison = new PublicationComparison(database, pipeline, slot, kafka, new ProgressLog(err));
+        PublicationComparison comparison =
+                new PublicationComparison(database, pipeline, slot, kafka, new ProgressLog(err));
         ComparisonResult result = comparison.since(since.get());
         String prefix = "warning: the publication of slot " + slot + " was changed, and ";
         if (result instanceof ComparisonResult.Complete complete) {
             comparison.record(complete);
         } else if (result instanceof ComparisonResult.Missing missing) {
-            err.println(prefix + "Kafka lacks " + Words.count(missing.events(), "event") + ". Run outboxctl slot recover " + slot + ".");
+            err.println(prefix + "Kafka lacks " + Words.count(missing.events(), "event")
+                    + ". Run outboxctl slot recover for its connector.");
         } else if (result instanceof ComparisonResult.Undecided undecided) {
             err.println(prefix + "the comparison with Kafka is undecided: " + undecided.reason());
         }

@@ -1,0 +1,61 @@
+package io.outboxcdc.sql.internal.task;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The defaults in which {@code OutboxConnector} is safer than Debezium. Its validation, its tasks and the tools all apply them. */
+public final class ConnectorDefaults {
+
+    private static final Map<String, String> FIXED = Map.of(
+            "publication.autocreate.mode", "disabled",
+            "event.converting.failure.handling.mode", "fail");
+
+    private static final String PREFIXES = "message.prefix.include.list";
+
+    /** Matches no prefix. */
+    private static final String NO_MESSAGES = "(?!)";
+
+    private ConnectorDefaults() {}
+
+    /** A copy of the settings, with a default for each one that is missing or blank. */
+    public static Map<String, String> addTo(Map<String, String> settings) {
+        Map<String, String> all = new HashMap<>(settings);
+        FIXED.forEach((key, value) -> {
+            if (text(settings, key).isEmpty()) {
+                all.put(key, value);
+            }
+        });
+        boolean filtered = !text(settings, PREFIXES).isEmpty()
+                || !text(settings, "message.prefix.exclude.list").isEmpty();
+        // That transform of Debezium takes messages with any prefix for events, which a default must not drop.
+        boolean decodes = ofTransforms(settings, "type").stream()
+                .anyMatch(type -> type.endsWith("DecodeLogicalDecodingMessageContent"));
+        if (!filtered && !decodes) {
+            String named = ofTransforms(settings, "message.prefix").stream()
+                    .map(ConnectorDefaults::pattern)
+                    .collect(Collectors.joining(","));
+            all.put(PREFIXES, named.isEmpty() ? NO_MESSAGES : named);
+        }
+        return all;
+    }
+
+    /** A reference to a config provider, which only the tools see, stays one. */
+    private static String pattern(String prefix) {
+        return prefix.contains("${") ? prefix : prefix.replaceAll("[\\p{Punct}&&[^_-]]", "\\\\$0");
+    }
+
+    private static List<String> ofTransforms(Map<String, String> settings, String option) {
+        return Stream.of(text(settings, "transforms").split(",", -1))
+                .map(alias -> text(settings, "transforms." + alias.strip() + "." + option))
+                .filter(value -> !value.isEmpty())
+                .toList();
+    }
+
+    private static String text(Map<String, String> settings, String key) {
+        return Objects.toString(settings.get(key), "").strip();
+    }
+}
