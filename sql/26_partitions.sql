@@ -375,6 +375,14 @@ BEGIN
 END
 $identity$;
 
+-- If outbox_partition was dropped, register the partitions that maintenance has created, which new ones would overlap.
+INSERT INTO public.outbox_partition (partition_name, range_from, range_to)
+SELECT relname, bounds[1]::timestamptz, bounds[2]::timestamptz
+FROM pg_inherits JOIN pg_class c ON c.oid = inhrelid,
+    regexp_match(pg_get_expr(relpartbound, c.oid), 'FROM [(]''(.*)''[)] TO [(]''(.*)''[)]') AS bounds
+WHERE inhparent = 'public.outbox'::regclass AND relname ~ '_[0-9]{8}(_[0-9]{2})?(_part[0-9]+)?$' AND bounds IS NOT NULL
+  AND (SELECT partition_by FROM public.outbox_upkeep) IS NOT NULL AND NOT EXISTS (SELECT FROM public.outbox_partition);
+
 -- Create the initial partitions, so that the outbox accepts inserts.
 DO $first$
 DECLARE

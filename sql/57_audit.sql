@@ -14,11 +14,13 @@ DO $$ BEGIN PERFORM set_config('outbox_script.path', current_setting('search_pat
 DO $$ BEGIN PERFORM set_config('search_path', 'pg_catalog, pg_temp', current_setting('outbox_script.local') = 'on'); END $$;
 
 DO $audit$
+DECLARE
+    has_events constant boolean := to_regclass('public.outbox_audit_event') IS NOT NULL;
 BEGIN
-    IF to_regclass('public.outbox_audit_state') IS NOT NULL THEN
+    IF has_events AND to_regclass('public.outbox_audit_state') IS NOT NULL AND to_regclass('public.outbox_audit_mark') IS NOT NULL THEN
         RETURN;
     END IF;
-    CREATE TABLE public.outbox_audit_state (
+    CREATE TABLE IF NOT EXISTS public.outbox_audit_state (
         pipeline   text        PRIMARY KEY,
         checked_at timestamptz NOT NULL DEFAULT now(),
         obstacle   text        NOT NULL DEFAULT '', -- why the last round stored no checkpoint
@@ -29,7 +31,7 @@ BEGIN
         doubted_at timestamptz
     );
 
-    CREATE TABLE public.outbox_audit_mark (
+    CREATE TABLE IF NOT EXISTS public.outbox_audit_mark (
         pipeline    text,
         before_xid  bigint,               -- rows of earlier transactions, back to the first checkpoint, were compared
         taken_at    timestamptz NOT NULL, -- when that transaction id was assigned
@@ -45,7 +47,7 @@ BEGIN
         PRIMARY KEY (pipeline, before_xid)
     );
 
-    CREATE TABLE public.outbox_audit_event (
+    CREATE TABLE IF NOT EXISTS public.outbox_audit_event (
         pipeline text,
         event_id text,
         state    text        NOT NULL CHECK (state IN ('missing', 'accepted', 'duplicated', 'held')),
@@ -53,7 +55,9 @@ BEGIN
         released_xid bigint, -- a held event that no longer waits is compared in the window that has this transaction id
         PRIMARY KEY (pipeline, event_id)
     );
-    CREATE INDEX ON public.outbox_audit_event (pipeline, state, found_at);
+    IF NOT has_events THEN
+        CREATE INDEX ON public.outbox_audit_event (pipeline, state, found_at);
+    END IF;
 
     COMMENT ON TABLE public.outbox_audit_state IS 'The last round of the delivery audit.';
     COMMENT ON TABLE public.outbox_audit_mark IS 'Checkpoints of the delivery audit.';
@@ -63,22 +67,23 @@ $audit$;
 -- The columns and the state for unverified events, which the tables of 0.4.0 lack.
 DO $unverified$
 BEGIN
-    IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'public.outbox_audit_event'::regclass AND attname = 'reason') THEN
+    IF (SELECT count(*) = 3 FROM pg_attribute WHERE (attrelid, attname) IN (('public.outbox_audit_state'::regclass, 'routed_at'),
+            ('public.outbox_audit_mark'::regclass, 'listed'), ('public.outbox_audit_event'::regclass, 'reason'))) THEN
         RETURN;
     END IF;
     ALTER TABLE public.outbox_audit_state
-        ADD COLUMN routed_at timestamptz; -- rows that were created earlier may have had another routing; NULL if there were none
+        ADD IF NOT EXISTS routed_at timestamptz; -- rows that were created earlier may have had another routing; NULL if there were none
     UPDATE public.outbox_audit_state s SET routed_at = coalesce(
         (SELECT min(taken_at) FROM public.outbox_audit_mark m WHERE m.pipeline = s.pipeline AND m.before_xid >= s.routed_xid), now());
     ALTER TABLE public.outbox_audit_mark
-        ADD COLUMN listed bigint NOT NULL DEFAULT 0; -- how many of the unverified events got a finding; the others are not auditable
+        ADD IF NOT EXISTS listed bigint NOT NULL DEFAULT 0; -- how many of the unverified events got a finding; the others are not auditable
     EXECUTE (SELECT format('ALTER TABLE public.outbox_audit_event DROP CONSTRAINT %I', conname) FROM pg_constraint
         WHERE conrelid = 'public.outbox_audit_event'::regclass AND pg_get_constraintdef(oid) LIKE '%''duplicated''%' LIMIT 1);
     ALTER TABLE public.outbox_audit_event
         ADD CHECK (state IN ('missing', 'unverified', 'accepted', 'duplicated', 'held')),
-        ADD COLUMN reason text, -- why the event is or was unverified; NULL for a missing one
-        ADD COLUMN aggregate_type text,
-        ADD COLUMN created_at timestamptz;
+        ADD IF NOT EXISTS reason text, -- why the event is or was unverified; NULL for a missing one
+        ADD IF NOT EXISTS aggregate_type text,
+        ADD IF NOT EXISTS created_at timestamptz;
     COMMENT ON TABLE public.outbox_audit_event IS
         'Findings of the delivery audit. Until an event arrives or is accepted, a missing one suspends retention, and an unverified one keeps its row.';
 END

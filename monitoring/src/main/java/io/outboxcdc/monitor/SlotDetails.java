@@ -51,6 +51,14 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
 
     /** Diagnoses a firing alert or, if its condition has ended, describes the current state. */
     Diagnosis of(AlertRule rule, Map<String, String> labels, boolean ended) {
+        // The polling relay has no slot. Its alerts with that label are about dead letters, and the aggregates that
+        // they hold.
+        if ("".equals(labels.get("slot"))) {
+            return ended
+                    ? NONE
+                    : stating("The polling relay has dead letters to redrive or discard.")
+                            .step(LIST_LETTERS);
+        }
         return new VacuumDetails(healthSample)
                 .of(rule, labels, ended)
                 .or(() -> slot(labels)

@@ -15,6 +15,7 @@ import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.model.TransformChain;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.table.HeldCount;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
 import io.outboxcdc.pipeline.postgres.table.ParkedMessages;
@@ -26,6 +27,7 @@ import org.slf4j.LoggerFactory;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -83,7 +85,7 @@ public final class UnresolvedCounts implements AutoCloseable {
         Set<String> names = slots.isEmpty()
                 ? Set.of("")
                 : slots.stream().map(ExpectedSlot::slot).collect(Collectors.toSet());
-        letters.keySet().retainAll(names);
+        letters.keySet().removeIf(slot -> !slot.isEmpty() && !names.contains(slot));
         held.keySet().retainAll(names);
     }
 
@@ -109,7 +111,7 @@ public final class UnresolvedCounts implements AutoCloseable {
         return all;
     }
 
-    /** The unresolved dead letters, by slot and reason. */
+    /** The unresolved dead letters, by slot and reason. The slot's name is empty for those of the polling relay. */
     public Map<String, Map<String, Long>> letters() {
         return Map.copyOf(letters);
     }
@@ -154,6 +156,7 @@ public final class UnresolvedCounts implements AutoCloseable {
         // Count held aggregates first, because the verdict can become healthy as soon as the parked messages are
         // counted.
         countHeld(bySlot);
+        countRelayLetters();
         Reading<ParkedMessages> messages = connection.attempt(ParkedMessages::read);
         messages.value().ifPresent(found -> {
             parked = OptionalLong.of(found.total());
@@ -211,6 +214,28 @@ public final class UnresolvedCounts implements AutoCloseable {
         count.value().ifPresent(rows -> letters.put(slot.slot(), Map.of("UNKNOWN", rows)));
         lettersByPipeline.put(slot.key(), logged("dead letters of slot " + slot.slot(), count));
         return true;
+    }
+
+    /** Counts the polling relay's dead letters by the rows that it keeps for them, since its topics are unknown. */
+    private void countRelayLetters() {
+        Reading<Optional<Long>> count = connection.attempt(open -> {
+            CatalogReader catalog = new CatalogReader(open);
+            List<Long> counts = new ArrayList<>();
+            for (TableId outbox : search.outboxes(open, "_shard")) {
+                TableId kept = Sql.related(outbox, "kept_row");
+                if (catalog.isOfRelay(outbox) && catalog.isReadable(kept)) {
+                    counts.add(Sql.number(open, "SELECT count(*) FROM " + kept.sql()));
+                }
+            }
+            return counts.stream().reduce(Long::sum);
+        });
+        count.value()
+                .ifPresent(total -> total.ifPresentOrElse(
+                        rows -> {
+                            letters.put("", rows == 0 ? Map.of() : Map.of("UNKNOWN", rows));
+                            lettersByPipeline.put(database.name(), Reading.known(rows));
+                        },
+                        () -> letters.remove("")));
     }
 
     /** Counts the held aggregates. The total of all shards is reported under the first one, as with dead letters. */

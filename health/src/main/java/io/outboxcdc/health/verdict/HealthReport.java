@@ -9,6 +9,7 @@ import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.kafka.GroupLag;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.postgres.table.AuditFacts;
+import io.outboxcdc.pipeline.postgres.table.SupportingTables;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -44,7 +45,7 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
                     .flatMap(connector -> healthSample.cluster(connector.cluster()))
                     .map(HealthSample.ClusterStatus::lags)
                     .orElse(List.of());
-            List<Stage> stages = new ArrayList<>(source(database, slot));
+            List<Stage> stages = new ArrayList<>(source(withTables(database, slot), slot));
             stages.add(Stage.topics(slot.observation(), backlog.deadLetters()).withHeld(backlog.held()));
             stages.add(Stage.consumers(backlog.parked(), lags));
             stages.add(AuditStage.of(slot.observation()));
@@ -59,7 +60,8 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
                 Optional<Stage> relay =
                         database.reading().value().flatMap(ServerFacts::relay).map(Stage::relay);
                 List<Stage> stages = new ArrayList<>(List.of(database(database.name(), database.reading(), alerts)));
-                relay.ifPresent(stage -> stages.add(stage.withHeld(backlog.held())));
+                relay.ifPresent(stage ->
+                        stages.add(stage.withLetters(backlog.deadLetters()).withHeld(backlog.held())));
                 stages.add(Stage.consumers(backlog.parked(), List.of()));
                 relay.ifPresent(stage -> stages.add(AuditStage.notAudited(AuditFacts.RELAYED)));
                 pipelines.put(database.name(), stages);
@@ -88,6 +90,15 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
                 .findFirst()
                 .map(alert -> new Stage(read.name(), alert.health(), alert.summary()))
                 .orElse(read);
+    }
+
+    private static Stage withTables(Stage database, SlotStatus slot) {
+        boolean dropped = slot.observation().server().value().stream()
+                .flatMap(server -> server.tableFindings(slot.expected().slot()).stream())
+                .anyMatch(finding -> finding.code().equals(SupportingTables.CODE));
+        return dropped && database.health() == Health.HEALTHY
+                ? new Stage(database.name(), Health.DEGRADED, "supporting tables were dropped")
+                : database;
     }
 
     private static List<Stage> source(Stage database, SlotStatus slot) {

@@ -241,6 +241,15 @@ public record Stage(
                         inbox.detail + "; lag " + (lags.stream().allMatch(GroupLag::exact) ? "" : "up to ") + lag);
     }
 
+    /** Adds the unresolved dead letters, if there are any. */
+    Stage withLetters(Optional<Reading<Long>> letters) {
+        return letters.flatMap(Reading::value)
+                .filter(count -> count > 0)
+                .map(count -> "; " + Words.count(count, "unresolved dead letter"))
+                .map(text -> new Stage(name, Health.worst(Stream.of(health, DEGRADED)), detail + text, brief + text))
+                .orElse(this);
+    }
+
     /** Adds the held aggregates, unless there are none or the stage already says why nothing could be counted. */
     Stage withHeld(Reading<HeldCount> held) {
         if (held.value().map(HeldCount.NONE::equals).orElse(health == UNKNOWN || health == FAILING)) {

@@ -25,6 +25,7 @@ import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.slot.ComparisonResult;
 import io.outboxcdc.pipeline.postgres.slot.InactiveSlot;
 import io.outboxcdc.pipeline.postgres.slot.InactiveSlots;
+import io.outboxcdc.pipeline.postgres.table.SupportingTables;
 
 import java.time.Clock;
 import java.time.Duration;
@@ -49,8 +50,13 @@ public final class StatusObserver implements AutoCloseable {
     public static final Duration OUTAGE = Duration.ofSeconds(4);
 
     /** Faults that no stage shows. Advice on the configuration is left to {@code doctor}. */
-    private static final Set<String> WARNINGS =
-            Set.of("HISTORY_DIVERGED", "KAFKA_ACL", "KAFKA_20734", "RETENTION_BLOCKED", "RETENTION_OVERDUE");
+    private static final Set<String> WARNINGS = Set.of(
+            "HISTORY_DIVERGED",
+            "KAFKA_ACL",
+            "KAFKA_20734",
+            "RETENTION_BLOCKED",
+            "RETENTION_OVERDUE",
+            SupportingTables.CODE);
 
     private static final int SAMPLES_PER_STATUS = 4;
 

@@ -21,6 +21,11 @@ public final class InstalledNames {
             JOIN pg_attribute ON attrelid = c.oid
             WHERE relkind = 'r' AND rolname ~ '(^|_)(out|in)box_owner$'
               AND concat(relname, ' ', attname) ~ '_(slot registered_lsn|held hold_key|schema_version given|message lane)$'
+            UNION -- The functions remain if a tool has dropped the tables.
+            SELECT coalesce(nullif(regexp_replace(rolname, '_{0,1}outbox_owner$', ''), ''), 'outbox'),
+                false, nspname, regexp_replace(proname, '_record_script$', '')
+            FROM pg_proc JOIN pg_namespace n ON n.oid = pronamespace JOIN pg_roles r ON r.oid = proowner
+            WHERE rolname ~ '(^|_)outbox_owner$' AND proname ~ '_record_script$'
             ORDER BY 1, 2, 3, 4""";
 
     private record Found(String name, boolean isInbox, TableName table) {}

@@ -72,8 +72,11 @@ public record SchemaPlan(
         Installation inbox = reader.inbox(names.inbox());
         Map<String, String> installed = reader.settings(names);
         Map<String, String> passed = new TreeMap<>(installed);
-        // Pass the installed values of these two settings, which the scripts would otherwise reset.
-        passed.keySet().retainAll(Set.of(REPLICATION, "outbox.publish_created_at"));
+        // Pass the installed values of these two settings, which the scripts would otherwise reset. Without the slot
+        // registry, they would reset all.
+        if (!reader.hasLostRegistry(names.outbox())) {
+            passed.keySet().retainAll(Set.of(REPLICATION, "outbox.publish_created_at"));
+        }
         boolean relay = reader.isPublishedByRelay(names.outbox())
                 || ("on".equalsIgnoreCase(given.get(POLLING))
                         && !given.containsKey(REPLICATION)

@@ -2,6 +2,7 @@ package io.outboxcdc.operations.schema;
 
 import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.table.SupportingTables;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
@@ -24,13 +25,22 @@ public record SchemaReader(Connection connection) {
     static final String SLOT_SCRIPT = "40_slot.sql";
     static final String INBOX_SCRIPT = "70_inbox.sql";
     private static final String RULES_SCRIPT = "15_event_rules.sql";
+    private static final String AUDIT_SCRIPT = "57_audit.sql";
+
+    /** Stands in for a dropped slot registry: the outbox's publications that have a slot of the same name. */
+    private static final String SLOTS_BY_PUBLICATION = """
+            (SELECT slot_name, pubname AS publication_name, now() AS registered_at
+             FROM pg_publication p JOIN pg_publication_rel ON prpubid = p.oid JOIN pg_replication_slots ON slot_name = pubname
+             WHERE prrelid = t.oid AND database = current_database()) AS registry""";
 
     /** Reads an outbox's installed version, without locking the outbox. */
     public Installation outbox(TableName table) throws SQLException {
         Optional<String> adopt = source(table.related("adopt"));
         // Trust the version records only if this marker is present. Reapplying an earlier release's scripts leaves the
         // records, but removes the marker.
-        if (adopt.orElse("").contains("Versioned installation") && has(table.related("schema_version"), "given")) {
+        if (adopt.orElse("").contains("Versioned installation")
+                && (has(table.related("schema_version"), "given")
+                        || scriptsOfDroppedTables(table).contains(RULES_SCRIPT))) {
             return recorded(table);
         }
         if (has(table.related("slot"), "delivered_lsn") || hasHolds(table)) {
@@ -58,7 +68,8 @@ public record SchemaReader(Connection connection) {
     /** Runs the query of script 15, whose function does not exist before the first upgrade. */
     public Map<String, String> settings(PipelineNames names) throws SQLException {
         Map<String, String> settings = new TreeMap<>();
-        if (!hasRegistry(names.outbox())) {
+        boolean lostRegistry = hasLostRegistry(names.outbox());
+        if (!hasRegistry(names.outbox()) && !lostRegistry) {
             return settings;
         }
         TableName records = names.outbox().related("schema_version");
@@ -66,6 +77,9 @@ public record SchemaReader(Connection connection) {
                 ? "coalesce((SELECT settings FROM " + records.sql() + " ORDER BY applied_at DESC LIMIT 1), '{}')"
                 : "'{}'";
         String query = quoted(names, RULES_SCRIPT, "$settings$").replace("$1", recorded);
+        if (lostRegistry) {
+            query = query.replaceFirst("(?<=publication_name FROM ).*(?=, regexp_replace)", SLOTS_BY_PUBLICATION);
+        }
         Sql.forEach(
                 connection,
                 "SELECT * FROM jsonb_each_text((" + query + "))",
@@ -76,9 +90,13 @@ public record SchemaReader(Connection connection) {
     /** The outbox scripts that suit this installation, in order. The relay must not get a slot, which nothing would read. */
     List<String> scripts(TableName table, boolean relay) throws SQLException {
         String numbers = "[1-6].";
-        if ((hasHolds(table) || hasAudit(table)) && !hasRegistry(table)) {
+        List<String> dropped = scriptsOfDroppedTables(table);
+        // The script for holds has no function, so nothing tells whether its tables were among the dropped ones.
+        boolean holds = hasHolds(table) || dropped.contains(RULES_SCRIPT);
+        boolean audit = hasAudit(table) || dropped.contains(AUDIT_SCRIPT);
+        if ((holds || audit) && !hasRegistry(table) && !dropped.contains(TABLE_SCRIPT)) {
             // The user's own outbox table gets only the scripts for holds and the audit.
-            numbers = "10|15" + (hasHolds(table) ? "|55" : "") + (hasAudit(table) ? "|57" : "");
+            numbers = "10|15" + (holds ? "|55" : "") + (audit ? "|57" : "");
         } else if (relay) {
             numbers = has(table.related("upkeep"), "only_row") ? "[126].|55" : "1.|20|55|6.";
         }
@@ -125,18 +143,22 @@ public record SchemaReader(Connection connection) {
 
     private Installation recorded(TableName table) throws SQLException {
         Map<String, SchemaVersion> versions = new HashMap<>();
-        Sql.forEach(
-                connection,
-                "SELECT script, version FROM " + table.related("schema_version").sql(),
-                row -> {
-                    String script = row.getString(1);
-                    SchemaVersion.parse(row.getString(2)).ifPresent(version -> versions.put(script, version));
-                });
+        List<String> dropped = scriptsOfDroppedTables(table);
+        if (!dropped.contains(RULES_SCRIPT)) {
+            Sql.forEach(
+                    connection,
+                    "SELECT script, version FROM "
+                            + table.related("schema_version").sql(),
+                    row -> {
+                        String script = row.getString(1);
+                        SchemaVersion.parse(row.getString(2)).ifPresent(version -> versions.put(script, version));
+                    });
+        }
         SchemaVersion newest =
                 versions.values().stream().max(Comparator.naturalOrder()).orElse(SchemaVersion.BUNDLED);
         List<String> pending = new ArrayList<>();
         for (String script : scripts(table, isPublishedByRelay(table))) {
-            if (!newest.equals(versions.get(script)) && needsRecord(script, table)) {
+            if (dropped.contains(script) || (!newest.equals(versions.get(script)) && needsRecord(script, table))) {
                 pending.add(script);
             }
         }
@@ -162,6 +184,17 @@ public record SchemaReader(Connection connection) {
 
     private static Installation unversioned(TableName table, int minor) {
         return new Installation(table, Optional.of(new SchemaVersion(0, minor)), List.of());
+    }
+
+    boolean hasLostRegistry(TableName table) throws SQLException {
+        return !hasRegistry(table) && scriptsOfDroppedTables(table).contains(TABLE_SCRIPT);
+    }
+
+    /** The scripts whose tables were dropped. */
+    private List<String> scriptsOfDroppedTables(TableName table) throws SQLException {
+        return SupportingTables.missing(connection, new TableId(table.schema(), table.table())).stream()
+                .map(SupportingTables.Missing::script)
+                .toList();
     }
 
     private boolean hasRegistry(TableName table) throws SQLException {

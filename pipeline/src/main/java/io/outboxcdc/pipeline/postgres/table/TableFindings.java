@@ -15,10 +15,11 @@ public final class TableFindings {
 
     private TableFindings() {}
 
-    /** Checks an outbox's partitioning and retention. An SQL error becomes an informational finding. */
+    /** Checks an outbox's supporting tables, partitioning and retention. An SQL error becomes an informational finding. */
     public static List<Finding> read(Connection connection, TableId outbox, String slot) {
         List<Finding> findings = new ArrayList<>();
         try {
+            SupportingTables.check(connection, outbox).ifPresent(findings::add);
             if (!new CatalogReader(connection).isOfRelay(outbox)) {
                 findings.addAll(PartitionMoveCheck.run(connection, outbox));
                 findings.addAll(new RetentionCheck(connection, outbox).run(slot));
