@@ -193,12 +193,11 @@ BEGIN
     IF existing IS NULL OR position(arguments IN existing) = 0 THEN
         PERFORM public.outbox_lock();
         -- Keep the exemptions that 65_polling.sql has added.
-        EXECUTE format('ALTER TABLE public.outbox %s ADD CONSTRAINT outbox_event_legal CHECK (%s%s'
-            'public.outbox_event_is_legal(aggregate_type, aggregate_id, event_type, payload, %s) %s',
+        EXECUTE format('ALTER TABLE public.outbox %s ADD CONSTRAINT outbox_event_legal CHECK (%s(%s'
+            'public.outbox_event_is_legal(aggregate_type, aggregate_id, event_type, payload, %s)) %s',
             CASE WHEN existing IS NOT NULL THEN 'DROP CONSTRAINT outbox_event_legal,' END,
-            CASE WHEN position('''outbox_relay''' IN existing) > 0 THEN 'current_user = ''outbox_relay'' OR ' END,
             CASE WHEN position('pg_trigger_depth' IN existing) > 0 THEN 'current_user = ''outbox_owner'' AND pg_trigger_depth() > 0 OR ' END,
-            arguments,
+            CASE WHEN position('''outbox_relay''' IN existing) > 0 THEN 'current_user = ''outbox_relay'' OR ' END, arguments,
             CASE WHEN EXISTS (SELECT FROM public.outbox) THEN 'NOT VALID' END);
     END IF;
 END

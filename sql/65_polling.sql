@@ -202,7 +202,6 @@ DECLARE
     shards int;
     trigger_shards text;
     existing text;
-    exemptions text;
 BEGIN
     IF lower(coalesce(nullif(current_setting('outbox.polling', true), ''), installed ->> 'polling', 'off')) = 'off' THEN
         RETURN;
@@ -271,13 +270,11 @@ BEGIN
     -- because neither inserts.
     SELECT pg_get_constraintdef(oid) INTO existing FROM pg_constraint
     WHERE conrelid = 'public.outbox'::regclass AND conname = 'outbox_event_legal';
-    exemptions := concat(
-        CASE WHEN position('''outbox_relay''' IN existing) = 0 THEN 'current_user = ''outbox_relay'' OR ' END,
-        CASE WHEN position('pg_trigger_depth' IN existing) = 0 THEN 'current_user = ''outbox_owner'' AND pg_trigger_depth() > 0 OR ' END);
-    IF exemptions <> '' THEN
+    IF position('pg_trigger_depth' IN existing) = 0 THEN
         PERFORM public.outbox_lock();
         EXECUTE format('ALTER TABLE public.outbox DROP CONSTRAINT outbox_event_legal, ADD CONSTRAINT outbox_event_legal '
-            'CHECK (%s%s) %s', exemptions,
+            'CHECK (current_user = ''outbox_owner'' AND pg_trigger_depth() > 0 OR (%s%s)) %s',
+            CASE WHEN position('''outbox_relay''' IN existing) = 0 THEN 'current_user = ''outbox_relay'' OR ' END,
             regexp_replace(existing, '^CHECK (.*?)( NOT VALID)?$', '\1'),
             CASE WHEN EXISTS (SELECT FROM public.outbox) THEN 'NOT VALID' END);
     END IF;

@@ -6,6 +6,9 @@ import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.table.AuditReading;
 import io.outboxcdc.relay.database.OutboxLayout;
+import io.outboxcdc.relay.database.Statements;
+import io.outboxcdc.relay.hold.HoldChecks;
+import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.UpgradeCheck;
 import org.junit.jupiter.api.Tag;
@@ -63,6 +66,24 @@ class UpgradeCheckIT extends EachPostgresVersion {
         schema(database, "apply").expect(0);
 
         assertAccepted();
+    }
+
+    @Test
+    void aRelayWithoutHoldTablesIsRefusedUntilItFollowsEitherAdvice() throws Exception {
+        database.install(SqlScripts.bundled()
+                .only("10_roles.sql", "15_event_rules.sql", "20_outbox.sql", "65_polling.sql")
+                .with("outbox.polling", "on"));
+        try (Connection connection = database.connect("outbox_relay")) {
+            Statements sql = new Statements(connection, TableName.OUTBOX);
+            OutboxLayout layout = OutboxLayout.read(connection, TableName.OUTBOX, List.of("id"), new ArrayList<>())
+                    .orElseThrow();
+            assertThat(HoldChecks.atStart(sql, layout, true).orElseThrow()).startsWith("HOLD_TABLES_MISSING");
+            assertThat(HoldChecks.atStart(sql, layout, false)).isEmpty();
+
+            schema(database, "apply").expect(0);
+
+            assertThat(HoldChecks.atStart(sql, layout, true)).isEmpty();
+        }
     }
 
     /** Otherwise the upgrade and the recovery would wait for each other. */
