@@ -1,5 +1,7 @@
 package io.outboxcdc.it.recovery;
 
+import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.ExpiredRecords;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.RepairModel.Defect;
 import io.outboxcdc.it.fixture.RepairModel.Event;
@@ -8,6 +10,8 @@ import io.outboxcdc.it.fixture.RepairPipeline.Layout;
 import io.outboxcdc.pipeline.postgres.Sql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
 import java.util.Map;
@@ -46,7 +50,36 @@ class RecoveryOfHoldsIT extends OperatedPipeline {
         }
     }
 
+    /** A held event has no record either, so it would pass for an expired one. */
+    @ParameterizedTest
+    @CsvSource({"intact, 0, 1", "lost, 1, 0"})
+    void theOffsetProvesDeliveryOnlyIfNoHoldWasLost(String name, int lostWrites, int passed) throws Exception {
+        try (RepairPipeline own = held(name)) {
+            ExpiredRecords.awaitPassed(pipeline.stack(), own.address, name, "true");
+            ExpiredRecords.purge(pipeline.stack(), name + ".event.order");
+            own.stop(own.shards.get(0));
+            own.execute("DELETE FROM outbox_held WHERE reason IS NULL AND ? > 0", lostWrites);
+            own.execute("UPDATE outbox_hold_reader SET version = version - ?", lostWrites);
+            own.execute("SELECT pg_drop_replication_slot(?)", name);
+
+            CommandResult recovery = own.run("slot recover --accept-loss --removed-records=skip --wait=0s");
+
+            assertThat(recovery.number("/not_replayed/PASSED"))
+                    .as(recovery::text)
+                    .isEqualTo(passed);
+            assertThat(recovery.number("/not_replayed/UNCERTAIN") > 0)
+                    .as(recovery::text)
+                    .isEqualTo(lostWrites > 0);
+        }
+    }
+
     private static RepairPipeline heldAndStopped(String name) throws Exception {
+        RepairPipeline own = held(name);
+        own.stop(own.shards.get(0));
+        return own;
+    }
+
+    private static RepairPipeline held(String name) throws Exception {
         RepairPipeline own = new RepairPipeline(pipeline.stack(), name, Layout.SHIPPED, Map.of());
         own.write(List.of(
                 new Event(1, "a", 0, Defect.NONE),
@@ -56,7 +89,6 @@ class RecoveryOfHoldsIT extends OperatedPipeline {
                 .until(() -> Sql.isTrue(
                         own.database,
                         "SELECT count(*) = 2 FROM outbox_held, outbox_hold_reader WHERE added_step <= committed_step"));
-        own.stop(own.shards.get(0));
         return own;
     }
 
