@@ -114,6 +114,6 @@ class DefectiveBrokerIT {
     private static String run(LocalStack stack, int exitCode, String... arguments) throws Exception {
         return Outboxctl.startWith(TestStacks.environment(stack), arguments)
                 .expect(exitCode, SOON)
-                .output();
+                .everything();
     }
 }

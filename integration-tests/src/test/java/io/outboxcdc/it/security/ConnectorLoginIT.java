@@ -10,15 +10,22 @@ import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.SecuredPipeline;
 import io.outboxcdc.it.fixture.Topics;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -80,6 +87,27 @@ class ConnectorLoginIT {
         obeyRefusal(settings, "outbox-worker");
     }
 
+    @Test
+    void aLoginThatMayNotCreateTopicsDeliversOnceAnAdministratorHasCreatedThem() throws Exception {
+        String heartbeats = "fixed-beats.outbox";
+        Map<String, String> settings = secured.connector();
+        settings.put("topic.heartbeat.prefix", "fixed-beats");
+        try (Admin admin = administrator()) {
+            ResourcePattern topic = new ResourcePattern(ResourceType.TOPIC, heartbeats, PatternType.LITERAL);
+            AccessControlEntry write =
+                    new AccessControlEntry("User:outbox-connector", "*", AclOperation.WRITE, AclPermissionType.ALLOW);
+            admin.createAcls(List.of(new AclBinding(topic, write))).all().get();
+
+            assertThat(deploy(settings, "outbox-connector").expect(1).errors()).contains("[KAFKA_ACL]", heartbeats);
+            admin.createTopics(List.of(new NewTopic(heartbeats, 1, (short) 1)))
+                    .all()
+                    .get();
+        }
+
+        deploy(settings, "outbox-connector").expect(0);
+        deliverOne();
+    }
+
     private static void obeyRefusal(Map<String, String> settings, String login) throws Exception {
         String refusal = deploy(settings, login).expect(1).errors();
         assertThat(refusal).contains("is not deployed", "[KAFKA_ACL]");
@@ -133,11 +161,15 @@ class ConnectorLoginIT {
         secured.stack().connectProcess().start();
     }
 
-    private static void copyAcls(String from, String to) throws Exception {
+    private static Admin administrator() throws IOException {
         Map<String, Object> client =
                 new HashMap<>(SecuredPipeline.properties(Files.readString(folder.resolve("admin.properties"))));
         client.put("bootstrap.servers", secured.stack().bootstrapServers());
-        try (Admin admin = Admin.create(client)) {
+        return Admin.create(client);
+    }
+
+    private static void copyAcls(String from, String to) throws Exception {
+        try (Admin admin = administrator()) {
             admin.createAcls(admin.describeAcls(AclBindingFilter.ANY).values().get().stream()
                             .filter(acl -> acl.entry().principal().equals(from))
                             .map(acl -> new AclBinding(
