@@ -208,7 +208,8 @@ class RetentionPropertyTest {
                         random.nextInt(100),
                         random.nextInt(100))),
                 maybe(random, new SlotFacts.Decoding(new SlotIdentity("", random.nextInt(9)), 1, maybeLong(random, 1))),
-                pid.isEmpty() && random.nextBoolean());
+                pid.isEmpty() && random.nextBoolean(),
+                OptionalDouble.empty());
     }
 
     private static <T> T pick(Random random, List<T> values) {

@@ -182,6 +182,8 @@ final class ServerSql {
                     a.wait_event, d.spill_bytes, d.total_txns,
                     extract(epoch FROM now() - r.backend_start) AS connected, extract(epoch FROM r.flush_lag) AS flush_lag,
                     concat(extract(epoch FROM w.stats_reset), ' ', extract(epoch FROM d.stats_reset)) AS counted_since,
+                    CASE WHEN s.synced IS NOT TRUE AND s.restart_lsn IS NOT NULL
+                        THEN extract(epoch FROM now() - s.inactive_since::timestamptz) END AS inactive,
                     %s AS released,
                     %s AS spilled_on_disk
                 FROM (%s) s

@@ -30,7 +30,10 @@ final class SlotRows {
                 row.getBoolean("temporary"),
                 walsender(row, replies),
                 decoding(row),
-                row.getBoolean("released"));
+                row.getBoolean("released"),
+                row.getString("inactive") == null
+                        ? OptionalDouble.empty()
+                        : OptionalDouble.of(row.getDouble("inactive")));
     }
 
     private static Optional<Walsender> walsender(ResultSet row, Replies replies) throws SQLException {

@@ -26,7 +26,8 @@ final class ServerTrack {
 
     private static final double MILLIS = 1000;
 
-    static final long KEPT_MILLIS = Duration.ofDays(7).toMillis();
+    /** A forecast compares the last hours with the same hours a week ago. */
+    static final long KEPT_MILLIS = Duration.ofDays(8).toMillis();
 
     /** Kafka Connect's default. */
     private static final Cadence ASSUMED_CADENCE = new Cadence(Duration.ZERO, Duration.ofMinutes(1));

@@ -54,9 +54,8 @@ public record SlotStatus(StateFinding finding, Instant since, Observation observ
 
     /** Adds the forecast, which needs the growth of all the server's slots. */
     SlotStatus withForecast(ServerFacts server, OptionalDouble serverGrowth) {
-        Forecast forecast = measures.facts
-                .map(slot -> Forecast.of(slot, server, measures.growth, serverGrowth))
-                .orElse(Forecast.NONE);
+        Forecast forecast =
+                measures.facts.map(slot -> forecast(slot, server, serverGrowth)).orElse(Forecast.NONE);
         return new SlotStatus(
                 finding,
                 since,
@@ -72,6 +71,15 @@ public record SlotStatus(StateFinding finding, Instant since, Observation observ
                         measures.growth,
                         forecast,
                         measures.spilledRecently));
+    }
+
+    private Forecast forecast(SlotFacts slot, ServerFacts server, OptionalDouble serverGrowth) {
+        Forecast ofWal = Forecast.of(slot, server, measures.growth, serverGrowth);
+        // A client that runs on a schedule leaves a healthy slot inactive.
+        boolean returnsInTime = finding.state() == SlotState.OK
+                && observation.cadence().confirmationDelay().toSeconds()
+                        < server.settings().idleSlotTimeoutSeconds();
+        return returnsInTime ? ofWal : ofWal.withIdleTimeout(slot, server);
     }
 
     /** Whether a task should be reading the slot, and is not. */
@@ -95,7 +103,8 @@ public record SlotStatus(StateFinding finding, Instant since, Observation observ
         Forecast forecast = measures.forecast();
         return forecast.first()
                 .map(event -> forecast.slotLostSeconds().equals(OptionalDouble.of(event.seconds()))
-                        ? new Forecast.Event("slot " + expected().slot() + " will be lost", event.seconds())
+                        ? new Forecast.Event(
+                                "slot " + expected().slot() + " will be lost" + forecast.causeOfLoss(), event.seconds())
                         : Forecast.Event.fullDisk(event.seconds()));
     }
 

@@ -44,6 +44,10 @@ public enum EscalationPolicy {
 
     /** A higher limit for a slot whose loss is imminent. It never exceeds what the disk is known to hold safely. */
     public static Optional<String> raiseAdvice(ServerFacts server, SlotFacts slot, Forecast forecast) {
+        if (forecast.idle() && isImminent(forecast.slotLostSeconds())) {
+            return Optional.of("To gain time, turn %1$s off now.\nALTER SYSTEM SET %1$s = 0;\nSELECT pg_reload_conf();"
+                    .formatted(Forecast.IDLE_TIMEOUT));
+        }
         OptionalLong limit = server.settings().maxSlotWalKeepBytes();
         if (limit.isEmpty()
                 || !isImminent(forecast.slotLostSeconds())

@@ -6,12 +6,22 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
-/** The time left at the current growth; each is empty if it is beyond the horizon. */
-public record Forecast(OptionalDouble slotLostSeconds, OptionalDouble diskFullSeconds) {
+/**
+ * The time left at the expected growth; each is empty if it is beyond the horizon.
+ *
+ * @param idle whether the idle timeout invalidates the slot before its WAL does
+ */
+public record Forecast(OptionalDouble slotLostSeconds, OptionalDouble diskFullSeconds, boolean idle) {
+
+    static final String IDLE_TIMEOUT = "idle_replication_slot_timeout";
 
     private static final double HORIZON_SECONDS = 30 * 86_400;
 
     public static final Forecast NONE = new Forecast(OptionalDouble.empty(), OptionalDouble.empty());
+
+    public Forecast(OptionalDouble slotLostSeconds, OptionalDouble diskFullSeconds) {
+        this(slotLostSeconds, diskFullSeconds, false);
+    }
 
     public record Event(String what, double seconds) {
 
@@ -20,7 +30,7 @@ public record Forecast(OptionalDouble slotLostSeconds, OptionalDouble diskFullSe
         }
 
         public String describe() {
-            return "At the current rate, " + what + " in " + Words.duration(seconds) + ".";
+            return "If nothing changes, " + what + " in " + Words.duration(seconds) + ".";
         }
     }
 
@@ -67,6 +77,23 @@ public record Forecast(OptionalDouble slotLostSeconds, OptionalDouble diskFullSe
                 : within(safe.getAsLong() / growth.getAsDouble());
     }
 
+    /** Adds PostgreSQL 18's timeout for a slot that no client reads. */
+    public Forecast withIdleTimeout(SlotFacts slot, ServerFacts server) {
+        long timeout = server.settings().idleSlotTimeoutSeconds();
+        if (timeout == 0 || slot.isLost() || slot.inactiveSeconds().isEmpty()) {
+            return this;
+        }
+        double left = Math.max(0, timeout - slot.inactiveSeconds().getAsDouble());
+        return left < slotLostSeconds.orElse(HORIZON_SECONDS)
+                ? new Forecast(OptionalDouble.of(left), diskFullSeconds, true)
+                : this;
+    }
+
+    /** Completes "the slot is lost". */
+    public String causeOfLoss() {
+        return idle ? " to " + IDLE_TIMEOUT : "";
+    }
+
     public Optional<Event> first() {
         if (slotLostSeconds.isEmpty() && diskFullSeconds.isEmpty()) {
             return Optional.empty();
@@ -74,6 +101,8 @@ public record Forecast(OptionalDouble slotLostSeconds, OptionalDouble diskFullSe
         double lost = slotLostSeconds.orElse(Double.POSITIVE_INFINITY);
         double full = diskFullSeconds.orElse(Double.POSITIVE_INFINITY);
         return Optional.of(
-                lost <= full ? new Event("the slot is lost", lost) : new Event("the disk of the WAL is full", full));
+                lost <= full
+                        ? new Event("the slot is lost" + causeOfLoss(), lost)
+                        : new Event("the disk of the WAL is full", full));
     }
 }

@@ -22,6 +22,8 @@ public final class Growth {
     /** The server logs a restart point every 15 to 20 s, and a healthy slot can miss two. */
     private static final double RESTART_POINT_SECONDS = 60;
 
+    private static final Duration SAME_STALL = Duration.ofMinutes(15);
+
     private final Thresholds thresholds;
     private final Duration interval;
     private final BacklogTrend unsent = new BacklogTrend();
@@ -29,6 +31,8 @@ public final class Growth {
     private Optional<Instant> stoppedSince = Optional.empty();
     private Optional<Lsn> restart = Optional.empty();
     private Instant released = Instant.EPOCH;
+    private Instant firstStalled = Instant.EPOCH;
+    private Instant lastStalled = Instant.EPOCH;
 
     /** The ages of the confirmed and the sent position, without the time in which the slot was idle. */
     public record Ages(TimeLag confirmed, TimeLag sent) {
@@ -67,22 +71,21 @@ public final class Growth {
                 .filter(time -> seconds(Duration.between(time, now).abs()) >= patience(interval))
                 .isPresent();
         if (stoppedLong || (stopped && late) || (material && !late && !selfResolving && sample.isQuiet())) {
-            return WalRate.expected(
-                    heads, seconds(Duration.between(sample.memory().progressed(), now)));
+            return WalRate.expected(heads, secondsStalled(sample.memory().progressed(), now), headroom);
         }
         if (material && (state == SlotState.HELD_BY_TRANSACTION || (pinned && late && !selfResolving))) {
-            return WalRate.expected(heads, seconds(Duration.between(released, now)));
+            return WalRate.expected(heads, seconds(Duration.between(released, now)), headroom);
         }
         if (late && !selfResolving) {
             // The sent position shows a slow client's speed without the steps of its offset flushes.
             return ages.sent().seconds() > seconds(thresholds.catchingUpLag())
-                    ? unsent.growth(0, headroom)
-                    : unconfirmed.growth(seconds(sample.cadence().confirmationDelay()), headroom);
+                    ? unsent.growth(0, headroom, heads)
+                    : unconfirmed.growth(seconds(sample.cadence().confirmationDelay()), headroom, heads);
         }
         if (material && (pinned || sample.isQuiet() || sample.recovery().isPresent())) {
             return WalRate.current(heads);
         }
-        return late ? Math.min(unsent.growth(0, headroom), WalRate.current(heads)) : 0;
+        return late ? Math.min(unsent.growth(0, headroom, heads), WalRate.current(heads)) : 0;
     }
 
     /** The growth for a failing archiver, or an inactive slot that is not watched. */
@@ -91,7 +94,17 @@ public final class Growth {
         long now = heads.latest().map(TimeSeries.Point::millis).orElse(0L);
         double age = TimeLag.of(heads, new Lsn(server.head().position() - holder.retainedBytes()), now)
                 .seconds();
-        return !holder.active() && age >= patience(interval) ? WalRate.expected(heads, age) : 0;
+        double headroom = Retention.Limits.of(server, holder.isSlot()).headroom(holder.retainedBytes());
+        return !holder.active() && age >= patience(interval) ? WalRate.expected(heads, age, headroom) : 0;
+    }
+
+    /** The stalls of a client that works only now and then count as one, whose average covers whole cycles of the load. */
+    private double secondsStalled(Instant progressed, Instant now) {
+        if (Duration.between(lastStalled, now).abs().compareTo(SAME_STALL) > 0 || progressed.isBefore(firstStalled)) {
+            firstStalled = progressed;
+        }
+        lastStalled = now;
+        return seconds(Duration.between(firstStalled, now));
     }
 
     /** Keeps the backlog since the slot fell behind, because its earlier speed would make the forecast late. */
@@ -99,8 +112,10 @@ public final class Growth {
         if (behind) {
             slot.walsender()
                     .flatMap(SlotFacts.Walsender::sent)
-                    .ifPresent(lsn -> unsent.add(millis, server.flushed().position() - lsn.position()));
-            unconfirmed.add(millis, slot.unconfirmedBytes(server.flushed()));
+                    .ifPresent(lsn ->
+                            unsent.add(millis, lsn.position(), server.flushed().position() - lsn.position()));
+            long backlog = slot.unconfirmedBytes(server.flushed());
+            unconfirmed.add(millis, server.flushed().position() - backlog, backlog);
         } else {
             unsent.clear();
             unconfirmed.clear();

@@ -43,9 +43,11 @@ public final class RetentionTrack {
             retained.clear();
         }
         overdue.add(held);
-        retained.add(held.millis, held.bytes);
-        Retention.Trend trend = new Retention.Trend(shrinks(held, window), growth(holder, server, heads, age, usual));
+        retained.add(held.millis, held.position, held.bytes);
         Retention.Limits limits = Retention.Limits.of(server, holder.isSlot());
+        // The growth takes a pass over the history, which most of a server's slots never need.
+        double growth = age > usual && limits.isMaterial(held.bytes) ? growth(holder, server, heads, age, usual) : 0;
+        Retention.Trend trend = new Retention.Trend(shrinks(held, window), growth);
         Retention retention = Retention.of(held.bytes, age, trend, cadence, limits);
         long unconfirmed = held.bytes - holder.confirmedBytes();
         if (unconfirmed <= 0) {
@@ -78,7 +80,7 @@ public final class RetentionTrack {
     private double growth(Holder holder, ServerFacts server, TimeSeries heads, double age, double usual) {
         double headroom = Retention.Limits.of(server, holder.isSlot()).headroom(holder.retainedBytes());
         boolean advances = overdue.getFirst().position != overdue.getLast().position;
-        double rate = advances ? retained.growth(usual, headroom) : WalRate.expected(heads, age, headroom);
+        double rate = advances ? retained.growth(usual, headroom, heads) : WalRate.expected(heads, age, headroom);
         // A connected client may be working off a load that has ended. If it is stalled or slow instead, Growth says
         // so.
         boolean mayCatchUp = holder.kind() == Holder.Kind.LOGICAL_SLOT

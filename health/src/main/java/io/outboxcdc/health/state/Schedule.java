@@ -44,11 +44,13 @@ public record Schedule(Duration interval) {
 
     /** The growth to forecast with. WAL that the next run releases before any limit does not count. */
     public double growth(Observation sample, TimeSeries heads) {
-        double rate = WalRate.expected(heads, (double) sinceProgress(sample).toSeconds());
+        SlotFacts slot = sample.slot().orElseThrow();
+        ServerFacts server = sample.server().value().orElseThrow();
+        double headroom = Retention.Limits.of(server, true).headroom(slot.retainedBytes(server.head()));
+        double rate = WalRate.expected(heads, (double) sinceProgress(sample).toSeconds(), headroom);
         OptionalDouble growth = OptionalDouble.of(rate);
         double left = secondsLeft(sample);
-        boolean limitComesFirst = Forecast.of(
-                        sample.slot().orElseThrow(), sample.server().value().orElseThrow(), growth, growth)
+        boolean limitComesFirst = Forecast.of(slot, server, growth, growth)
                 .first()
                 .filter(limit -> limit.seconds() <= left)
                 .isPresent();

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
  * @param invalidationReason PostgreSQL 17 and newer
  * @param conflicting PostgreSQL 16 and newer
  * @param released whether its task has closed the replication connection until it can deliver again
+ * @param inactiveSeconds PostgreSQL 17 and newer; empty while the slot is active, and if it cannot time out
  */
 public record SlotFacts(
         String name,
@@ -31,7 +32,8 @@ public record SlotFacts(
 
         Optional<Walsender> walsender,
         Optional<Decoding> decoding,
-        boolean released) {
+        boolean released,
+        OptionalDouble inactiveSeconds) {
 
     /** A backlog larger than a walsender has while it keeps up. */
     private static final long FAR_BEHIND_BYTES = 64L * 1024 * 1024;

@@ -5,6 +5,8 @@ import io.outboxcdc.health.state.TimeSeries.Point;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
 
 /** Estimates how fast a WAL position or a backlog will grow, in bytes per second. */
 public final class WalRate {
@@ -15,6 +17,9 @@ public final class WalRate {
     /** By how much a surge must exceed everything earlier in the stall. A job that recurs is already part of the average. */
     static final double NEW = 1.5;
 
+    /** A longer one shows in the comparison with the earlier day. */
+    private static final double LONGEST_SURGE_SECONDS = 3600;
+
     private WalRate() {}
 
     /** The rate to expect after a stall of {@code stalledSeconds}: the stall's average, or the rate of a new surge. */
@@ -22,24 +27,69 @@ public final class WalRate {
         return expected(series, stalledSeconds, Double.POSITIVE_INFINITY);
     }
 
-    /** A running job that is not new counts too, if this run will use up the {@code headroom} in bytes. */
+    /**
+     * The average rate until the server has written {@code headroom} bytes. With a day of history it follows the earlier days. A running
+     * job that is not new counts too, if this run will use up the headroom.
+     */
     static double expected(TimeSeries series, double stalledSeconds, double headroom) {
-        List<Point> points = newest(series, stalledSeconds);
+        Optional<LoadHistory> history =
+                headroom > 0 && Double.isFinite(headroom) ? LoadHistory.of(series) : Optional.empty();
+        List<Point> points = newest(series, history.isPresent() ? Double.POSITIVE_INFINITY : stalledSeconds);
         double average = between(points, 0, points.size() - 1);
-        double rate = average;
-        // Windows of every scale, so that a lasting rise counts for as long as it lasts.
-        // A surge must fill two in a row, and must not have ended.
-        for (int window = 1; 2 * window < points.size() - 1; window += Math.max(1, window / 4)) {
+        double usual = history.map(days -> days.growth(headroom, 0, 0)).orElse(average);
+        double longest = history.isPresent() ? LONGEST_SURGE_SECONDS : Double.POSITIVE_INFINITY;
+        return Math.max(withSurge(usual, points, average, longest), ofLastRun(points, average, headroom));
+    }
+
+    /**
+     * The growth of a backlog whose client reads {@code speed} bytes per second, if the server has had this load before. The backlog
+     * that a job leaves is no growth if the client works it off before the next run.
+     */
+    static OptionalDouble ofKnownLoad(TimeSeries heads, double speed, double backlog, double headroom) {
+        if (headroom <= 0 || Double.isInfinite(headroom)) {
+            return OptionalDouble.empty();
+        }
+        List<Point> points = newest(heads, Double.POSITIVE_INFINITY);
+        Optional<LoadHistory> history = LoadHistory.of(heads);
+        if (history.isEmpty()) {
+            return staysWithin(headroom, speed, points) ? OptionalDouble.of(0) : OptionalDouble.empty();
+        }
+        double usual = history.get().growth(headroom, speed, backlog);
+        double average = between(points, 0, points.size() - 1);
+        return OptionalDouble.of(Math.max(usual, withSurge(0, points, average, LONGEST_SURGE_SECONDS) - speed));
+    }
+
+    /** Replays the samples against a client of this speed. True if it has worked off a backlog like today's, and has room for one. */
+    private static boolean staysWithin(double headroom, double speed, List<Point> points) {
+        double running = 0;
+        double peak = 0;
+        double earlierPeak = 0;
+        for (int newer = points.size() - 2; newer >= 0; newer--) {
+            double added = (between(points, newer, newer + 1) - speed) * seconds(points, newer, newer + 1);
+            running = Math.max(0, running + added);
+            peak = Math.max(peak, running);
+            earlierPeak = running == 0 ? peak : earlierPeak;
+        }
+        return running <= NEW * earlierPeak && NEW * earlierPeak - running < headroom;
+    }
+
+    /** Tries windows of every scale, so that a lasting rise counts for as long as it lasts. */
+    private static double withSurge(double usual, List<Point> points, double average, double longestSeconds) {
+        double rate = usual;
+        for (int window = 1;
+                2 * window < points.size() - 1 && seconds(points, 0, window) <= longestSeconds;
+                window += Math.max(1, window / 4)) {
+            // A surge must fill two windows in a row, and must not have ended.
             double latest = between(points, 0, window);
             double newerHalf = between(points, 0, (window + 1) / 2);
             double surge = Math.min(Math.min(latest, newerHalf), between(points, window, 2 * window));
             double seconds = seconds(points, 0, window);
             List<Point> earlier = points.subList(2 * window, points.size());
-            if (latest > rate && surge * seconds > NEW * mostWithin(seconds, earlier, average)) {
+            if (latest > rate && !anyPeriodWrote(surge * seconds / NEW, seconds, earlier, average)) {
                 rate = latest;
             }
         }
-        return Math.max(rate, ofLastRun(points, average, headroom));
+        return rate;
     }
 
     /** The rate of a job that is running, if it will use up the headroom by writing as much as it did before; otherwise zero. */
@@ -53,7 +103,7 @@ public final class WalRate {
         }
         double rate = between(points, 0, run);
         double needed = rate * seconds(points, 0, run) + headroom;
-        return mostWithin(NEW * needed / rate, points.subList(run, points.size()), 0) >= needed ? rate : 0;
+        return anyPeriodWrote(needed, NEW * needed / rate, points.subList(run, points.size()), 0) ? rate : 0;
     }
 
     /** For WAL that will be released without help: the last minute's rate, but only while the writes continue. */
@@ -62,21 +112,22 @@ public final class WalRate {
     }
 
     /**
-     * The most bytes in any period of this length. Where the samples do not fit the period, as after a
+     * Whether any period of this length has so many bytes. Where the samples do not fit the period, as after a
      * restart or in old history, the difference counts at the average rate.
      */
-    private static double mostWithin(double seconds, List<Point> points, double average) {
-        double most = 0;
+    private static boolean anyPeriodWrote(double bytes, double seconds, List<Point> points, double average) {
         int older = 0;
         for (int newer = 0; older < points.size() - 1; newer++) {
             older = Math.max(older, newer + 1);
             while (older < points.size() - 1 && seconds(points, newer, older) < seconds) {
                 older++;
             }
-            long bytes = points.get(newer).value() - points.get(older).value();
-            most = Math.max(most, bytes - average * (seconds(points, newer, older) - seconds));
+            long written = points.get(newer).value() - points.get(older).value();
+            if (written - average * (seconds(points, newer, older) - seconds) >= bytes) {
+                return true;
+            }
         }
-        return most;
+        return bytes <= 0;
     }
 
     /** The points of these last seconds, the newest first. */

@@ -648,7 +648,8 @@ public final class SampleBuilder {
                                 flushLag))
                         : Optional.empty(),
                 decoding,
-                released);
+                released,
+                OptionalDouble.empty());
     }
 
     ServerFacts server() {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,9 @@ import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
 public final class AlertEngine {
 
     private static final Duration UNSEEN = Duration.ofMinutes(2);
+
+    /** In multiples of the usual time: a quarter of an hour by default. */
+    private static final int LONGEST_QUIET = 15;
 
     private final Settings settings;
     private final Map<String, Track> tracks = new LinkedHashMap<>();
@@ -151,7 +155,7 @@ public final class AlertEngine {
                 continue;
             }
             Instant gone = track.goneSince(now);
-            if (Duration.between(gone, now).compareTo(settings.resolveAfter()) >= 0) {
+            if (Duration.between(gone, now).compareTo(quietTime(track, gone)) >= 0) {
                 Diagnosis standing = details.of(track.rule(), track.labels(), true);
                 alerts.add(track.alert(standing, Optional.of(gone)));
             } else {
@@ -165,6 +169,25 @@ public final class AlertEngine {
         tracks.clear();
         tracks.putAll(after);
         return alerts;
+    }
+
+    /**
+     * How long a condition must stay clear. A lag or a forecast returns with the next batch job, or the connector's next stop, so an
+     * alert that has fired for long outlasts such a cycle.
+     */
+    private Duration quietTime(Track track, Instant gone) {
+        Duration usual = settings.resolveAfter();
+        if (!track.rule().isForecast() && track.rule() != AlertRule.LAG_HIGH) {
+            return usual;
+        }
+        Duration quarter = Duration.between(track.holding(), gone)
+                .minus(hold(track.rule()))
+                .dividedBy(4);
+        return Collections.max(List.of(usual, Collections.min(List.of(quarter, usual.multipliedBy(LONGEST_QUIET)))));
+    }
+
+    private Duration hold(AlertRule rule) {
+        return settings.holds().getOrDefault(rule.alertName(), rule.hold());
     }
 
     /** The alert's text. Once the condition has cleared, it omits the earlier remedy, which would mislead. */
@@ -211,9 +234,8 @@ public final class AlertEngine {
         // A clock that moved back must not delay the alert.
         Instant since =
                 before.map(Track::holding).filter(time -> !time.isAfter(now)).orElse(now);
-        Duration hold = settings.holds().getOrDefault(rule.alertName(), rule.hold());
         boolean firing = before.map(Track::firing).orElse(false)
-                || Duration.between(since, now).compareTo(hold) >= 0;
+                || Duration.between(since, now).compareTo(hold(rule)) >= 0;
         String found = details.reason(rule, subject.labels());
         Reason reason = before.filter(Track::firing)
                 .map(track -> track.reason().after(found, now))

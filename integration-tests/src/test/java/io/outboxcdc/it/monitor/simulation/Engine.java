@@ -111,6 +111,11 @@ final class Engine {
         alerts.restore(tracks, Duration.ofMinutes(1));
     }
 
+    /** Takes over another engine's samples. */
+    void continueFrom(Engine other) {
+        evaluator.restore(other.evaluator.save());
+    }
+
     Result take(Sample sample) {
         HealthSample health = evaluate(sample);
         SlotStatus slot = health.slots().get(0);
@@ -131,13 +136,22 @@ final class Engine {
         incidents = Incidents.after(incidents, raised, SlotDependencies.of(health), health.time());
         return new Outcome(
                 sample.second(),
-                health.slots().get(0).nextLimit().map(Forecast.Event::seconds).orElse(Double.POSITIVE_INFINITY),
+                secondsLeft(health),
                 measurements,
                 raised,
                 incidents.stream()
                         .map(Incident::latest)
                         .filter(notification -> notification.time().equals(health.time()))
                         .toList());
+    }
+
+    /** Only the forecast, without the rules. */
+    double secondsLeft(Sample sample) {
+        return secondsLeft(evaluate(sample));
+    }
+
+    private static double secondsLeft(HealthSample health) {
+        return health.slots().get(0).nextLimit().map(Forecast.Event::seconds).orElse(Double.POSITIVE_INFINITY);
     }
 
     private HealthSample evaluate(Sample sample) {
@@ -246,7 +260,8 @@ final class Engine {
                         0,
                         0)),
                 Optional.empty(),
-                false);
+                false,
+                OptionalDouble.empty());
     }
 
     private PublicationFacts publication(Sample sample) {

@@ -35,6 +35,17 @@ final class SlotModel {
         }
     }
 
+    /** A slot on the same server, whose client has confirmed everything. */
+    SlotModel caughtUpCopy() {
+        SlotModel copy = new SlotModel();
+        copy.head = head;
+        copy.sent = head;
+        copy.delivered = head;
+        copy.confirmed = head;
+        copy.restart = head;
+        return copy;
+    }
+
     void disconnect() {
         connected = false;
     }

@@ -46,6 +46,26 @@ class FollowedServerAdviceIT {
         recreateTheSlotOfAStandby(PG18, false);
     }
 
+    @Test
+    @Tag("ci")
+    void anUnreadSlotPagesBeforeItsIdleTimeoutAndTheAdviceEndsThat() throws Exception {
+        try (WalIncident incident = new WalIncident(folder, PG18)) {
+            incident.set("idle_replication_slot_timeout", "9min");
+            incident.createSlot();
+            incident.watch();
+
+            String advice = incident.awaitAlert("OutboxSlotLostSoon", "idle_replication_slot_timeout");
+            assertThat(TestMonitors.detail(incident.monitor.url())
+                            .at("/slots/0/eta_seconds")
+                            .asDouble())
+                    .isBetween(1.0, 540.0);
+            incident.runStatementsOf(advice);
+
+            await().atMost(SOON)
+                    .until(() -> !TestMonitors.alerts(incident.monitor.url()).contains("OutboxSlotLostSoon"));
+        }
+    }
+
     /** Before PostgreSQL 18, a standby that has caught up from its archive can read its invalidated slot. */
     @ParameterizedTest
     @CsvSource({"PG15, false", "PG16, true", "PG17, false", "PG17, true", "PG18, true"})

@@ -30,7 +30,7 @@ public record ReplicationSlot(
                 concat_ws(', ', 'pid ' || s.active_pid, 'role ' || a.usename, 'application ' || nullif(a.application_name, ''),
                     'from ' || host(a.client_addr)) AS client,
                 coalesce(s.wal_status, '') AS wal_status, j ->> 'invalidation_reason' AS invalidation_reason,
-                j ->> 'conflicting' AS conflicting, j ->> 'failover' AS failover,
+                j ->> 'conflicting' AS conflicting, j ->> 'failover' AS failover, j ->> 'inactive_since' AS inactive_since,
                 (j ->> 'synced')::boolean AND pg_is_in_recovery() AS synced,
                 s.restart_lsn, s.confirmed_flush_lsn, s.slot_name, s.safe_wal_size, s.catalog_xmin, s.temporary
             FROM pg_replication_slots s CROSS JOIN to_jsonb(s) j LEFT JOIN pg_stat_activity a ON a.pid = s.active_pid
