@@ -20,16 +20,19 @@ record IncidentWebhook(WebhookReceiver webhook) implements Destination<Notificat
     @Override
     public void send(String group, List<Notification> notifications) throws IOException {
         for (Notification notification : notifications) {
-            webhook.post(message(notification), notification.alerts());
+            String links = "\nDetails: " + webhook.links().page() + "\nRunbook: "
+                    + webhook.links().runbookInChat(notification.rule());
+            webhook.post(
+                    List.of(notification.message()),
+                    notification.resolved().isPresent() ? "" : links,
+                    message(notification),
+                    notification.alerts());
         }
     }
 
     private ObjectNode message(Notification notification) {
         boolean resolved = notification.resolved().isPresent();
         ObjectNode message = JsonNodeFactory.instance.objectNode();
-        String links = "\nDetails: " + webhook.links().page() + "\nRunbook: "
-                + webhook.links().runbook(notification.rule());
-        message.put("text", notification.message() + (resolved ? "" : links));
         message.put("group", notification.subject().name().split("/", 2)[0]);
         message.putObject("incident")
                 .put("id", notification.incident())

@@ -21,13 +21,19 @@ final class MonitorLinks {
 
     /** Without a configured {@code runbook} or an address for other hosts, the runbook's link is its path in the manual. */
     static Links of(Optional<String> runbook, String listenAddress, int port) {
-        Optional<String> page = runbook.map(OWN_RUNBOOK::matcher)
-                .filter(Matcher::matches)
-                .map(found -> found.group(1))
-                .or(() -> reachable(listenAddress, port));
+        Optional<String> page = configuredPage(runbook).or(() -> reachable(listenAddress, port));
         return new Links(
                 runbook.orElse(page.orElse("") + Manual.RUNBOOK),
                 page.orElse("the monitor's page, at port " + port + " on its own host"));
+    }
+
+    /** The name under which readers open the page, if the runbook's URL shows it. */
+    static Optional<String> hostOfPage(Optional<String> runbook) {
+        return configuredPage(runbook).map(page -> page.replaceAll("^https?://|(:\\d+)?/$", ""));
+    }
+
+    private static Optional<String> configuredPage(Optional<String> runbook) {
+        return runbook.map(OWN_RUNBOOK::matcher).filter(Matcher::matches).map(found -> found.group(1));
     }
 
     private static Optional<String> reachable(String listenAddress, int port) {

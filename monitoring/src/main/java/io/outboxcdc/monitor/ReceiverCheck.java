@@ -33,7 +33,7 @@ final class ReceiverCheck {
                         probes.put("Alertmanager", new AlertmanagerReceiver(url, Links.NONE, Clock.systemUTC())::test));
         if (probes.isEmpty()) {
             err.println(
-                    "No receiver is configured. Pass --webhook-url, or set alert.webhook.url or alert.alertmanager.url.");
+                    "No receiver is configured. Set OUTBOX_WEBHOOK_URL, alert.webhook.url or alert.alertmanager.url.");
             return 1;
         }
         int exitCode = 0;

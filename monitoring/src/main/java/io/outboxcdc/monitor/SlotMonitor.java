@@ -121,7 +121,8 @@ public final class SlotMonitor implements AutoCloseable {
                         clock.instant(),
                         LONGEST_SAMPLE.plus(configuration.sampleInterval()),
                         configuration.httpToken().isPresent()));
-        this.server = ReadOnlyServer.start(configuration.httpAddress(), configuration.httpPort(), site);
+        this.server = ReadOnlyServer.start(
+                configuration.httpAddress(), configuration.httpPort(), MonitorLinks.hostOfPage(alerts.runbook()), site);
         Links links = MonitorLinks.of(
                 alerts.runbook(), configuration.httpAddress(), server.url().getPort());
         this.loop = new ScheduledThreadPoolExecutor(

@@ -37,7 +37,7 @@ import static io.outboxcdc.health.state.SampleBuilder.NOW;
 import static io.outboxcdc.health.state.SampleBuilder.healthy;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** With a token configured, a request without it gets counts, codes and steps, but no event id. */
+/** A request without the token gets counts, codes and steps, but no event id. */
 class EventIdPrivacyTest {
 
     private static final String TOKEN = "0123456789abcdef";
@@ -56,9 +56,10 @@ class EventIdPrivacyTest {
         assertThat(get(view, path, TOKEN, ""))
                 .contains("3 events", "slot recover", "RECORD_REFUSED")
                 .doesNotContain("private");
-        assertThat(get(view, path, TOKEN, TOKEN))
-                .contains("private-3", "private-4")
-                .isEqualTo(get(view, path, "", "").replace("\"token_configured\":false", "\"token_configured\":true"));
+        assertThat(get(view, path, TOKEN, TOKEN)).contains("private-3", "private-4");
+        assertThat(get(view, path, "", "").replace("\"token_configured\":false", "\"token_configured\":true"))
+                .as("a monitor that has no token")
+                .isEqualTo(get(view, path, TOKEN, ""));
     }
 
     @Test
@@ -127,7 +128,7 @@ class EventIdPrivacyTest {
                 "database.shop.jdbc.url", "jdbc:postgresql://127.0.0.1/shop");
         try (Inspection site = new Inspection(
                 ConfigurationReader.read(ConfigurationFile.of("test", file, Map.of()), AlertRule.names()),
-                new Pages(() -> view, Instant::now, Instant.EPOCH, Duration.ofMinutes(5), !configured.isEmpty()))) {
+                new Pages(() -> view, () -> NOW, Instant.EPOCH, Duration.ofMinutes(5), !configured.isEmpty()))) {
             return site.at(new Request(path, Map.of(), null, sent)).body();
         }
     }

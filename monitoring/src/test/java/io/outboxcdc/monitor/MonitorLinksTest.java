@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor;
 
+import io.outboxcdc.health.alert.AlertRule;
 import io.outboxcdc.monitor.alert.Links;
 import io.outboxcdc.monitor.serve.Manual;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,9 @@ class MonitorLinksTest {
         Links links = MonitorLinks.of(Optional.empty(), address, 8090);
 
         assertThat(links.runbook()).endsWith(Manual.RUNBOOK).doesNotContain(address, "localhost");
+        assertThat(links.runbookInChat(AlertRule.SLOT_LOST))
+                .containsIgnoringCase("OutboxSlotLost")
+                .doesNotStartWith("docs/");
         assertThat(links.page()).contains("8090").doesNotContain(address, "localhost");
     }
 
@@ -34,6 +38,8 @@ class MonitorLinksTest {
 
         assertThat(MonitorLinks.of(Optional.of(own), "127.0.0.1", 8090))
                 .isEqualTo(new Links(own, "https://monitor.example/"));
+        assertThat(MonitorLinks.hostOfPage(Optional.of(own))).contains("monitor.example");
+        assertThat(MonitorLinks.hostOfPage(Optional.of(copy))).isEmpty();
         assertThat(MonitorLinks.of(Optional.of(copy), "192.0.2.1", 8090))
                 .isEqualTo(new Links(copy, "http://192.0.2.1:8090/"));
     }

@@ -81,7 +81,10 @@ public final class PollingRelay implements AutoCloseable {
         this.listener = new NotificationListener(configuration.database(), RECONNECT, shards::wake);
         this.timers = Executors.newScheduledThreadPool(3, Daemons.named("relay-timer"));
         this.server = ReadOnlyServer.start(
-                configuration.httpAddress(), configuration.httpPort(), new Pages(counts, shards::readinessProblem));
+                configuration.httpAddress(),
+                configuration.httpPort(),
+                Optional.empty(),
+                new Pages(counts, shards::readinessProblem));
     }
 
     /**

@@ -8,8 +8,12 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.regex.Pattern;
 
 /** An HTTP server that accepts only GET and HEAD requests. */
 public final class ReadOnlyServer implements AutoCloseable {
@@ -24,10 +28,13 @@ public final class ReadOnlyServer implements AutoCloseable {
 
     private static final String ANSWER_SECONDS = "30";
     private static final int NOT_ALLOWED = 405;
+    private static final int MISDIRECTED = 421;
+    private static final Pattern IP_ADDRESS = Pattern.compile("[\\d.]+|\\[.*]");
 
     private final HttpServer server;
     private final ExecutorService threads;
     private final Site site;
+    private final List<String> names;
 
     /** Handles requests. Implementations must be thread-safe. */
     @FunctionalInterface
@@ -41,7 +48,8 @@ public final class ReadOnlyServer implements AutoCloseable {
         Answer at(Request request) throws IOException;
     }
 
-    private ReadOnlyServer(HttpServer server, Site site) {
+    private ReadOnlyServer(HttpServer server, Site site, List<String> names) {
+        this.names = names;
         this.server = server;
         this.site = site;
         this.threads = Executors.newCachedThreadPool(Daemons.named("http"));
@@ -52,9 +60,10 @@ public final class ReadOnlyServer implements AutoCloseable {
      *
      * @param address the bind address, from the option {@code http.address}
      * @param port    the option {@code http.port}; 0 for a free one
+     * @param proxy   the host name under which a proxy forwards requests to loopback
      * @throws IOException when the port cannot be used
      */
-    public static ReadOnlyServer start(String address, int port, Site site) throws IOException {
+    public static ReadOnlyServer start(String address, int port, Optional<String> proxy, Site site) throws IOException {
         // Without these timeouts, a client that stalls during a request or response occupies a thread indefinitely.
         bound(REQUEST_BOUND, REQUEST_SECONDS);
         bound(ANSWER_BOUND, ANSWER_SECONDS);
@@ -65,7 +74,7 @@ public final class ReadOnlyServer implements AutoCloseable {
             throw new IOException(
                     "http.address " + address + " and http.port " + port + " cannot be used: " + e.getMessage(), e);
         }
-        ReadOnlyServer started = new ReadOnlyServer(server, site);
+        ReadOnlyServer started = new ReadOnlyServer(server, site, List.of("localhost", address, proxy.orElse(address)));
         server.createContext("/", started::handle);
         server.setExecutor(started.threads);
         server.start();
@@ -93,13 +102,32 @@ public final class ReadOnlyServer implements AutoCloseable {
         threads.shutdownNow();
     }
 
+    private Answer answer(HttpExchange exchange) throws IOException {
+        if (!List.of("GET", "HEAD").contains(exchange.getRequestMethod())) {
+            return Answer.text(NOT_ALLOWED, "Only GET and HEAD are supported.\n");
+        }
+        if (hasForeignHost(exchange)) {
+            return Answer.text(
+                    MISDIRECTED,
+                    "This server listens on loopback, and refuses other host names. Open it as localhost, or let your proxy"
+                            + " send the header Host: localhost.\n");
+        }
+        return site.at(Request.of(exchange));
+    }
+
+    /** Any web page can point a name of its own at loopback, and would then be allowed to read the answers. */
+    private boolean hasForeignHost(HttpExchange exchange) {
+        String host = Objects.toString(exchange.getRequestHeaders().getFirst("Host"), "localhost")
+                .replaceFirst(":\\d+$", "");
+        return server.getAddress().getAddress().isLoopbackAddress()
+                && !IP_ADDRESS.matcher(host).matches()
+                && names.stream().noneMatch(host::equalsIgnoreCase);
+    }
+
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
             String method = exchange.getRequestMethod();
-            boolean reads = method.equals("GET") || method.equals("HEAD");
-            Answer answer = reads
-                    ? site.at(Request.of(exchange))
-                    : Answer.text(NOT_ALLOWED, "Only GET and HEAD are supported.\n");
+            Answer answer = answer(exchange);
             Headers headers = exchange.getResponseHeaders();
             headers.set("Content-Type", answer.contentType());
             headers.set("Cache-Control", "no-store");

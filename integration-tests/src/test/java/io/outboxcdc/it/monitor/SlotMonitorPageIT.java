@@ -3,6 +3,7 @@ package io.outboxcdc.it.monitor;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.BrowserType;
+import com.microsoft.playwright.Clock;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
@@ -290,6 +291,58 @@ class SlotMonitorPageIT {
 
             assertThat(range).hasValue("/24h");
             assertThat(page.locator("article .wal canvas")).isVisible();
+        }
+    }
+
+    @Test
+    @Tag("ci")
+    void itTurnsStaleByItsOwnTimerWhenTheMonitorHangs() {
+        try (BrowserContext context = browser.newContext()) {
+            context.clock().install(new Clock.InstallOptions().setTime(System.currentTimeMillis() + 45_000));
+            Page page = open(context);
+            assertThat(page.locator("#freshness")).containsText("Sampling");
+            assertThat(page.locator("#verdict")).not().containsText("Unknown");
+
+            page.waitForRequest("**/api/detail*", () -> page.route("**/api/detail*", unanswered -> {}));
+            context.clock().fastForward(31_000);
+
+            assertThat(page.locator("#verdict")).containsText("Unknown");
+            assertThat(page.locator("#age")).containsText(Pattern.compile("[3-9]\\d s|min"));
+        }
+    }
+
+    @Test
+    @Tag("ci")
+    void aLinkCarriesAnyTokenAndASelectedCommandFreezesNothing() {
+        try (BrowserContext context = browser.newContext()) {
+            Page page = context.newPage();
+            page.navigate(watched.monitor().url() + "#token=a&b=c+d%2Fe&range=24h");
+            assertThat(page.locator("#freshness")).containsText("Sampling");
+
+            assertThat(page.evaluate("sessionStorage.getItem('token') + ' ' + location.hash"))
+                    .isEqualTo("a&b=c+d/e #range=24h");
+            assertThat(page.evaluate("""
+                    () => {
+                      const cards = document.body.appendChild(element("div"));
+                      const show = age => replaceChildren(cards, advice(age + ": run outboxctl slot recover outbox, now.", "step"));
+                      show("old");
+                      getSelection().selectAllChildren(cards.querySelector("code"));
+                      show("new");
+                      return [cards.textContent.slice(0, 3), String(getSelection())];
+                    }""")).isEqualTo(List.of("new", "outboxctl slot recover outbox"));
+        }
+    }
+
+    @Test
+    @Tag("ci")
+    void theManualOpensWithoutItsSlashAndLeadsBack() {
+        try (BrowserContext context = browser.newContext()) {
+            Page page = context.newPage();
+            page.navigate(watched.monitor().url() + "docs");
+            page.locator("main a[href^='how-to/']").first().click();
+            page.locator("nav a").first().click();
+
+            assertThat(page.locator("#freshness")).containsText("Sampling");
         }
     }
 

@@ -115,7 +115,7 @@ public record Diagnosis(List<Part> parts, Optional<AlertRule> runbook, boolean m
     public Diagnosis withoutIds() {
         return mayNameEvents
                 ? only(Kind.CAUSE, Kind.FORECAST, Kind.LOCATION, Kind.STEP)
-                        .with(Kind.FINDING, "The details need the token.")
+                        .with(Kind.FINDING, "The details need the token (http.token), and are in the monitor's log.")
                 : filter(part -> part.kind != Kind.EVENT_IDS);
     }
 

@@ -1,5 +1,6 @@
 package io.outboxcdc.monitor.alert;
 
+import io.outboxcdc.monitor.delivery.RejectedContentException;
 import io.outboxcdc.service.BoundedHttp;
 
 import java.io.ByteArrayOutputStream;
@@ -11,6 +12,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Posts JSON. Error messages omit the URL's path, which contains a webhook's secret. */
@@ -20,6 +22,7 @@ final class HttpPost {
     private static final Duration ANSWERED_WITHIN = Duration.ofSeconds(30);
 
     private static final int FIRST_REFUSAL = 300;
+    private static final Set<Integer> ABOUT_CONTENT = Set.of(400, 413, 422);
     private static final int KEPT_BYTES = 8192;
 
     private final URI url;
@@ -48,7 +51,8 @@ final class HttpPost {
         }
         HttpAnswer answer = HttpAnswer.of(status, start.toString(StandardCharsets.UTF_8), url);
         if (status >= FIRST_REFUSAL) {
-            throw new IOException(url.getHost() + " returned " + answer);
+            String refusal = url.getHost() + " returned " + answer;
+            throw ABOUT_CONTENT.contains(status) ? new RejectedContentException(refusal) : new IOException(refusal);
         }
         return answer;
     }

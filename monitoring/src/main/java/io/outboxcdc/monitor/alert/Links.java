@@ -15,4 +15,11 @@ public record Links(String runbook, String page) {
     public String runbook(AlertRule rule) {
         return runbook + "#" + rule.anchor();
     }
+
+    /** A chat cannot open a path, so without a URL this says where the section is. */
+    public String runbookInChat(AlertRule rule) {
+        return runbook.startsWith("docs/")
+                ? "see " + rule.alertName() + " in the runbook on the monitor's page."
+                : runbook(rule);
+    }
 }

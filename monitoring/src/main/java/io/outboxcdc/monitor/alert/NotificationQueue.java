@@ -2,6 +2,7 @@ package io.outboxcdc.monitor.alert;
 
 import io.outboxcdc.monitor.delivery.Deliverable;
 import io.outboxcdc.monitor.delivery.Destination;
+import io.outboxcdc.monitor.delivery.RejectedContentException;
 import io.outboxcdc.sql.internal.Backoff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +48,9 @@ public final class NotificationQueue<T extends Deliverable<T>> {
     private final Map<String, String> refused = new HashMap<>();
     /** When each group was last sent. */
     private final Map<String, Instant> toldAt = new HashMap<>();
+
+    /** When a message with each alert was last rejected for its content. Such an alert is retried alone. */
+    private final Map<String, Instant> rejectedAt = new HashMap<>();
 
     private List<T> current = List.of();
     private int failures;
@@ -123,6 +127,7 @@ public final class NotificationQueue<T extends Deliverable<T>> {
         // Forget alerts that a configuration change removed, or they would count as sent when they fire again.
         told.keySet().retainAll(known);
         begun.keySet().retainAll(known);
+        rejectedAt.keySet().retainAll(known);
         Set<String> groups = Stream.concat(alerts.stream(), ended.values().stream())
                 .map(T::group)
                 .collect(Collectors.toSet());
@@ -157,12 +162,24 @@ public final class NotificationQueue<T extends Deliverable<T>> {
         }
         Map<String, List<T>> groups = due(
                 current.stream().filter(alert -> isToRepeat(now, alert.group())).toList());
-        // A message that is always rejected must not block those about other databases.
+        // A message that is always refused must not block the others.
         return groups.entrySet().stream()
-                .min(Comparator.<Map.Entry<String, List<T>>, Boolean>comparing(
-                                group -> refused.containsKey(group.getKey()))
-                        .thenComparing(group -> toldAt.getOrDefault(group.getKey(), Instant.EPOCH)))
-                .map(group -> new Message<>(group.getKey(), group.getValue()));
+                .flatMap(group -> split(group.getKey(), group.getValue()))
+                .min(Comparator.<Message<T>, Instant>comparing(message ->
+                                rejectedAt.getOrDefault(message.alerts().get(0).key(), Instant.MIN))
+                        .thenComparing(message -> refused.containsKey(message.group()))
+                        .thenComparing(message -> toldAt.getOrDefault(message.group(), Instant.EPOCH)));
+    }
+
+    private Stream<Message<T>> split(String group, List<T> alerts) {
+        return alerts.stream()
+                .collect(Collectors.groupingBy(
+                        alert -> rejectedAt.containsKey(alert.key()) ? alert.key() : "",
+                        LinkedHashMap::new,
+                        Collectors.toList()))
+                .values()
+                .stream()
+                .map(together -> new Message<>(group, together));
     }
 
     /**
@@ -193,6 +210,9 @@ public final class NotificationQueue<T extends Deliverable<T>> {
     private synchronized void refused(Message<T> message, IOException why) {
         Duration pause = BACKOFF.delay(++failures);
         notBefore = clock.instant().plus(pause);
+        if (why instanceof RejectedContentException) {
+            message.alerts().forEach(alert -> rejectedAt.put(alert.key(), clock.instant()));
+        }
         refused.put(message.group(), String.valueOf(why.getMessage()));
         LOG.warn(
                 "Failed to send {} alerts to the {}: {}. Retrying in {} s.",
@@ -207,6 +227,7 @@ public final class NotificationQueue<T extends Deliverable<T>> {
         refused.remove(message.group());
         toldAt.put(message.group(), clock.instant());
         for (T alert : message.alerts()) {
+            rejectedAt.remove(alert.key());
             // A sample may have updated the same alert during the send.
             if (alert.resolved().isPresent()) {
                 told.remove(alert.key());

@@ -8,7 +8,6 @@ import io.outboxcdc.health.state.Remedy;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * Posts one JSON document for each group: {@code {"text", "group", "alerts": [{"status", "name", "severity", "labels",
@@ -34,20 +33,26 @@ public final class WebhookReceiver implements Receiver {
 
     @Override
     public void send(String group, List<Alert> alerts) throws IOException {
-        ObjectNode message = JSON.createObjectNode();
-        message.put("text", text(alerts));
-        message.put("group", group);
-        post(message, alerts);
+        // A chat service shows only the text, so that includes the links.
+        List<String> items =
+                Alert.withoutRepeats(alerts).stream().map(this::text).toList();
+        boolean firing = alerts.stream().anyMatch(alert -> alert.resolved().isEmpty());
+        post(
+                items,
+                firing ? "\nDetails: " + links.page() : "",
+                JSON.createObjectNode().put("group", group),
+                alerts);
     }
 
     /** Sends a message without alerts, and returns the answer. */
     public HttpAnswer test(String text) throws IOException {
-        return post(JSON.createObjectNode().put("text", text).put("group", "test"), List.of());
+        return post(List.of(text), "", JSON.createObjectNode().put("group", "test"), List.of());
     }
 
-    /** Adds the alerts to a message, posts it, and returns the answer. */
-    public HttpAnswer post(ObjectNode message, List<Alert> alerts) throws IOException {
-        message.put("text", ChatText.escape(message.path("text").asText()));
+    /** Adds the text and the alerts to a message, posts it, and returns the answer. */
+    public HttpAnswer post(List<String> items, String footer, ObjectNode message, List<Alert> alerts)
+            throws IOException {
+        message.put("text", ChatMessage.of(items, footer));
         ArrayNode list = message.putArray("alerts");
         for (Alert alert : alerts) {
             ObjectNode one = list.addObject();
@@ -64,15 +69,10 @@ public final class WebhookReceiver implements Receiver {
         return post.json(message.toString());
     }
 
-    /** Includes the links, because a chat service shows only this text. */
-    private String text(List<Alert> alerts) {
-        boolean firing = alerts.stream().anyMatch(alert -> alert.resolved().isEmpty());
-        return Alert.withoutRepeats(alerts).stream()
-                        .map(alert -> alert.resolved().isPresent()
-                                ? alert.line()
-                                : Remedy.paragraphs(alert.line() + "\nWhat to do: " + links.runbook(alert.runbook())))
-                        .collect(Collectors.joining("\n"))
-                + (firing ? "\nDetails: " + links.page() : "");
+    private String text(Alert alert) {
+        return alert.resolved().isPresent()
+                ? alert.line()
+                : Remedy.paragraphs(alert.line() + "\nWhat to do: " + links.runbookInChat(alert.runbook()));
     }
 
     public Links links() {

@@ -7,6 +7,7 @@ import io.outboxcdc.service.Values;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Merges connection flags and environment variables into the configuration. They describe one database and one cluster. */
 final class ConnectionDefaults {
@@ -16,6 +17,8 @@ final class ConnectionDefaults {
 
     static void apply(ConfigurationFile file) {
         Map<String, String> environment = file.environment();
+        Optional.ofNullable(environment.get("OUTBOX_WEBHOOK_URL"))
+                .ifPresent(url -> setIfAbsent(file, Option.ALERT_WEBHOOK.key(), url));
         boolean implicit = !file.has(Option.DATABASES.key())
                 && Endpoint.JDBC_URL.value(environment).isPresent();
         if (implicit) {

@@ -31,7 +31,8 @@ public final class OptionFlags {
     @CommandLine.Option(
             names = WEBHOOK_URL,
             paramLabel = "URL",
-            description = "A webhook that receives alerts as JSON.")
+            description =
+                    "A webhook that receives alerts as JSON. OUTBOX_WEBHOOK_URL keeps it out of the process list.")
     private @Nullable String webhookUrl;
 
     @CommandLine.Option(names = "--incidents", arity = "0", description = "Notifies per incident instead of per alert.")

@@ -61,7 +61,7 @@ public final class Inspection implements ReadOnlyServer.Site, AutoCloseable {
     public Answer at(Request request) throws IOException {
         String route = request.path().startsWith(PREFIX) ? request.path().substring(PREFIX.length()) : "";
         if (!ROUTES.contains(route)) {
-            return configuration.httpToken().isEmpty() || hasToken(request) ? pages.at(request) : withoutIds(request);
+            return hasToken(request) ? pages.at(request) : withoutIds(request);
         }
         if (configuration.httpToken().isEmpty()) {
             return error(403, "To list and find events here, set http.token in the monitor's configuration.");
@@ -95,9 +95,11 @@ public final class Inspection implements ReadOnlyServer.Site, AutoCloseable {
     }
 
     private boolean hasToken(Request request) {
-        return MessageDigest.isEqual(
-                request.token().getBytes(StandardCharsets.UTF_8),
-                configuration.httpToken().orElseThrow().getBytes(StandardCharsets.UTF_8));
+        return configuration
+                .httpToken()
+                .filter(token -> MessageDigest.isEqual(
+                        request.token().getBytes(StandardCharsets.UTF_8), token.getBytes(StandardCharsets.UTF_8)))
+                .isPresent();
     }
 
     /** The answer and the filter must be of the same sample. */

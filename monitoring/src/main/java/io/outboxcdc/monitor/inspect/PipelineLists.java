@@ -4,6 +4,7 @@ import io.outboxcdc.pipeline.check.finding.CommandHints;
 import io.outboxcdc.pipeline.deadletter.DeadLetter;
 import io.outboxcdc.pipeline.deadletter.DeadLetterReader;
 import io.outboxcdc.pipeline.kafka.TopicScanner;
+import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.AuditFindingsTable;
@@ -23,6 +24,14 @@ record PipelineLists(InspectedPipeline pipeline) {
     private static final int PAGE = 20;
     private static final Map<String, String> COMMANDS =
             Map.of("missing", "outboxctl slot recover", "unverified", "outboxctl audit list");
+
+    /** The reasons for which a redrive of the unchanged row would make another dead letter. */
+    private static final Map<String, ColumnRole> WRONG_COLUMNS = Map.of(
+            "TYPE_MISSING", ColumnRole.AGGREGATE_TYPE,
+            "TOPIC_ILLEGAL", ColumnRole.AGGREGATE_TYPE,
+            "TOPIC_COLLIDES", ColumnRole.AGGREGATE_TYPE,
+            "KEY_MISSING", ColumnRole.KEY);
+
     private static final int EVENTS_EACH = 5;
     private static final String FINDINGS =
             AuditFindingsTable.OPEN + " OR state = 'duplicated' AND found_at > now() - interval '1 hour'";
@@ -34,6 +43,7 @@ record PipelineLists(InspectedPipeline pipeline) {
         List<Map<String, Object>> items = new ArrayList<>();
         try (Connection connection = pipeline.connect();
                 TopicScanner scanner = new TopicScanner(pipeline.cluster().kafka())) {
+            List<String> columns = columns(connection);
             Optional<String> next = new DeadLetterReader(scanner)
                     .page(
                             connection,
@@ -41,12 +51,12 @@ record PipelineLists(InspectedPipeline pipeline) {
                             pipeline.pipeline().deadLetterTopics(),
                             start,
                             PAGE,
-                            entry -> items.add(item(entry.letter())));
+                            entry -> items.add(item(entry.letter(), columns)));
             return new Page(items, next.orElse(""));
         }
     }
 
-    private Map<String, Object> item(DeadLetter letter) {
+    private Map<String, Object> item(DeadLetter letter, List<String> columns) {
         return Map.of(
                 "id",
                 letter.id(),
@@ -57,11 +67,12 @@ record PipelineLists(InspectedPipeline pipeline) {
                 "time",
                 Instant.ofEpochMilli(letter.record().timestamp()).toString(),
                 "command",
-                redrive(letter.id(), letter.position()));
+                redrive(letter.id(), letter.position()) + correction(letter.reason(), columns));
     }
 
     Page holds(String start) throws SQLException {
         try (Connection connection = pipeline.connect()) {
+            List<String> columns = columns(connection);
             HoldTables tables = HoldTables.of(
                     connection,
                     table -> pipeline.slot().isEmpty() || pipeline.tables().contains(table),
@@ -72,7 +83,10 @@ record PipelineLists(InspectedPipeline pipeline) {
                             .list(connection, pipeline.slots(), Optional.empty(), EVENTS_EACH, PAGE + 1, offset(start))
                             .stream()
                             .map(held -> Map.<String, Object>of(
-                                    "aggregate", held, "command", redrive(held.letter(), "EVENT_ID")))
+                                    "aggregate",
+                                    held,
+                                    "command",
+                                    redrive(held.letter(), "EVENT_ID") + correction(held.reason(), columns)))
                             .toList());
         }
     }
@@ -111,6 +125,28 @@ record PipelineLists(InspectedPipeline pipeline) {
         boolean plain = id.matches("[^-@\\p{C}]\\P{C}{0,199}");
         return pipeline.hints().complete("outboxctl deadletters redrive") + " "
                 + CommandHints.quoted(plain ? id : otherwise);
+    }
+
+    /** A shell refuses the placeholder, so no event is published with it. */
+    private String correction(String reason, List<String> columns) {
+        return Optional.ofNullable(WRONG_COLUMNS.get(reason))
+                .flatMap(role -> pipeline.pipeline().routers().stream()
+                        .flatMap(router -> router.column(role, columns).stream())
+                        .findFirst())
+                .map(column -> CommandHints.option("--set", column) + "=<VALUE>")
+                .orElse("");
+    }
+
+    private List<String> columns(Connection connection) throws SQLException {
+        List<String> columns = new ArrayList<>();
+        for (TableId table : pipeline.tables()) {
+            columns.addAll(Sql.list(
+                    connection,
+                    "SELECT attname FROM pg_attribute WHERE attrelid = to_regclass(?)",
+                    row -> row.getString(1),
+                    table.sql()));
+        }
+        return columns;
     }
 
     private static long offset(String start) {

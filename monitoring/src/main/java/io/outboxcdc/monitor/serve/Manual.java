@@ -40,12 +40,18 @@ public final class Manual {
     /** The page of this path as HTML; empty when there is none. */
     static Optional<String> at(String path) {
         if (!exists(path)) {
-            return Optional.empty();
+            return exists(path + "/") ? Optional.of(redirectToFolder(path)) : Optional.empty();
         }
         String name = fileName(path);
         String text = PageFile.text("manual" + name);
         String markdown = name.endsWith(MARKDOWN) ? text : asMarkdown(path, text);
         return Optional.of(html(path, markdown));
+    }
+
+    /** Relative links need the slash. Only the name of a folder that exists gets here, so it needs no escaping. */
+    private static String redirectToFolder(String path) {
+        String folder = path.substring(path.lastIndexOf('/') + 1);
+        return "<!doctype html>\n<meta http-equiv=\"refresh\" content=\"0; url=" + folder + "/\">\n";
     }
 
     private static String fileName(String path) {
@@ -99,6 +105,7 @@ public final class Manual {
 
     private static String html(String path, String markdown) {
         String title = markdown.lines().findFirst().orElse("").replaceFirst("^#\\s*", "");
+        String root = "../".repeat(path.split("/", -1).length - 2);
         return """
                 <!doctype html>
                 <html lang="en">
@@ -106,15 +113,16 @@ public final class Manual {
                 <meta charset="utf-8">
                 <meta name="viewport" content="width=device-width, initial-scale=1">
                 <meta name="color-scheme" content="light dark">
-                <title>%s</title>
+                <title>%1$s</title>
                 <link rel="icon" href="data:,">
                 <link rel="stylesheet" href="/page.css">
                 </head>
                 <body class="manual">
+                <nav><a href="%2$s">Slot monitor</a> · <a href="%2$sdocs/">Manual</a></nav>
                 <main>
-                %s</main>
+                %3$s</main>
                 </body>
                 </html>
-                """.formatted(title, RENDERER.render(selfContained(path, PARSER.parse(markdown))));
+                """.formatted(title, root, RENDERER.render(selfContained(path, PARSER.parse(markdown))));
     }
 }

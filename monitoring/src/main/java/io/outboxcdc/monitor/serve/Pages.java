@@ -48,7 +48,10 @@ public record Pages(
             default -> {
                 Optional<ChartRange> range = ChartRange.of(path, DETAIL);
                 yield range.isPresent()
-                        ? Answer.ok(JSON, StatusJson.detail(now, range.get(), pipeline, tokenConfigured, visible))
+                        ? Answer.ok(
+                                JSON,
+                                StatusJson.detail(
+                                        now, clock.instant(), range.get(), pipeline, tokenConfigured, visible))
                         : page(path);
             }
         };

@@ -24,6 +24,7 @@ import io.outboxcdc.pipeline.check.finding.CommandHints;
 import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -117,12 +118,14 @@ final class StatusJson {
      */
     static String detail(
             View view,
+            Instant now,
             ChartRange range,
             Optional<String> pipeline,
             boolean tokenConfigured,
             UnaryOperator<Diagnosis> visible) {
         ObjectNode detail = JSON.createObjectNode();
         detail.put("time", view.healthSample().time().toEpochMilli());
+        detail.put("now", now.toEpochMilli());
         Overview overview = new Overview(view);
         health(detail, view);
         view.health().pipelines().forEach((key, stages) -> {

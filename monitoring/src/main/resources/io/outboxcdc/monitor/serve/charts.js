@@ -122,7 +122,7 @@ function showSlot(slot, explained) {
   }
   const title = element("div", "title");
   const state = element("span", "quiet");
-  state.append(element("span", "state " + HEALTH[slot.health][0], slot.state), " for " + duration(Math.max(0, Date.now() - slot.since) / 1000));
+  state.append(element("span", "state " + HEALTH[slot.health][0], slot.state), " for " + duration(Math.max(0, monitorTime() - slot.since) / 1000));
   title.append(element("h3", "", key), state);
   const words = [title];
   if (!explained) words.push(element("p", "cause", slot.cause.replace(/\.?$/, ".")));

@@ -14,18 +14,33 @@ const STALE_MS = 30000;
 const STATEMENT = /^(SELECT|ALTER|CHECKPOINT|ROLLBACK|UPDATE)\b.*;$/;
 const COMMAND_GROUP = "(?:slot|audit|deadletters|holds|inbox|schema)";
 const VALUE = /(?:'[^']*'(?:\\''[^']*')*|[\w./@-]*[\w/])/.source;
-/** A command within a sentence. It does not match if an unknown option could take the next word as its value. */
-const COMMAND = new RegExp(`(outboxctl (?:slot drop \\w+|${COMMAND_GROUP} [a-z]+|(?!${COMMAND_GROUP})[a-z]+)`
-  + "(?: --(?:connector|connector-config|slot|table|topics|dead-letter-topic) " + VALUE
-  + "| --(?:watch|dry-run|missing|unverified|delete-offset)| --[a-z-]+(?=[.,;]|$))*(?![\\w/@-]|\\.\\w| --))");
+const REQUEST_MS = 10000;
 const byId = id => document.getElementById(id);
 const range = byId("range");
 let selected;
+let slotNames = [];
+/** The monitor's clock when it last answered, and the time of that answer's sample. The browser's clock may be wrong. */
+let answered;
+
+function monitorTime() {
+  return answered.now + performance.now() - answered.at;
+}
+
+/** A command within a sentence. It does not match if an unknown option could take the next word as its value. */
+function commandPattern() {
+  const options = "(?: --(?:connector|connector-config|slot|table|topics|dead-letter-topic) " + VALUE
+    + "| --(?:watch|dry-run|missing|unverified|delete-offset)| --[a-z-]+(?=[.,;]|$))*";
+  const named = slotNames.length ? `slot (?:recover|recreate)${options} (?:${slotNames.join("|")})|` : "";
+  return new RegExp(`(outboxctl (?:${named}slot drop \\w+|${COMMAND_GROUP} [a-z]+|(?!${COMMAND_GROUP})[a-z]+)`
+    + options + "(?![\\w/@-]|\\.\\w| --))");
+}
 
 function element(name, className, text) {
   const made = document.createElement(name);
   if (className) made.className = className;
-  if (text !== undefined) made.textContent = text;
+  // A state may break only after an underscore.
+  if (className?.startsWith("state ")) made.append(...text.split(/(?<=_)/).flatMap(part => [part, element("wbr")]));
+  else if (text !== undefined) made.textContent = text;
   return made;
 }
 
@@ -59,7 +74,7 @@ function commandBox(command) {
 /** Only a step has commands. Other text can quote what a user or another program wrote. */
 function paragraph(text, className) {
   if (className !== "step" && className !== "next") return element("p", className, text);
-  const parts = text.split(COMMAND);
+  const parts = text.split(commandPattern());
   const step = element("p", className);
   step.append(...parts.map((part, index) => index % 2 ? commandText(part) : part), ...parts.length === 3 ? copyButton(parts[1]) : []);
   return step;
@@ -106,16 +121,20 @@ function tone(state) {
   return state === "UNKNOWN" ? "middling" : "bad";
 }
 
-/** Preserves the text selection and the focus, because an alert may contain a command to copy. */
+/** Preserves the focus and a selected command. Other selected text stays as it is, until the selection ends. */
 function replaceChildren(parent, children) {
   const selection = getSelection();
-  if (!selection.isCollapsed && parent.contains(selection.anchorNode)) return;
+  const selects = !selection.isCollapsed && parent.contains(selection.anchorNode);
+  const code = text => [...parent.querySelectorAll("code")].find(each => each.textContent === text);
+  const command = selects && String(selection).trim();
+  if (selects && !code(command)) return;
   const controls = () => [...parent.querySelectorAll("a, button, summary")];
   const focused = controls().indexOf(document.activeElement);
   const open = [...parent.querySelectorAll("details[open]")].map(details => details.dataset.key);
   parent.replaceChildren(...children);
   parent.querySelectorAll("details").forEach(details => details.open = open.includes(details.dataset.key));
   controls()[focused]?.focus({ preventScroll: true });
+  if (selects && code(command)) selection.selectAllChildren(code(command));
 }
 
 function showList(id, items, nothing) {
@@ -129,7 +148,7 @@ function runbook(name, className, text = name) {
 /** The cause and the time left, unless they are the page's headline, then one step and the evidence. */
 function incidentCard(incident, headlined) {
   const card = element("div", "group");
-  const age = incident.subject + ", for " + duration((Date.now() - incident.since) / 1000);
+  const age = incident.subject + ", for " + duration((monitorTime() - incident.since) / 1000);
   if (!headlined) card.append(heading(incident.headline ?? incident.alerts[0]?.summary ?? "Waiting for events to flow again", age));
   if (incident.alerts.length === 0) return card;
   const names = element("p", "names");
@@ -239,15 +258,29 @@ function connectorItem(connector, isNew) {
   return item;
 }
 
-function show(detail) {
+function showFreshness(className, text) {
   const freshness = byId("freshness");
-  if (detail.time === 0) {
-    freshness.textContent = "Waiting for the first sample";
-    return;
-  }
-  const age = Date.now() - detail.time;
-  freshness.className = age > STALE_MS ? "stale" : "";
-  freshness.textContent = age > STALE_MS ? "The last sample is " + duration(age / 1000) + " old" : "Sampling; " + count(detail.alerts.length, "active alert");
+  freshness.className = className;
+  if (freshness.textContent !== text) freshness.textContent = text;
+}
+
+/** Runs on a timer too, because a monitor that hangs sends nothing. Returns whether the figures are stale. */
+function showAge() {
+  if (!answered) return false;
+  const age = Math.max(0, monitorTime() - answered.sampled);
+  byId("age").textContent = "The last sample is " + duration(age / 1000) + " old";
+  if (age <= STALE_MS) return false;
+  if (byId("freshness").className !== "stale") showFreshness("stale", "The data below is stale.");
+  showVerdict("UNKNOWN", "no current sample");
+  return true;
+}
+
+function show(detail) {
+  if (detail.time === 0) return showFreshness("", "Waiting for the first sample");
+  answered = { now: detail.now, at: performance.now(), sampled: detail.time };
+  slotNames = detail.slots.map(slot => slot.slot).filter(name => /^\w+$/.test(name));
+  const stale = showAge();
+  if (!stale) showFreshness("", "Sampling; " + count(detail.alerts.length, "active alert"));
   const notices = [...detail.receiver_failures.flatMap(text => advice(text, "bad")), ...detail.notices.flatMap(text => advice(text))];
   replaceChildren(byId("notices"), notices);
   byId("notices").hidden = notices.length === 0;
@@ -260,10 +293,9 @@ function show(detail) {
   const incidents = detail.incidents
     .map(incident => ({ ...incident, alerts: detail.alerts.filter(alert => alert.incident === incident.id && own(alert)) }))
     .filter(incident => own(incident) || incident.alerts.length);
-  const lead = age > STALE_MS ? undefined : incidents.find(incident => incident.alerts.length && explainsVerdict(incident, detail));
-  if (age > STALE_MS) showVerdict("UNKNOWN", "no current sample");
-  else if (lead) showVerdict((selected ?? detail).verdict, lead.headline);
-  else showHeadline(detail, rows, detail.alerts.filter(own));
+  const lead = stale ? undefined : incidents.find(incident => incident.alerts.length && explainsVerdict(incident, detail));
+  if (lead) showVerdict((selected ?? detail).verdict, lead.headline);
+  else if (!stale) showHeadline(detail, rows, detail.alerts.filter(own));
   showOverview(detail.overview, selected);
   showIncidents(incidents, lead, selected ? detail.resolved.filter(own) : []);
   document.querySelectorAll(".pipeline").forEach(part => part.hidden = !selected);
@@ -301,7 +333,7 @@ function detailUrl() {
 async function load() {
   const wanted = detailUrl();
   try {
-    const response = await fetch(wanted, { cache: "no-store", headers: authorization() });
+    const response = await fetch(wanted, { cache: "no-store", headers: authorization(), signal: AbortSignal.timeout(REQUEST_MS) });
     if (!response.ok) throw new Error("HTTP " + response.status);
     const detail = await response.json();
     // The user may have chosen another range or pipeline meanwhile.
@@ -309,9 +341,7 @@ async function load() {
     show(detail);
     if (detailUrl() !== wanted) await load();
   } catch (failure) {
-    const freshness = byId("freshness");
-    freshness.className = "stale";
-    freshness.textContent = "The monitor is unreachable. The data below may be stale.";
+    showFreshness("stale", "The monitor is unreachable. The data below may be stale.");
     showVerdict("UNKNOWN", "no current sample");
   }
 }
@@ -335,9 +365,11 @@ function remember(name, value) {
 
 function restore() {
   // A link can carry the token, which must not stay in the address bar.
-  if (place().has("token")) {
-    useToken(place().get("token").replaceAll(" ", "+"));
-    remember("token", "");
+  const [carried, token] = /[#&]token=(.*?)(?=&(?:pipeline|event|range)=|$)/.exec(location.hash) ?? [];
+  if (carried) {
+    useToken(new URLSearchParams("token=" + token.replace(/[&+]/g, encodeURIComponent)).get("token"));
+    const rest = location.hash.replace(carried, "").replace(/^[#&]/, "");
+    history.replaceState(null, "", rest ? "#" + rest : location.pathname);
   }
   const value = "/" + place().get("range");
   range.value = [...range.options].some(option => option.value === value) ? value : "";
@@ -347,6 +379,7 @@ range.addEventListener("change", () => { remember("range", range.value.slice(1))
 addEventListener("hashchange", () => { restore(); load(); });
 addPager(byId("overview-pager"), step => { overviewPage += step; load(); });
 addPager(byId("wal-pager"), step => { walPage += step; load(); });
+setInterval(showAge, 1000);
 startLists();
 restore();
 refresh();

@@ -8,6 +8,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -296,6 +299,51 @@ class NotificationQueueTest {
             assertThat(one.path("endsAt").asText()).isEqualTo("2026-03-01T12:12:00Z");
             assertThat(one.at("/annotations/description").asText()).startsWith("found It ended at");
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4, 200})
+    void manyLongAlertsFitDiscordsLimit(int slots) {
+        String statement = "ALTER SYSTEM SET max_slot_wal_keep_size = '10240MB';";
+        String detail = "The slot has been invalidated <here>. ".repeat(10) + ("\n" + statement).repeat(40);
+        List<Alert> alerts = IntStream.range(0, slots)
+                .mapToObj(slot -> new Alert(
+                        AlertRule.SLOT_LOST,
+                        Map.of("database", "shop", "slot", "slot_" + slot),
+                        detail,
+                        "",
+                        NOW,
+                        Optional.empty()))
+                .toList();
+
+        deliver(webhook(), NOW, alerts);
+
+        assertThat(received).hasSize(1);
+        assertThat(received.get(0).path("alerts")).hasSize(slots);
+        String text = received.get(0).path("text").asText();
+        assertThat(text).hasSizeLessThanOrEqualTo(2000).endsWith(LINKS.page());
+        IntStream.range(0, Math.min(slots, 4)).forEach(slot -> assertThat(text).contains("slot_" + slot));
+        assertThat(text.lines().filter(line -> line.startsWith("ALTER"))).allMatch(line -> line.startsWith(statement));
+    }
+
+    @Test
+    void aRejectedAlertBlocksNoOtherOfItsGroupEvenAfterARestart() {
+        refused = "OutboxSlotLost";
+        List<Alert> alerts = List.of(alert(AlertRule.SLOT_LOST), alert(AlertRule.TASK_FAILED));
+        NotificationQueue<Alert> before = webhook();
+        deliver(before, NOW, alerts);
+        NotificationQueue<Alert> queue = webhook();
+        queue.restore(before.save());
+
+        for (int minute = 1; minute <= 3; minute++) {
+            deliver(queue, NOW.plusSeconds(60L * minute), alerts);
+        }
+        deliver(queue, NOW.plusSeconds(240), List.of(alerts.get(0), alerts.get(1), alert(AlertRule.OFFSET_GAP)));
+
+        assertThat(received)
+                .extracting(message -> message.findValuesAsText("name"))
+                .containsExactly(List.of("OutboxTaskFailed"), List.of("OutboxOffsetGap"));
+        assertThat(queue.failure()).isPresent();
     }
 
     private NotificationQueue<Alert> webhook() {

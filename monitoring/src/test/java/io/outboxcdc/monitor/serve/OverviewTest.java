@@ -58,7 +58,8 @@ class OverviewTest {
         HealthSample sample = TestSamples.of(SampleBuilder.healthy().recovered(120, 500), Forecast.NONE);
         View view = View.NONE.after(sample, List.of(), List.of(), HealthReport.NONE, Histories.NONE);
 
-        String detail = StatusJson.detail(view, ChartRange.HOUR, Optional.empty(), false, all -> all);
+        String detail = StatusJson.detail(
+                view, view.healthSample().time(), ChartRange.HOUR, Optional.empty(), false, all -> all);
 
         assertThat(new ObjectMapper().readTree(detail).at("/slots/0/root_cause").asText())
                 .contains("recovery", "120 of 500");

@@ -77,7 +77,8 @@ class PagesTest {
             LINK.matcher(answer.body())
                     .results()
                     .map(found -> page.resolve(found.group(1)))
-                    .filter(target -> !target.isAbsolute())
+                    // The status page needs a sample.
+                    .filter(target -> !target.isAbsolute() && !target.getPath().equals("/"))
                     .forEach(next::add);
         }
 
