@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -67,10 +68,13 @@ public class RecoveryReadinessIT extends EachPostgresVersion {
                 "ALTER TABLE outbox OWNER TO outbox_owner",
                 "CREATE TABLE orders (id int)",
                 "CREATE PUBLICATION outbox FOR TABLE outbox, orders");
+        Map<String, String> settings = new HashMap<>(Map.of("recovery.writers.lock", "true"));
 
-        assertThat(findings(Map.of())).singleElement().asString().contains("recovery.rows.kept");
-        assertThat(findings(ROWS_KEPT)).isEmpty();
-        assertThat(findings(Map.of("recovery.rows.kept", "true", "table.include.list", "public.outbox,public.orders")))
+        assertThat(findings(settings)).singleElement().asString().contains("recovery.rows.kept");
+        settings.putAll(ROWS_KEPT);
+        assertThat(findings(settings)).isEmpty();
+        settings.put("table.include.list", "public.outbox,public.orders");
+        assertThat(findings(settings))
                 .singleElement()
                 .asString()
                 .contains("[RECOVERY_NEEDS_OPERATOR]", "public.orders");
