@@ -63,11 +63,8 @@ class AggregateLocksIT {
     @ParameterizedTest
     @CsvSource({"ENABLE, false", "DISABLE, true"})
     void numberingAtCommitReplacesTheLock(String state, boolean locks) {
-        start(Postgres.newDatabase());
-        database.execute("""
-                CREATE FUNCTION number() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';
-                CREATE TRIGGER outbox_number_at_commit AFTER INSERT ON outbox EXECUTE FUNCTION number();
-                ALTER TABLE outbox %s TRIGGER outbox_number_at_commit""".formatted(state));
+        start(Postgres.newDatabase(), "outbox.sql.settings.polling=on");
+        database.execute("ALTER TABLE outbox " + state + " TRIGGER outbox_number_at_commit");
 
         assertThat(locksOfAnEvent() > 0).isEqualTo(locks);
     }
@@ -145,7 +142,7 @@ class AggregateLocksIT {
     private int locksOfAnEvent() {
         return transaction().execute(status -> {
             publish(1, "a");
-            return database.queryForObject(LOCKS, Integer.class);
+            return database.queryForObject(LOCKS + " AND mode = 'ExclusiveLock'", Integer.class);
         });
     }
 
