@@ -21,12 +21,13 @@ final class ServerOrder {
      */
     record Facts(boolean recordsCommitOrder, int lockLimit) {}
 
-    /** The relay reads no commit timestamps, so its table needs the trigger. */
+    /** The relay reads no commit timestamps, so it needs its trigger. A default for published_at leaves the rows to the connector. */
     private static final String FACTS = """
-            SELECT EXISTS (SELECT FROM pg_trigger
+            SELECT CASE
+                    WHEN EXISTS (SELECT FROM pg_attribute WHERE attrelid = outbox AND attname = 'published_at' AND NOT atthasdef)
+                    THEN EXISTS (SELECT FROM pg_trigger
                         WHERE tgrelid = outbox AND tgname = 'outbox_number_at_commit' AND tgenabled IN ('O', 'A'))
-                    OR (current_setting('track_commit_timestamp')::boolean
-                        AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = outbox AND attname = 'published_at')),
+                    ELSE current_setting('track_commit_timestamp')::boolean END,
                 current_setting('max_locks_per_transaction')::int * current_setting('max_connections')::int / 2
             FROM to_regclass(?) AS outbox""";
 

@@ -61,10 +61,14 @@ class AggregateLocksIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"ENABLE, false", "DISABLE, true"})
-    void numberingAtCommitReplacesTheLock(String state, boolean locks) {
+    @CsvSource({
+        "ENABLE TRIGGER outbox_number_at_commit, false",
+        "DISABLE TRIGGER outbox_number_at_commit, true",
+        "ALTER published_at SET DEFAULT now(), true"
+    })
+    void numberingAtCommitReplacesTheLockWhileItIsInEffect(String change, boolean locks) {
         start(Postgres.newDatabase(), "outbox.sql.settings.polling=on");
-        database.execute("ALTER TABLE outbox " + state + " TRIGGER outbox_number_at_commit");
+        database.execute("ALTER TABLE outbox " + change);
 
         assertThat(locksOfAnEvent() > 0).isEqualTo(locks);
     }

@@ -22,7 +22,8 @@ final class Postgres {
             return EmbeddedPostgres.builder()
                     .setServerConfig("wal_level", walLevel)
                     .setServerConfig("outbox.shared_roles", "on")
-                    .setServerConfig("track_commit_timestamp", "on")
+                    // Without commit timestamps, the starter locks.
+                    .setServerConfig("outbox.writers_lock", "on")
                     .setPGStartupWait(Duration.ofMinutes(2))
                     .start();
         } catch (IOException e) {
