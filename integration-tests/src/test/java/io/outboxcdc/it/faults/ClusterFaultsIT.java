@@ -2,16 +2,12 @@ package io.outboxcdc.it.faults;
 
 import io.outboxcdc.delivery.ledger.Aggregate;
 import io.outboxcdc.it.fixture.TestKafka;
-import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.stack.ConnectorStatus;
 import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackProcess;
 import io.outboxcdc.stack.StackSize;
 import io.outboxcdc.stack.StackWorker;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
@@ -19,7 +15,6 @@ import java.nio.file.Files;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
@@ -81,7 +76,7 @@ class ClusterFaultsIT extends PipelineTrials {
     void theLeaderOfTheEventsTopicKilledAgainAndAgain() throws Exception {
         try (Trial trial = stack.trial("leader of the events' topic SIGKILL, three brokers")) {
             for (int round = 0; round < LEADER_KILLS; round++) {
-                killUntilEventsFlow(trial, leaderOf("outbox.event.order"));
+                killUntilEventsFlow(trial, FaultStack.leaderOf(stack.stack(), "outbox.event.order"));
             }
 
             assertThat(trial.finish()).matches(Outcome::keepsThePromise);
@@ -143,21 +138,6 @@ class ClusterFaultsIT extends PipelineTrials {
             trial.fault(victim::kill);
         } finally {
             victim.start();
-        }
-    }
-
-    private StackProcess leaderOf(String topic) throws Exception {
-        try (Admin admin = TestStacks.admin(stack.stack().bootstrapServers())) {
-            // A topic that was just made is not known to each broker yet.
-            TopicDescription found = await().atMost(SOON)
-                    .ignoreExceptionsMatching(e -> e.getCause() instanceof UnknownTopicOrPartitionException)
-                    .until(
-                            () -> admin.describeTopics(List.of(topic))
-                                    .allTopicNames()
-                                    .get()
-                                    .get(topic),
-                            Objects::nonNull);
-            return stack.brokers().get(found.partitions().get(0).leader().id() - 1);
         }
     }
 }

@@ -178,7 +178,7 @@ final class FailoverRun implements AutoCloseable {
         try (Connection connection = cluster.address().connect()) {
             return Sql.list(
                             connection,
-                            "SELECT aggregate_id, id FROM outbox ORDER BY (payload::jsonb ->> 'version')::int",
+                            "SELECT aggregate_id, id FROM outbox ORDER BY (payload::jsonb ->> 'version')::int, pg_xact_commit_timestamp(xmin)",
                             row -> Map.entry(row.getString(1), row.getObject(2, UUID.class)))
                     .stream()
                     .collect(groupingBy(Map.Entry::getKey, mapping(Map.Entry::getValue, toList())));

@@ -21,6 +21,9 @@ import io.outboxcdc.stack.StackProcess;
 import io.outboxcdc.stack.StackSize;
 import io.outboxcdc.stack.StackWorker;
 import io.outboxcdc.stack.StartupProgress;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -31,11 +34,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 
+import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.awaitility.Awaitility.await;
 
 /** One stack for the trials of a class, and what they do to it. */
@@ -290,6 +295,21 @@ final class FaultStack implements SqlDatabase, AutoCloseable {
                 trial.committed(ORDER, first);
                 trial.committed(ORDER, second);
             }
+        }
+    }
+
+    static StackProcess leaderOf(LocalStack stack, String topic) throws Exception {
+        try (Admin admin = TestStacks.admin(stack.bootstrapServers())) {
+            // A topic that was just made is not known to each broker yet.
+            TopicDescription found = await().atMost(SOON)
+                    .ignoreExceptionsMatching(e -> e.getCause() instanceof UnknownTopicOrPartitionException)
+                    .until(
+                            () -> admin.describeTopics(List.of(topic))
+                                    .allTopicNames()
+                                    .get()
+                                    .get(topic),
+                            Objects::nonNull);
+            return stack.brokers().get(found.partitions().get(0).leader().id() - 1);
         }
     }
 

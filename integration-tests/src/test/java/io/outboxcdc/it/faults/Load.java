@@ -13,7 +13,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -26,8 +28,8 @@ import java.util.concurrent.TimeUnit;
  * go on when the database comes back.
  *
  * <p>An event is acknowledged to the ledger only after its commit returned. When the connection is lost during a commit the
- * writer asks for a row that each of its transactions has raised. Each event raises its aggregate's counter under the row's
- * lock, which is held until commit.
+ * writer asks for a row that each of its transactions has raised. As an ORM does, a writer inserts its events
+ * without a lock, and then raises each aggregate's counter, which therefore has the commit order.
  */
 public final class Load implements AutoCloseable {
 
@@ -71,6 +73,18 @@ public final class Load implements AutoCloseable {
             load.threads.execute(load.new Writer(new Random(load.seeds.nextLong())));
         }
         return load;
+    }
+
+    /** Commits one more event, with this text in its payload. */
+    UUID write(Aggregate aggregate, String text) throws SQLException {
+        try (Connection connection = database.connect()) {
+            connection.setAutoCommit(false);
+            UUID id = insert(connection, aggregate, text);
+            long version = raise(connection, aggregate);
+            connection.commit();
+            ledger.committed(id, aggregate, version);
+            return id;
+        }
     }
 
     /** Ends the writers after their current transaction; what they acknowledged is then complete. */
@@ -132,12 +146,16 @@ public final class Load implements AutoCloseable {
 
         private void transact(Connection connection) throws SQLException {
             long number = raise(connection, itself);
-            List<Written> events = new ArrayList<>();
+            Map<Aggregate, UUID> inserted = new LinkedHashMap<>();
             for (Aggregate aggregate : choose(random)) {
-                events.add(append(connection, aggregate));
+                inserted.put(aggregate, insert(connection, aggregate, "x".repeat(200)));
                 if (random.nextInt(4) == 0) {
                     pause(random.nextInt(10));
                 }
+            }
+            List<Written> events = new ArrayList<>();
+            for (Map.Entry<Aggregate, UUID> event : inserted.entrySet()) {
+                events.add(new Written(event.getValue(), event.getKey(), raise(connection, event.getKey())));
             }
             if (random.nextInt(ROLLBACK_ONE_IN) == 0) {
                 connection.rollback();
@@ -201,19 +219,18 @@ public final class Load implements AutoCloseable {
         }
     }
 
-    private static Written append(Connection connection, Aggregate aggregate) throws SQLException {
-        long version = raise(connection, aggregate);
+    private static UUID insert(Connection connection, Aggregate aggregate, String text) throws SQLException {
         UUID id = UUID.randomUUID();
         try (PreparedStatement insert = connection.prepareStatement("""
                 INSERT INTO public.outbox (id, aggregate_type, aggregate_id, event_type, payload)
-                VALUES (?, ?, ?, 'Changed', jsonb_build_object('version', ?, 'text', repeat('x', 200)))""")) {
+                VALUES (?, ?, ?, 'Changed', jsonb_build_object('text', ?))""")) {
             insert.setObject(1, id);
             insert.setString(2, aggregate.type());
             insert.setString(3, aggregate.id());
-            insert.setLong(4, version);
+            insert.setString(4, text);
             insert.executeUpdate();
         }
-        return new Written(id, aggregate, version);
+        return id;
     }
 
     private static void pause(long milliseconds) {

@@ -59,6 +59,7 @@ final class Trial implements AutoCloseable {
     private int taskRestarts;
     private long nextLook = begin;
     private boolean monitored;
+    private volatile boolean lettersAreFinal = true;
 
     private Trial(LocalStack stack, String name, Profile profile, double transactionsPerSecond) throws SQLException {
         this.stack = stack;
@@ -104,6 +105,12 @@ final class Trial implements AutoCloseable {
         for (UUID id : ids) {
             ledger.committed(id, aggregate, ++sequence);
         }
+    }
+
+    /** Commits an event that becomes a dead letter. It counts as outstanding until a redrive delivers it in its place. */
+    UUID writeForRedrive(Aggregate aggregate, String text) throws SQLException {
+        lettersAreFinal = false;
+        return load.orElseThrow().write(aggregate, text);
     }
 
     /** What all that is random in this trial begins with. */
@@ -267,7 +274,9 @@ final class Trial implements AutoCloseable {
         secondsWithArrivals.add(Duration.ofNanos(System.nanoTime() - begin).toSeconds());
         event.id().ifPresent(id -> {
             if (event.deadLetterReason().isPresent()) {
-                ledger.seenAsDeadLetter(id);
+                if (lettersAreFinal) {
+                    ledger.seenAsDeadLetter(id);
+                }
             } else {
                 ledger.seen(id);
                 flow.arrived(id);
