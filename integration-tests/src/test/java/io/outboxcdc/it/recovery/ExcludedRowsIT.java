@@ -280,6 +280,11 @@ class ExcludedRowsIT extends OperatedPipeline {
         deliver(OWN);
         awaitHealthy();
         outbox.execute(SWAP.replace("COMMIT", "ALTER PUBLICATION own ADD TABLE own; COMMIT"));
+        deliver(OWN);
+        // This monitor cannot compare, because it does not know Kafka.
+        assertPendingAfterRestart(OWN);
+        assertThat(json(0, "slot recover --connector own").path("status").asText())
+                .isEqualTo("nothing-to-do");
         outbox.execute("CREATE TABLE other (id int); ALTER PUBLICATION own ADD TABLE other");
         deliver(OWN);
         awaitHealthy();

@@ -192,9 +192,7 @@ public final class SlotDatabase {
     public void markCompared(long before, Consumer<String> progress) {
         for (TableId outbox : outboxes) {
             try {
-                ComparisonMark mark = new ComparisonMark(connection, name);
-                mark.writeCompared(outbox, before);
-                mark.writeRecovered(outbox);
+                new ComparisonMark(connection, name).writeRecovered(outbox, before);
             } catch (SQLException e) {
                 progress.accept("The recovery of " + outbox + " is not recorded: " + SqlErrors.firstLine(e)
                         + ". If OutboxEventsOwed keeps firing, rerun the command as the table's owner.");

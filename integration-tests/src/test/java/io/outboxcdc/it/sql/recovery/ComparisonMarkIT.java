@@ -28,23 +28,23 @@ class ComparisonMarkIT extends EachPostgresVersion {
         try (Connection owner = database.connect();
                 Connection monitor = database.connect("outbox_monitor")) {
             ComparisonMark seen = new ComparisonMark(monitor, "one");
-            new ComparisonMark(owner, "one_more").writeRecovered(TABLE);
+            new ComparisonMark(owner, "one_more").writeRecovered(TABLE, 7);
             assertThat(seen.read(List.of(TABLE)).recovered()).isEmpty();
 
-            new ComparisonMark(owner, "one").writeRecovered(TABLE);
+            new ComparisonMark(owner, "one").writeRecovered(TABLE, 7);
             String first = seen.read(List.of(TABLE)).recovered();
-            new ComparisonMark(owner, "one").writeRecovered(TABLE);
+            new ComparisonMark(owner, "one").writeRecovered(TABLE, 7);
 
             assertThat(first).isNotEmpty().isLessThan(seen.read(List.of(TABLE)).recovered());
             new ComparisonMark(owner, "one").writeCompared(TABLE, 42);
             assertThat(seen.read(List.of(TABLE)).before()).contains(42L);
-            assertThatThrownBy(() -> seen.writeRecovered(TABLE)).isInstanceOf(SQLException.class);
+            assertThatThrownBy(() -> seen.writeRecovered(TABLE, 7)).isInstanceOf(SQLException.class);
             assertThat(monitor.getAutoCommit()).isTrue();
         }
         String comment = "SELECT obj_description(%s) FROM pg_class WHERE relname = 'Out box'";
         assertThat(database.one(comment.formatted("oid, 'pg_class'"))).isEqualTo("of the table");
         assertThat(database.one(comment.formatted("reltype, 'pg_type'")).lines())
-                .hasSize(4)
+                .hasSize(5)
                 .startsWith("it's ours?");
     }
 }

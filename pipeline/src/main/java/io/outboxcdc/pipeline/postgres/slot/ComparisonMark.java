@@ -57,7 +57,12 @@ public record ComparisonMark(Connection connection, String slot) {
     }
 
     /** Needs the privileges of the table's owner, and a connection in auto-commit mode. */
-    public void writeRecovered(TableId outbox) throws SQLException {
+    public void writeRecovered(TableId outbox, long before) throws SQLException {
+        if (registered(outbox).isPresent()) {
+            writeCompared(outbox, before);
+        }
+        // Also for a registered slot, because a monitor may be unable to read the registry.
+        replaceLine(outbox, comparedPrefix(), Long.toString(before));
         replaceLine(outbox, recoveredPrefix(), Sql.text(connection, NOW));
     }
 
