@@ -1382,6 +1382,30 @@ tests:
       - eval_time: 30m
         alertname: OutboxInboxParked
         exp_alerts: []
+  - name: OutboxInboxOverdue fires
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_inbox_wait_seconds{database="shop"}'
+        values: '0+60x120'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: OutboxInboxOverdue
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              database: shop
+            exp_annotations:
+              summary: "An inbox message has waited too long (database shop)"
+              runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxinboxoverdue
+  - name: OutboxInboxOverdue does not fire on the look-alike, retries that succeed within minutes
+    interval: 1m
+    input_series:
+      - series: 'outbox_slot_inbox_wait_seconds{database="shop"}'
+        values: '600x120'
+    alert_rule_test:
+      - eval_time: 30m
+        alertname: OutboxInboxOverdue
+        exp_alerts: []
   - name: OutboxUpkeepFailing fires
     interval: 1m
     input_series:

@@ -382,6 +382,14 @@ groups:
         annotations:
           summary: A consumer has parked messages (database {{ $labels.database }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxinboxparked
+      - alert: OutboxInboxOverdue
+        expr: '(outbox_slot_inbox_wait_seconds > 900) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxInboxOverdue", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
+        keep_firing_for: 60s
+        labels:
+          severity: warning
+        annotations:
+          summary: An inbox message has waited too long (database {{ $labels.database }})
+          runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxinboxoverdue
       - alert: OutboxPartitionsShort
         expr: '(outbox_slot_outbox_partitions_ahead_ratio < 0.7) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxPartitionsShort", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'
         for: 300s

@@ -67,6 +67,11 @@ record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts>
             case INBOX_PARKED ->
                 Diagnosis.of(FINDING, "Later messages with the same keys are blocked.")
                         .step("Run outboxctl inbox list.");
+            case INBOX_OVERDUE ->
+                Diagnosis.of(
+                                FINDING,
+                                "Its handler keeps failing, its key is blocked, or its consumer is stopped or slow.")
+                        .step("Run outboxctl inbox list --include-retrying.");
             case PREFLIGHT ->
                 Diagnosis.NONE
                         .with(FINDING, database.preflight().stream().findFirst())

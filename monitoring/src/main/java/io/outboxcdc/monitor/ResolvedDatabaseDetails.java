@@ -27,6 +27,7 @@ final class ResolvedDatabaseDetails {
             case DATABASE_UNREADABLE -> "It is reachable again.";
             case UPKEEP_FAILING -> "No maintenance run has failed since.";
             case INBOX_PARKED -> "No message is parked now.";
+            case INBOX_OVERDUE -> "No inbox message is overdue now.";
             case CHECKPOINT_BLOCKED -> "The checkpointer no longer waits for a slot.";
             case COMMITS_DELAYED -> "Commits no longer wait for a connector or an absent standby.";
             case PREFLIGHT -> "No findings remain.";

@@ -235,7 +235,8 @@ class CauseFirstTest {
     private void watch(int minutes, HealthSample sample, Measurement... more) {
         List<Measurement> measured = new ArrayList<>(TestSamples.measure(sample));
         measured.addAll(List.of(more));
-        Backlog backlog = new Backlog(Optional.empty(), Reading.known(0L), Reading.known(HeldCount.NONE));
+        Backlog backlog =
+                new Backlog(Optional.empty(), Reading.known(0L), Reading.known(HeldCount.NONE), Duration.ZERO);
         HealthReport report = HealthReport.of(sample, Map.of("shop/outbox", backlog), List.of());
         for (int i = 0; i < minutes; i++) {
             now = now.plusSeconds(60);

@@ -109,7 +109,8 @@ class EventIdPrivacyTest {
         List<Measurement> measured = TestSamples.measure(sample);
         AlertDetails details = new AlertDetails(Set.of("hunter2"), Duration.ZERO, Map.of(), Map.of());
         List<Alert> alerts = engine.evaluate(NOW, measured, details.of(sample, measured, Map.of()));
-        Backlog backlog = new Backlog(Optional.empty(), Reading.known(0L), Reading.known(HeldCount.NONE));
+        Backlog backlog =
+                new Backlog(Optional.empty(), Reading.known(0L), Reading.known(HeldCount.NONE), Duration.ZERO);
         return View.NONE
                 .after(
                         sample,

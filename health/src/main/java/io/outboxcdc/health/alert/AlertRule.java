@@ -167,6 +167,7 @@ public enum AlertRule {
             Hold.MINUTES_5,
             "Events wait for a consumer group that has stopped"),
     INBOX_PARKED(WARNING, above(Metric.INBOX_PARKED_MESSAGES, 0), Hold.NONE, "A consumer has parked messages"),
+    INBOX_OVERDUE(WARNING, above(Metric.INBOX_WAIT_SECONDS, 900), Hold.NONE, "An inbox message has waited too long"),
     PARTITIONS_SHORT(
             WARNING,
             below(Metric.OUTBOX_PARTITIONS_AHEAD_RATIO, 0.7),

@@ -89,6 +89,7 @@ public enum Metric {
     RELAY_INSTANCES(Of.DATABASE, "Running polling relay instances"),
 
     INBOX_PARKED_MESSAGES(Of.DATABASE, "Parked messages in all inboxes of the database"),
+    INBOX_WAIT_SECONDS(Of.DATABASE, "Age of the oldest inbox message that is waiting or being retried; 0 if none"),
     UPKEEP_ROUNDS(Kind.COUNTER, Of.UPKEEP, "Maintenance runs; only if the monitor runs maintenance"),
     UPKEEP_FAILING(Of.DATABASE, "Whether the last maintenance run failed"),
 

@@ -56,6 +56,9 @@ public final class UnresolvedWatch implements AutoCloseable {
             counts.parked()
                     .ifPresent(parked ->
                             all.add(new Measurement(Metric.INBOX_PARKED_MESSAGES, List.of(name), (double) parked)));
+            counts.inboxWait()
+                    .ifPresent(wait -> all.add(
+                            new Measurement(Metric.INBOX_WAIT_SECONDS, List.of(name), (double) wait.toSeconds())));
             counts.held().forEach((slot, held) -> {
                 all.add(new Measurement(Metric.HELD_AGGREGATES, List.of(name, slot), (double) held.aggregates()));
                 all.add(new Measurement(Metric.HELD_EVENTS, List.of(name, slot), (double) held.events()));

@@ -67,6 +67,7 @@ public final class UnresolvedCounts implements AutoCloseable {
     private final Map<String, Map<String, Long>> letters = new ConcurrentHashMap<>();
     private final Map<String, Reading<Long>> lettersByPipeline = new ConcurrentHashMap<>();
     private final Map<String, Reading<Long>> parkedByPipeline = new ConcurrentHashMap<>();
+    private final Map<String, Duration> waitByPipeline = new ConcurrentHashMap<>();
     private final Map<String, Reading<HeldCount>> heldByPipeline = new ConcurrentHashMap<>();
     private final Map<String, HeldCount> held = new ConcurrentHashMap<>();
     private volatile OptionalLong parked = OptionalLong.empty();
@@ -126,6 +127,11 @@ public final class UnresolvedCounts implements AutoCloseable {
         return parked;
     }
 
+    /** The longest wait of an inbox message that is not parked; empty until the first read. */
+    public Optional<Duration> inboxWait() {
+        return Optional.ofNullable(waitByPipeline.get(database.name()));
+    }
+
     public List<TableId> parkedInboxes() {
         return parkedInboxes;
     }
@@ -149,7 +155,8 @@ public final class UnresolvedCounts implements AutoCloseable {
                         ? Optional.of(lettersByPipeline.getOrDefault(key, Backlog.NOT_COUNTED))
                         : Optional.ofNullable(lettersByPipeline.get(key)),
                 parkedByPipeline.getOrDefault(key, Backlog.NOT_COUNTED),
-                heldByPipeline.getOrDefault(key, Reading.known(HeldCount.NONE)));
+                heldByPipeline.getOrDefault(key, Reading.known(HeldCount.NONE)),
+                waitByPipeline.getOrDefault(key, Duration.ZERO));
     }
 
     private void read(Map<String, PublicationFacts> bySlot) {
@@ -159,6 +166,7 @@ public final class UnresolvedCounts implements AutoCloseable {
         countRelayLetters();
         Reading<ParkedMessages> messages = connection.attempt(ParkedMessages::read);
         messages.value().ifPresent(found -> {
+            waitByPipeline.put(database.name(), found.longestWait(Set.of()));
             parked = OptionalLong.of(found.total());
             parkedInboxes = found.counts().stream()
                     .map(ParkedMessages.Count::inbox)
@@ -177,6 +185,7 @@ public final class UnresolvedCounts implements AutoCloseable {
                     .map(facts -> facts.tables(slot))
                     .orElse(List.of(slot.tableId()))
                     .forEach(table -> foreign.remove(table.schema()));
+            messages.value().ifPresent(found -> waitByPipeline.put(slot.key(), found.longestWait(foreign)));
             parkedByPipeline.put(slot.key(), messages.flatMap(found -> ParkedCount.of(found, foreign)));
         }
         for (ExpectedSlot slot : database.slots()) {

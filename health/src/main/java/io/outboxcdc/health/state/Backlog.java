@@ -3,6 +3,7 @@ package io.outboxcdc.health.state;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.postgres.table.HeldCount;
 
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -10,8 +11,10 @@ import java.util.Optional;
  *
  * @param deadLetters unresolved ones; empty if Kafka is not configured
  * @param parked inbox messages
+ * @param inboxWait the longest wait of an inbox message that is not parked
  */
-public record Backlog(Optional<Reading<Long>> deadLetters, Reading<Long> parked, Reading<HeldCount> held) {
+public record Backlog(
+        Optional<Reading<Long>> deadLetters, Reading<Long> parked, Reading<HeldCount> held, Duration inboxWait) {
 
     public static final Reading<Long> NOT_COUNTED = Reading.unknown("not counted yet");
 }

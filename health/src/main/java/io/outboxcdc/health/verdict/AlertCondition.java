@@ -31,6 +31,7 @@ public record AlertCondition(String name, Health health, String summary, Map<Str
             AlertRule.AGGREGATES_HELD,
             AlertRule.AGGREGATES_HELD_LONG,
             AlertRule.INBOX_PARKED,
+            AlertRule.INBOX_OVERDUE,
             AlertRule.CONNECT_UNREADABLE,
             AlertRule.RELAY_LATE);
 

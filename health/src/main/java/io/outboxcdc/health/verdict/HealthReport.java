@@ -47,7 +47,7 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
                     .orElse(List.of());
             List<Stage> stages = new ArrayList<>(source(withTables(database, slot), slot));
             stages.add(Stage.topics(slot.observation(), backlog.deadLetters()).withHeld(backlog.held()));
-            stages.add(Stage.consumers(backlog.parked(), lags));
+            stages.add(Stage.consumers(backlog.parked(), lags).withInboxWait(backlog.inboxWait()));
             stages.add(AuditStage.of(slot.observation()));
             pipelines.put(key, stages);
         }
@@ -62,7 +62,7 @@ public record HealthReport(Map<String, List<Stage>> pipelines, List<AlertConditi
                 List<Stage> stages = new ArrayList<>(List.of(database(database.name(), database.reading(), alerts)));
                 relay.ifPresent(stage ->
                         stages.add(stage.withLetters(backlog.deadLetters()).withHeld(backlog.held())));
-                stages.add(Stage.consumers(backlog.parked(), List.of()));
+                stages.add(Stage.consumers(backlog.parked(), List.of()).withInboxWait(backlog.inboxWait()));
                 relay.ifPresent(stage -> stages.add(AuditStage.notAudited(AuditFacts.RELAYED)));
                 pipelines.put(database.name(), stages);
             }

@@ -18,8 +18,10 @@ import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.kafka.GroupLag;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.table.HeldCount;
+import io.outboxcdc.pipeline.postgres.table.ParkedMessages;
 import io.outboxcdc.sql.internal.task.TaskCode;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -248,6 +250,13 @@ public record Stage(
                 .map(count -> "; " + Words.count(count, "unresolved dead letter"))
                 .map(text -> new Stage(name, Health.worst(Stream.of(health, DEGRADED)), detail + text, brief + text))
                 .orElse(this);
+    }
+
+    /** Adds the longest wait of an inbox message, if it is overdue. */
+    Stage withInboxWait(Duration wait) {
+        return wait.compareTo(ParkedMessages.OVERDUE_AFTER) > 0
+                ? new Stage(name, DEGRADED, detail + "; an inbox message has waited for " + Words.duration(wait))
+                : this;
     }
 
     /** Adds the held aggregates, unless there are none or the stage already says why nothing could be counted. */

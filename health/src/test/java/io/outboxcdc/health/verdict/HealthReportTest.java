@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class HealthReportTest {
 
     private static final Backlog NO_BACKLOG =
-            new Backlog(Optional.empty(), Reading.known(0L), Reading.known(HeldCount.NONE));
+            new Backlog(Optional.empty(), Reading.known(0L), Reading.known(HeldCount.NONE), Duration.ZERO);
 
     @Test
     void alertConditionsCountAtOnceUnlessDisabled() {

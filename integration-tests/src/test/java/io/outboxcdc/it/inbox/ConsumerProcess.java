@@ -1,14 +1,14 @@
 package io.outboxcdc.it.inbox;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import java.util.List;
-import java.io.File;
 import io.outboxcdc.it.fixture.LoggedProcess;
 
+import java.io.File;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A {@link ConsumerMain} that runs. */
 final class ConsumerProcess extends LoggedProcess {
@@ -24,7 +24,8 @@ final class ConsumerProcess extends LoggedProcess {
     /** With other classes of the client, which precede the test's own. */
     static ConsumerProcess start(
             InboxStack stack, String name, String topic, Path log, Map<String, String> more, List<Path> client) {
-        String classPath = Stream.concat(client.stream().map(Path::toString), Stream.of(System.getProperty("java.class.path")))
+        String classPath = Stream.concat(
+                        client.stream().map(Path::toString), Stream.of(System.getProperty("java.class.path")))
                 .collect(Collectors.joining(File.pathSeparator));
         Map<String, String> environment = new TreeMap<>(Map.of(
                 "NAME",

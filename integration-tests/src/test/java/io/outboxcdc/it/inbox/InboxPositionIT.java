@@ -1,15 +1,13 @@
 package io.outboxcdc.it.inbox;
 
-import io.outboxcdc.it.fixture.TestHome;
-import io.outboxcdc.it.fixture.KafkaScripts;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import io.outboxcdc.client.inbox.Inbox;
 import io.outboxcdc.client.inbox.InboxGap;
 import io.outboxcdc.client.inbox.InboxReceiver;
 import io.outboxcdc.client.inbox.ReceivingConsumer;
-
+import io.outboxcdc.it.fixture.KafkaScripts;
+import io.outboxcdc.it.fixture.TestHome;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -19,17 +17,22 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -37,7 +40,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** A consumer neither jumps over records that Kafka has deleted, nor starts over unasked. */
-@Tag("ci")
+@Tag("full")
 class InboxPositionIT extends ConsumerFixture {
 
     private TopicPartition partition;
@@ -51,6 +54,7 @@ class InboxPositionIT extends ConsumerFixture {
     }
 
     @Test
+    @Tag("ci")
     void aPartitionWithExpiredRecordsWaitsUntilTheGapIsAccepted(@TempDir Path folder) throws Exception {
         String advice = stopAtGap("classic").advice();
 
@@ -108,6 +112,7 @@ class InboxPositionIT extends ConsumerFixture {
     }
 
     @Test
+    @Tag("ci")
     void aGroupThatKafkaHasForgottenResumesWhereTheDatabaseIs() throws Exception {
         append(0, 1, 100);
         consumeUntil(100);
@@ -143,6 +148,7 @@ class InboxPositionIT extends ConsumerFixture {
     }
 
     @Test
+    @Tag("ci")
     void aRecreatedTopicIsReadFromItsStart() throws Exception {
         append(0, 1, 10);
         consumeUntil(10);
@@ -170,6 +176,7 @@ class InboxPositionIT extends ConsumerFixture {
     }
 
     @Test
+    @Tag("ci")
     void expiredTransactionMarkersAreNoGap() throws Exception {
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(
                 Map.of("bootstrap.servers", stack.bootstrapServers(), "transactional.id", name),
@@ -191,6 +198,34 @@ class InboxPositionIT extends ConsumerFixture {
         }
 
         assertThat(stack.effects(name, "k0")).containsExactly("1", "3", "4");
+    }
+
+    @Test
+    void compactedRecordsAreNoGap() throws Exception {
+        append(0, 1, 10);
+        consumeUntil(10);
+        List<AlterConfigOp> compaction = Map.of(
+                        "cleanup.policy", "compact", "segment.ms", "100", "min.cleanable.dirty.ratio", "0")
+                .entrySet()
+                .stream()
+                .map(each ->
+                        new AlterConfigOp(new ConfigEntry(each.getKey(), each.getValue()), AlterConfigOp.OpType.SET))
+                .toList();
+        stack.admin()
+                .incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, name), compaction))
+                .all()
+                .get();
+        AtomicInteger last = new AtomicInteger(10);
+        await().atMost(SOON).pollInterval(Duration.ofSeconds(1)).until(() -> {
+            append(0, last.get() + 1, last.addAndGet(10));
+            return offset(OffsetSpec.forTimestamp(0)) > 10;
+        });
+
+        try (Running consumer = consume(new Effects(name))) {
+            await().atMost(SOON).until(() -> !consumer.gaps().isEmpty() || committed() == last.get());
+            assertThat(consumer.gaps()).isEmpty();
+        }
+        assertThat(stack.effects(name, "k0")).endsWith(last.toString()).doesNotContain("11");
     }
 
     private void transact(KafkaProducer<byte[], byte[]> producer, int number, boolean commit) throws Exception {
@@ -216,8 +251,8 @@ class InboxPositionIT extends ConsumerFixture {
                 "enable.auto.commit", "false",
                 "isolation.level", "read_committed",
                 "auto.offset.reset", "earliest");
-        try (ReceivingConsumer kafka =
-                receiver.attach(new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer()))) {
+        try (ReceivingConsumer kafka = receiver.attach(
+                new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer()))) {
             kafka.subscribe(List.of(name));
             await().atMost(SOON).pollInSameThread().until(() -> {
                 for (ConsumerRecord<byte[], byte[]> record : kafka.poll(Duration.ofMillis(100))) {
@@ -233,7 +268,8 @@ class InboxPositionIT extends ConsumerFixture {
     private void consumeUntil(long effects) throws Exception {
         try (Running consumer = consume(new Effects(name))) {
             await().atMost(SOON)
-                    .until(() -> stack.effects(name) >= effects || !consumer.gaps().isEmpty());
+                    .until(() ->
+                            stack.effects(name) >= effects || !consumer.gaps().isEmpty());
             assertThat(consumer.gaps()).isEmpty();
         }
         assertThat(stack.effects(name)).isEqualTo(effects);

@@ -1,7 +1,6 @@
 package io.outboxcdc.it.inbox;
 
 import io.outboxcdc.it.fixture.ReleasedBuild;
-
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -60,7 +60,7 @@ enum Option {
             "database.<database>.upkeep.user",
             Kind.TEXT,
             "",
-            "Enables maintenance, run as this user. It must be a member of outbox_owner, and of inbox_owner for"
+            "Enables maintenance, run as this user. It must be a member of outbox_owner, and of inbox_consumer for"
                     + " inbox retention."),
     UPKEEP_PASSWORD("database.<database>.upkeep.password", Kind.SECRET, "", "Password of the maintenance user."),
     UPKEEP_INTERVAL("database.<database>.upkeep.interval", Kind.DURATION, "1min", "Delay between maintenance runs."),

@@ -49,7 +49,7 @@ record Overview(View view) {
         // The alert's own text has the remedy for the server's WAL.
         if (alert.rule().isAboutServerWal()
                 || alert.rule() == AlertRule.CONSUMER_STALLED
-                || (noOutbox && alert.rule() != AlertRule.INBOX_PARKED)) {
+                || (noOutbox && alert.rule() != AlertRule.INBOX_PARKED && alert.rule() != AlertRule.INBOX_OVERDUE)) {
             return "";
         }
         Optional<SlotStatus> slot = slotOf(alert.labels());
@@ -66,6 +66,7 @@ record Overview(View view) {
             case DEAD_LETTERS, DEAD_LETTERS_MANY, DEAD_LETTERS_UNRESOLVED -> "outboxctl deadletters list";
             case RECOVERY_SERVICE_GONE -> "outboxctl slot recover --watch";
             case AGGREGATES_HELD, AGGREGATES_HELD_LONG -> "outboxctl holds list";
+            case INBOX_OVERDUE -> "outboxctl inbox list --include-retrying";
             case INBOX_PARKED ->
                 forEach("outboxctl inbox list", view.parkedInboxes().getOrDefault(alert.group(), List.of()).stream());
             case PARTITIONS_SHORT, PARTITIONS_END_SOON, UPKEEP_FAILING ->

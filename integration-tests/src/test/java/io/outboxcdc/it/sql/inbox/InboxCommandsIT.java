@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -106,19 +107,8 @@ class InboxCommandsIT extends EachPostgresVersion {
             SqlScripts.bundled().named(PipelineNames.STANDARD.withInbox(table)).applyTo(connection);
         }
         receive(Inbox.of("mail", table), "a1");
-        Path file = Files.write(
-                folder.resolve("monitor.properties"),
-                List.of(
-                        "sample.interval=200ms",
-                        "http.port=0",
-                        "state.file=" + folder.resolve("state.json"),
-                        "alert.resolve.after=1s",
-                        "databases=test",
-                        "database.test.slots=none",
-                        "database.test.jdbc.url="
-                                + database.url("outbox_monitor").replaceFirst("\\?.*", "")));
 
-        try (SlotMonitor monitor = TestMonitors.start(file, Map.of())) {
+        try (SlotMonitor monitor = startMonitor(folder)) {
             await().atMost(Duration.ofSeconds(30))
                     .ignoreExceptions()
                     .until(() -> TestMonitors.page(monitor.url(), "api/detail").contains("OutboxInboxParked"));
@@ -133,6 +123,45 @@ class InboxCommandsIT extends EachPostgresVersion {
             await().atMost(Duration.ofSeconds(30))
                     .until(() -> !TestMonitors.page(monitor.url(), "api/detail").contains("OutboxInboxParked"));
         }
+    }
+
+    @Test
+    void theMonitorReportsAMessageThatHasWaitedTooLong(@TempDir Path folder) throws Exception {
+        receive(Inbox.of("mail"), "a1", "a2");
+        database.run("UPDATE inbox_message SET state = 'waiting', stored_at = now() - interval '10 minutes'");
+
+        try (SlotMonitor monitor = startMonitor(folder)) {
+            Callable<String> detail = () -> TestMonitors.page(monitor.url(), "api/detail");
+            await().atMost(Duration.ofSeconds(30))
+                    .ignoreExceptions()
+                    .until(() -> TestMonitors.page(monitor.url(), "metrics").contains("inbox_wait_seconds{"));
+            assertThat(detail.call()).doesNotContain("OutboxInboxOverdue", "DEGRADED");
+
+            database.run("UPDATE inbox_message SET stored_at = now() - interval '3 days'");
+            await().atMost(Duration.ofSeconds(30)).until(detail, page -> page.contains("OutboxInboxOverdue"));
+            assertThat(detail.call()).contains("DEGRADED", "outboxctl inbox list --include-retrying");
+            assertThat(inbox(3, "list --include-retrying")).contains("a1");
+
+            inbox(0, "discard --include-retrying a1 --yes");
+            InboxReceiver.of(source, Inbox.of("mail"), RetryPolicy.forever(), (connection, message) -> {})
+                    .retryDue();
+            await().atMost(Duration.ofSeconds(30)).until(detail, page -> !page.contains("OutboxInboxOverdue"));
+        }
+    }
+
+    private SlotMonitor startMonitor(Path folder) throws Exception {
+        Path file = Files.write(
+                folder.resolve("monitor.properties"),
+                List.of(
+                        "sample.interval=200ms",
+                        "http.port=0",
+                        "state.file=" + folder.resolve("state.json"),
+                        "alert.resolve.after=1s",
+                        "databases=test",
+                        "database.test.slots=none",
+                        "database.test.jdbc.url="
+                                + database.url("outbox_monitor").replaceFirst("\\?.*", "")));
+        return TestMonitors.start(file, Map.of());
     }
 
     /** The first character of an id is the message's key. */

@@ -5,17 +5,25 @@ import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The parked messages of every inbox in a database. Reading them needs {@code pg_monitor} or the inbox's consumer role.
  *
  * @param counts one entry per consumer that has parked messages
  * @param unreadable message tables that this role may not read; see {@link #UNREADABLE_FIX}
+ * @param waits by inbox, how long its oldest message that is not parked has been stored
  */
-public record ParkedMessages(List<Count> counts, List<TableId> unreadable) {
+public record ParkedMessages(List<Count> counts, List<TableId> unreadable, Map<TableId, Duration> waits) {
+
+    /** A longer wait is reported. The client's {@code WaitingMessages} has the same limit. */
+    public static final Duration OVERDUE_AFTER = Duration.ofMinutes(15);
 
     public static final String UNREADABLE_FIX =
             "Apply 70_inbox.sql again, and grant the role pg_monitor and USAGE on the schema.";
@@ -26,12 +34,17 @@ public record ParkedMessages(List<Count> counts, List<TableId> unreadable) {
             FROM pg_constraint JOIN pg_class c ON c.oid = conrelid JOIN pg_namespace n ON n.oid = relnamespace
             WHERE conname = 'inbox_message_state' AND right(relname, 8) = '_message' ORDER BY 1, 2""";
 
+    /** Follows the primary key, so that a backlog is not scanned. */
+    private static final String LONGEST_WAIT =
+            "SELECT extract(epoch FROM now() - stored_at)::bigint FROM %s WHERE state = 'waiting' ORDER BY seq LIMIT 1";
+
     /** {@code inbox} is the name that {@code outboxctl inbox --table} takes. */
     public record Count(TableId inbox, String consumer, long messages) {}
 
     public static ParkedMessages read(Connection connection) throws SQLException {
         List<Count> counts = new ArrayList<>();
         List<TableId> unreadable = new ArrayList<>();
+        Map<TableId, Duration> waits = new HashMap<>();
         for (Map.Entry<TableId, Boolean> entry : tables(connection)) {
             TableId table = entry.getKey();
             if (entry.getValue()) {
@@ -40,15 +53,32 @@ public record ParkedMessages(List<Count> counts, List<TableId> unreadable) {
                         "SELECT consumer, count(*) FROM " + table.sql()
                                 + " WHERE state = 'parked' GROUP BY 1 ORDER BY 1",
                         row -> new Count(inboxOf(table), row.getString(1), row.getLong(2))));
+                // The monitor's role gets these columns when the inbox is upgraded.
+                if (Sql.isTrue(connection, "SELECT has_column_privilege(?, 'stored_at', 'SELECT')", table.sql())) {
+                    Sql.first(
+                                    connection,
+                                    LONGEST_WAIT.formatted(table.sql()),
+                                    row -> Duration.ofSeconds(row.getLong(1)))
+                            .ifPresent(wait -> waits.put(inboxOf(table), wait));
+                }
             } else {
                 unreadable.add(table);
             }
         }
-        return new ParkedMessages(List.copyOf(counts), List.copyOf(unreadable));
+        return new ParkedMessages(List.copyOf(counts), List.copyOf(unreadable), Map.copyOf(waits));
     }
 
     public static List<TableId> inboxes(Connection connection) throws SQLException {
         return tables(connection).stream().map(table -> inboxOf(table.getKey())).toList();
+    }
+
+    /** The longest wait in the inboxes outside these schemas, or zero. */
+    public Duration longestWait(Set<String> ignoredSchemas) {
+        return waits.entrySet().stream()
+                .filter(wait -> !ignoredSchemas.contains(wait.getKey().schema()))
+                .map(Map.Entry::getValue)
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO);
     }
 
     public long total() {
