@@ -105,6 +105,7 @@ class RelayDefaultsIT extends OnRelayStack {
             SqlScripts.bundled()
                     .only(RelayStack.SCRIPTS.toArray(String[]::new))
                     .with("outbox.polling", "on")
+                    .with("outbox.shared_roles", "on")
                     .applyTo(billing);
             RelayProcess shop = stack.relay("shop", RelayProcess.COUNTING).awaitReady();
             topics.await("outbox.event.shop", outbox.insert(OutboxRow.of("shop")), SOON);

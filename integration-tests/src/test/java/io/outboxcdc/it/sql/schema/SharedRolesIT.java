@@ -2,6 +2,8 @@ package io.outboxcdc.it.sql.schema;
 
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.Outboxctl;
+import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.sql.fixture.Databases;
 import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
@@ -10,7 +12,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -122,6 +126,23 @@ class SharedRolesIT {
                                 + " 'publication_names', 'outbox') WHERE get_byte(data, 0) = ascii('I')"))
                 .hasSize(3);
         assertThat(apply(shop, "--set-passwords").expect(0).everything()).doesNotContain("own_roles.sql");
+    }
+
+    @Test
+    @RequiresProgram("psql")
+    void theAdministratorsScriptChangesNoRoleOfAnotherDatabase(@TempDir Path folder) throws Exception {
+        Path files = folder.resolve("production");
+        Outboxctl.run(Map.of(), "init", files.toString()).expect(0);
+        String script =
+                "yes $DATABASE | setsid -w psql -X -h localhost -p %s -U postgres -d $DATABASE -f %s 2>&1 || echo refused"
+                        .formatted(shop.port(), files.resolve("dba.sql"));
+        apply(shop, "").expect(0);
+        assertThat(Shell.run(script, Map.of("DATABASE", shop.name()))).contains("OUTBOX_DB_PASSWORD");
+        List<String> roles = shop.query(ROLES);
+
+        assertThat(Shell.run(script, Map.of("DATABASE", billing.name()))).contains("--name", "refused");
+
+        assertThat(shop.query(ROLES)).isEqualTo(roles);
     }
 
     private void assertIsolated(String statement) throws SQLException {
