@@ -11,6 +11,7 @@ import io.outboxcdc.operations.recovery.selection.AbsencePolicy;
 import io.outboxcdc.operations.recovery.selection.OlderRows;
 import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,7 +80,7 @@ class RecoveryOfAbsentRowsIT extends EachPostgresVersion {
                 "SELECT pg_drop_replication_slot('outbox')",
                 "DELETE FROM outbox_slot",
                 INSERT + "VALUES ('order', 'a', '0', '{}')");
-        shop.apply();
+        shop.apply(SqlScripts.bundled().with("outbox.existing_rows", "delivered"));
         shop.run(INSERT + "VALUES ('order', 'b', '0', '{}')");
 
         assertThat(rehearse(shop, Map.of()).older().map(OlderRows::count)).contains(1L);

@@ -67,7 +67,7 @@ class UninstallIT extends EachPostgresVersion {
         assertThat(database.query("SELECT id FROM outbox")).hasSize(1);
         assertThat(database.one("SELECT has_table_privilege('outbox_writer', 'outbox', 'INSERT')"))
                 .isEqualTo("f");
-        schema(database, "apply").expect(0);
+        schema(database, "apply", "--set=existing_rows=delivered").expect(0);
         database.run(Events.INSERT);
         assertThat(database.insertsInSlot()).isOne();
     }
@@ -92,7 +92,7 @@ class UninstallIT extends EachPostgresVersion {
                 .isEqualTo(other);
         assertThat(database.query("TABLE \"Order Events\" UNION ALL TABLE \"Order Events_unpartitioned\""))
                 .hasSize(2);
-        database.install(OUTBOX.named(names));
+        database.install(OUTBOX.named(names).with("outbox.existing_rows", "delivered"));
         database.run("UPDATE \"Order Events_upkeep\" SET make_ahead = '10 days'");
         assertThat(database.query("SELECT \"Order Events_make_partitions\"()")).isNotEmpty();
     }
