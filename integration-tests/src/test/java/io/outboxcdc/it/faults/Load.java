@@ -76,10 +76,10 @@ public final class Load implements AutoCloseable {
     }
 
     /** Commits one more event, with this text in its payload. */
-    UUID write(Aggregate aggregate, String text) throws SQLException {
+    UUID write(Aggregate aggregate, String text, String headers) throws SQLException {
         try (Connection connection = database.connect()) {
             connection.setAutoCommit(false);
-            UUID id = insert(connection, aggregate, text);
+            UUID id = insert(connection, aggregate, text, headers);
             long version = raise(connection, aggregate);
             connection.commit();
             ledger.committed(id, aggregate, version);
@@ -148,7 +148,7 @@ public final class Load implements AutoCloseable {
             long number = raise(connection, itself);
             Map<Aggregate, UUID> inserted = new LinkedHashMap<>();
             for (Aggregate aggregate : choose(random)) {
-                inserted.put(aggregate, insert(connection, aggregate, "x".repeat(200)));
+                inserted.put(aggregate, insert(connection, aggregate, "x".repeat(200), "{}"));
                 if (random.nextInt(4) == 0) {
                     pause(random.nextInt(10));
                 }
@@ -219,15 +219,17 @@ public final class Load implements AutoCloseable {
         }
     }
 
-    private static UUID insert(Connection connection, Aggregate aggregate, String text) throws SQLException {
+    private static UUID insert(Connection connection, Aggregate aggregate, String text, String headers)
+            throws SQLException {
         UUID id = UUID.randomUUID();
         try (PreparedStatement insert = connection.prepareStatement("""
-                INSERT INTO public.outbox (id, aggregate_type, aggregate_id, event_type, payload)
-                VALUES (?, ?, ?, 'Changed', jsonb_build_object('text', ?))""")) {
+                INSERT INTO public.outbox (id, aggregate_type, aggregate_id, event_type, payload, headers)
+                VALUES (?, ?, ?, 'Changed', jsonb_build_object('text', ?), ?::jsonb)""")) {
             insert.setObject(1, id);
             insert.setString(2, aggregate.type());
             insert.setString(3, aggregate.id());
             insert.setString(4, text);
+            insert.setString(5, headers);
             insert.executeUpdate();
         }
         return id;

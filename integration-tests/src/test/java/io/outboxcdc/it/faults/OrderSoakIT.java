@@ -15,15 +15,6 @@ import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackOptions;
 import io.outboxcdc.stack.StackProcess;
 import io.outboxcdc.stack.StackSize;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.acl.AccessControlEntry;
-import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,8 +35,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Everything that can reorder events, in random order, on default settings and three brokers. One aggregate is held by a dead letter
- * throughout, and is redriven last. {@code -Doutbox.faults.seed} chooses another order.
+ * Everything that can reorder events, in random order, on default settings and three brokers. Two aggregates wait throughout,
+ * for an invalid event and for one that its topic refuses. {@code -Doutbox.faults.seed} chooses another order.
  */
 @Tag("faults")
 @Tag("alone")
@@ -53,17 +44,14 @@ class OrderSoakIT {
 
     private static final String TOPIC = "outbox.event.order";
     private static final String LIMIT = "max.message.bytes";
-    private static final Aggregate HELD = new Aggregate("order", "a0");
+    private static final Aggregate INVALID = new Aggregate("order", "a0");
+    private static final Aggregate TOO_LARGE = new Aggregate("order", "a3");
     private static final int TRANSACTIONS_PER_SECOND = 60;
-    private static final Map<String, String> ACLS = Map.of(
-            "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-            "allow.everyone.if.no.acl.found", "true");
 
     @Test
     void theConnectorOfTheReadmeKeepsTheCommitOrder() throws Exception {
         StackOptions options = TestHome.options()
                 .withSize(new StackSize(3, 1))
-                .withBrokerSettings(ACLS, Map.of())
                 .withWorkerSettings(Profile.AT_LEAST_ONCE.workerSettings());
         try (OutboxPipeline pipeline = TestStacks.startWithoutConnector(options)) {
             LocalStack stack = pipeline.stack();
@@ -85,7 +73,7 @@ class OrderSoakIT {
 
     @Test
     void soDoesTheRelay(@TempDir Path folder) throws Exception {
-        try (RelayStack stack = RelayStack.start(folder, TestHome.options().withSize(new StackSize(3, 0)), ACLS)) {
+        try (RelayStack stack = RelayStack.start(folder, TestHome.options().withSize(new StackSize(3, 0)), Map.of())) {
             RelayProcess relay = stack.relay("relay", Map.of("lease.duration.ms", "10000"));
             LocalStack parts = stack.parts();
 
@@ -103,6 +91,7 @@ class OrderSoakIT {
             LocalStack stack, String publisher, Map<String, String> environment, Map<String, Trial.Fault> ofPublisher)
             throws Exception {
         TestKafka kafka = TestKafka.of(stack);
+        new OutboxTable(stack.postgres()).dropAllChecks();
         kafka.createTopic(TOPIC, Map.of(LIMIT, "100000"));
         Map<String, Trial.Fault> faults = new TreeMap<>(ofPublisher);
         faults.put("writes refused", () -> refuseWrites(kafka));
@@ -118,7 +107,8 @@ class OrderSoakIT {
             Random random = new Random(trial.seed());
             byte[] incompressible = new byte[150_000];
             random.nextBytes(incompressible);
-            UUID letter = trial.writeForRedrive(HELD, Base64.getEncoder().encodeToString(incompressible));
+            trial.writeForRedrive(TOO_LARGE, Base64.getEncoder().encodeToString(incompressible), "{}");
+            UUID letter = trial.writeForRedrive(INVALID, "", "[]");
             topics.await("outbox.dead-letter", letter, SOON);
 
             List<Map.Entry<String, Trial.Fault>> round = new ArrayList<>(faults.entrySet());
@@ -130,7 +120,14 @@ class OrderSoakIT {
             kafka.configure(TOPIC, LIMIT, "1000000");
             // The publisher learns of the new limit within seconds. An earlier redrive makes another letter.
             await().atMost(SOON)
-                    .until(() -> Outboxctl.run(environment, "deadletters", "redrive", "--all", "--yes")
+                    .until(() -> Outboxctl.run(
+                                            environment,
+                                            "deadletters",
+                                            "redrive",
+                                            "--all",
+                                            "--set",
+                                            "headers={}",
+                                            "--yes")
                                     .exitCode()
                             == 0);
 
@@ -147,25 +144,15 @@ class OrderSoakIT {
                     + " SELECT pg_drop_replication_slot('outbox')");
             return true;
         });
-        Outboxctl.run(TestStacks.environment(stack), "slot", "recover", "--yes").expect(0);
+        // It exits with 3, because its verification lists the dead letters.
+        Outboxctl.run(TestStacks.environment(stack), "slot", "recover", "--yes").expect(3);
     }
 
-    /** A topic's first ACL would deny everything else too, so all other operations are allowed by name. */
+    /** No record fits this limit, but a transaction's marker does. Some events can become further dead letters. */
     private static void refuseWrites(TestKafka kafka) throws Exception {
-        ResourcePattern topic = new ResourcePattern(ResourceType.TOPIC, TOPIC, PatternType.LITERAL);
-        try (Admin admin = kafka.admin()) {
-            admin.createAcls(List.of(
-                            new AclBinding(
-                                    topic,
-                                    new AccessControlEntry("User:*", "*", AclOperation.ALL, AclPermissionType.ALLOW)),
-                            new AclBinding(
-                                    topic,
-                                    new AccessControlEntry("User:*", "*", AclOperation.WRITE, AclPermissionType.DENY))))
-                    .all()
-                    .get();
-            Thread.sleep(1000);
-            admin.deleteAcls(List.of(AclBindingFilter.ANY)).all().get();
-        }
+        kafka.configure(TOPIC, LIMIT, "120");
+        Thread.sleep(1000);
+        kafka.configure(TOPIC, LIMIT, "100000");
     }
 
     private static void restartLeader(LocalStack stack, Consumer<StackProcess> end) throws Exception {

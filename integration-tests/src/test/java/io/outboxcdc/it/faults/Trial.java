@@ -108,9 +108,9 @@ final class Trial implements AutoCloseable {
     }
 
     /** Commits an event that becomes a dead letter. It counts as outstanding until a redrive delivers it in its place. */
-    UUID writeForRedrive(Aggregate aggregate, String text) throws SQLException {
+    UUID writeForRedrive(Aggregate aggregate, String text, String headers) throws SQLException {
         lettersAreFinal = false;
-        return load.orElseThrow().write(aggregate, text);
+        return load.orElseThrow().write(aggregate, text, headers);
     }
 
     /** What all that is random in this trial begins with. */
