@@ -100,7 +100,7 @@ class NeighbourFilesIT {
 
     @Test
     void thePrintedStepsAreThoseOfThePage() throws IOException {
-        String printed = init(Map.of(), PASSWORD_FILE, workerConfig(BARE), "--secure")
+        String printed = init(Map.of(), PASSWORD_FILE, workerConfig(BARE), "--secure", "--exactly-once")
                 .replace(folder.resolve("production").toString(), "production")
                 .replace("YOUR_APPLICATION", "shop_app")
                 .replace("DATABASE", "shop");
