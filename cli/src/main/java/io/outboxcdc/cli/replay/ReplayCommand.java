@@ -35,7 +35,7 @@ import java.util.Properties;
 @Command(
         name = "replay",
         description = {
-            "Replays events from the outbox through the running connector, in order, with their original ids and the header "
+            "Replays events from the outbox through the running connector or relay, in order, with their original ids and the header "
                     + HeaderText.REPLAY + ". In a topic that may be compacted, each aggregate's later events follow.",
             "Deletes and reinserts their rows in short transactions, so it needs the privileges of the outbox's owner. New events can"
                     + " arrive between replayed ones. If interrupted, rerun the same command to continue."
@@ -141,7 +141,7 @@ public final class ReplayCommand extends PipelineCommand {
                 report.arrived(reinserted, arrivals.awaitAll(Replay.IDS, replay.marker()::isOn, slots, wait));
         if (!caughtUp) {
             output.say(
-                    "An aggregate kept getting new events. Until its next one, a compacted topic can have an older last value.");
+                    "An aggregate has new events that could not be replayed. Until its next one, a compacted topic can have an older last value.");
         }
         if (replayed < planned) {
             output.say("The other events were rejected, or their rows were updated or deleted during the replay.");

@@ -62,10 +62,6 @@ public record Corrections(Map<String, String> values, List<String> nulls) {
     /** An SQL expression per replaced column. */
     Map<String, String> expressions(MappedTable table) {
         Map<String, String> expressions = new HashMap<>();
-        if (table.isRelayed()) {
-            // The relay marked the row as published when it sent the dead letter.
-            expressions.putAll(Map.of("published_at", "NULL", "attempts", "0"));
-        }
         values.forEach((column, value) -> expressions.put(column, Sql.literal(value)));
         nulls.forEach(column -> expressions.put(column, "NULL"));
         return expressions;

@@ -146,6 +146,11 @@ public record EventTable(MappedTable outbox, String name, boolean detached, bool
                             ? TableId.quote(column.name())
                             : added(connection, column.name(), surplus));
         }
+        if (outbox.isRelayed()) {
+            // The relay publishes only unmarked rows.
+            values.replace("published_at", "NULL");
+            values.replace("attempts", "0");
+        }
         return values;
     }
 

@@ -6,6 +6,7 @@ import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.StringJoiner;
 
@@ -40,6 +41,12 @@ record LaterEvents(Connection connection) {
             DELETE FROM chosen WHERE NOT followed OR NOT EXISTS (
                 SELECT FROM planned WHERE number > ? AND (aggregate_type, aggregate_id) = (chosen_type, chosen_key))""";
 
+    private static final String PENDING =
+            "FROM %s AS event WHERE published_at IS NULL AND %s AND NOT EXISTS (SELECT FROM planned WHERE planned.id = event.id::text)";
+
+    private static final Duration RELAY_WAIT = Duration.ofSeconds(5);
+    private static final long POLL_MILLIS = 100;
+
     void choose(List<MappedTable> tables, ReplaySelection selection) throws SQLException {
         StringJoiner queries = new StringJoiner(" UNION ");
         for (EventTable source : EventTable.all(connection, tables)) {
@@ -62,6 +69,23 @@ record LaterEvents(Connection connection) {
     boolean narrowToPlannedAfter(long number) throws SQLException {
         Sql.execute(connection, KEEP_PLANNED, number);
         return Sql.isTrue(connection, "EXISTS (SELECT FROM chosen)");
+    }
+
+    /** Waits until the relay has published the aggregates' new events, which cannot be replayed before. Returns false if it has not. */
+    boolean awaitRelay(List<MappedTable> tables) throws SQLException, InterruptedException {
+        long start = System.nanoTime();
+        for (MappedTable table : tables.stream().filter(MappedTable::isRelayed).toList()) {
+            String pending = PENDING.formatted(table.id().sql(), condition(table));
+            long last = Sql.number(connection, "SELECT coalesce(max(seq), 0) " + pending);
+            while (Sql.hasRows(connection, "SELECT " + pending + " AND seq <= ? LIMIT 1", last)) {
+                connection.commit();
+                if (System.nanoTime() - start > RELAY_WAIT.toNanos()) {
+                    return false;
+                }
+                Thread.sleep(POLL_MILLIS);
+            }
+        }
+        return true;
     }
 
     /** Selects all rows of the aggregates, for {@link #trim}. */

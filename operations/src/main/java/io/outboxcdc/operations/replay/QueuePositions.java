@@ -78,7 +78,10 @@ final class QueuePositions {
             Sql.execute(connection, ESTIMATE.formatted(queue, UNRECORDED));
         }
         for (MappedTable outbox : outboxes) {
-            if (insertOrder(outbox).basis() == InsertOrder.Basis.SEQUENCE
+            if (insertOrder(outbox).basis() == InsertOrder.Basis.COMMIT) {
+                String numbered = "serial IS NOT NULL AND target = " + outboxes.indexOf(outbox);
+                Sql.execute(connection, FOLLOW_SEQUENCE.formatted(queue, numbered, "(ORDER BY serial)"));
+            } else if (insertOrder(outbox).basis() == InsertOrder.Basis.SEQUENCE
                     && outbox.time().isPresent()) {
                 Sql.execute(connection, FOLLOW_SEQUENCE.formatted(queue, lacksCommitTime(outbox), BY_SEQUENCE));
             }

@@ -87,7 +87,7 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
 
     /**
      * Replays the later events that were written during the replay, and that it may have overtaken. Returns false if some aggregate
-     * never paused.
+     * never paused, or still waits for the relay.
      */
     public boolean catchUp(ReplayPlan plan, List<String> slots, Consumer<String> progress)
             throws SQLException, InterruptedException {
@@ -95,7 +95,7 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
         long before = 0;
         long planned = plan.events();
         for (int round = 0; later.narrowToPlannedAfter(before); round++) {
-            if (round == MAX_ROUNDS) {
+            if (round == MAX_ROUNDS || !later.awaitRelay(tables)) {
                 return false;
             }
             ReplayQueue queue = select(LaterEvents::condition, slots);
@@ -117,10 +117,7 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
     /** Queues the published rows that meet a condition, and marks those to skip. */
     private ReplayQueue select(Function<MappedTable, String> condition, List<String> slots) throws SQLException {
         ReplayQueue queue = new ReplayQueue(connection, tables);
-        queue.select(
-                order ->
-                        condition.apply(order.table()) + " AND " + order.table().published(),
-                marker::refusal);
+        queue.select(order -> condition.apply(order.table()) + " AND " + published(order.table()), marker::refusal);
         queue.analyze();
         HoldTables holds = HoldTables.of(connection, MappedTable.ids(tables), false);
         if (!holds.isEmpty()) {
@@ -129,6 +126,11 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
         Sql.execute(connection, MARK_UNRESOLVED.formatted(queue.table()));
         queue.markDiscarded();
         return queue;
+    }
+
+    /** A row that waits for the relay must stay, or its aggregate's later events could overtake its first copy. */
+    private static String published(MappedTable table) {
+        return table.isRelayed() ? "published_at IS NOT NULL" : table.published();
     }
 
     /** Appends the queue to the {@code earlier} planned events, commits, and returns its size. */

@@ -43,7 +43,7 @@ public record ReplayPlan(
                                 + " has no created_at or table.field.event.timestamp column. Select by id or aggregate instead.");
             }
         }
-        if (!lostSlots.isEmpty()) {
+        if (!lostSlots.isEmpty() && !tables.stream().allMatch(MappedTable::isRelayed)) {
             blockers.add(undeliverable("replay", lostSlots));
         }
         return new ReplayPlan(List.copyOf(blockers), 0, 0, Optional.empty(), rate, List.of());

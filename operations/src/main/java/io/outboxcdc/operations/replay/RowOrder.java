@@ -50,6 +50,12 @@ public record RowOrder(
     static final String VALUES =
             "committed, written, serial, nth, first_place, place, first_xact, row_xact, row_time, commit_time";
 
+    /**
+     * A reinserted row of the relay gets a new {@code seq}, so {@code nth} takes the first one to {@link RowOrigins}. This offset tells
+     * it from a command number.
+     */
+    static final long SEQ_OFFSET = 1L << 32;
+
     static final String NO_REGISTRATIONS = "'{}'::timestamptz[]";
 
     private static final String REGISTRATIONS = """
@@ -72,10 +78,11 @@ public record RowOrder(
                 ", ",
                 committed(first, written()),
                 written(),
-                inserts.basis() == InsertOrder.Basis.SEQUENCE
+                inserts.isNumbered()
                         ? TableId.quote(inserts.column())
                         : serial(table.sql(ColumnRole.ID), xact(), written()),
-                "cmin::text::bigint, ctid, ctid",
+                inserts.basis() == InsertOrder.Basis.COMMIT ? "seq + " + SEQ_OFFSET : "cmin::text::bigint",
+                "ctid, ctid",
                 first,
                 xact(),
                 written(),
