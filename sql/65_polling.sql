@@ -7,6 +7,7 @@
 --   outbox.attempts      number of failed publish attempts
 --   outbox_shard         shards and their leases; batch is the last batch marked as published, and kafka_cluster
 --                        and kafka_topics identify the cluster that the events go to
+--   outbox_relay_topic   the topics that events went to; retention keeps the rows of a lost one
 --   outbox_kept_row      events with an unresolved dead letter, whose rows retention keeps
 --   public.outbox_relay  running instances, which divide the shards among themselves
 --   outbox_relay, role   LOGIN: reads the outbox, marks its rows and, while it is the publisher, deletes them; cannot insert
@@ -181,6 +182,15 @@ BEGIN
         instance    text        PRIMARY KEY,
         alive_until timestamptz NOT NULL
     );
+    -- A recreated topic has another id. lost_at is when a relay noticed that Kafka no longer has the recorded one.
+    CREATE TABLE IF NOT EXISTS public.outbox_relay_topic (
+        topic          text NOT NULL,
+        aggregate_type text NOT NULL,
+        topic_id       text NOT NULL,
+        kafka_cluster  text NOT NULL,
+        lost_at        timestamptz,
+        PRIMARY KEY (topic, aggregate_type, topic_id)
+    );
     SELECT count(*) INTO shards FROM public.outbox_shard;
     IF shards = 0 THEN
         shards := coalesce(shards_setting, '4')::int;
@@ -294,7 +304,7 @@ BEGIN
     END IF;
 
     CALL public.outbox_adopt(
-        ARRAY['public.outbox_shard', 'public.outbox_relay'],
+        ARRAY['public.outbox_shard', 'public.outbox_relay', 'public.outbox_relay_topic'],
         ARRAY['public.outbox_shard_of(text, int)', 'public.outbox_wake_relays()', 'public.outbox_number_at_commit()']);
     IF NOT has_schema_privilege('outbox_relay', 'public', 'USAGE') THEN
         GRANT USAGE ON SCHEMA public TO outbox_relay;
@@ -309,12 +319,13 @@ BEGIN
     END IF;
     GRANT SELECT ON public.outbox_slot TO outbox_relay;
     GRANT SELECT, UPDATE ON public.outbox_shard TO outbox_relay;
-    GRANT SELECT, INSERT, UPDATE, DELETE ON public.outbox_relay TO outbox_relay;
-    GRANT SELECT ON public.outbox_shard, public.outbox_relay TO outbox_monitor;
+    GRANT SELECT, INSERT, UPDATE, DELETE ON public.outbox_relay, public.outbox_relay_topic TO outbox_relay;
+    GRANT SELECT ON public.outbox_shard, public.outbox_relay, public.outbox_relay_topic TO outbox_monitor;
     GRANT SELECT (id, aggregate_type, aggregate_id, created_at, xmin, xmax, cmin, seq, published_at, attempts)
         ON public.outbox TO outbox_monitor;
     COMMENT ON TABLE public.outbox_shard IS 'Leases of the polling relay, and the last batch of each shard marked as published.';
     COMMENT ON TABLE public.outbox_relay IS 'Running instances of the polling relay.';
+    COMMENT ON TABLE public.outbox_relay_topic IS 'The topics that the polling relay has published to, and which of them were deleted.';
     COMMENT ON COLUMN public.outbox.published_at IS
         'When the relay published the event; NULL if pending, infinity if held. If the column has a default, the relay ignores new events.';
 END

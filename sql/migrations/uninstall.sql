@@ -23,7 +23,7 @@ DECLARE
         'outbox_schema_version', 'outbox_slot', 'outbox_slot_log',
         'outbox_upkeep', 'outbox_retention_mark', 'outbox_kept_row', 'outbox_large_row', 'outbox_letter_scan', 'outbox_partition',
         'outbox_waiting', 'outbox_held', 'outbox_hold_schema', 'outbox_hold_reader', 'outbox_hold_decision',
-        'outbox_shard', (parse_ident('public.outbox_relay'))[2],
+        'outbox_shard', (parse_ident('public.outbox_relay'))[2], 'outbox_relay_topic',
         'outbox_audit_state', 'outbox_audit_mark', 'outbox_audit_event',
         'outbox_dead_letter', 'outbox_origin', 'outbox_recovery', 'outbox_recovery_page', 'outbox_recovery_stop', 'outbox_server_offset'];
     routines constant text[] := ARRAY[

@@ -10,6 +10,7 @@ import io.outboxcdc.relay.database.ShardTable;
 import io.outboxcdc.relay.database.Statements;
 import io.outboxcdc.relay.hold.HoldChecks;
 import io.outboxcdc.relay.publish.ClusterCheck;
+import io.outboxcdc.relay.publish.TopicWatch;
 import io.outboxcdc.relay.publish.Topics;
 import io.outboxcdc.relay.publish.TransactionCheck;
 import io.outboxcdc.relay.serve.Counts;
@@ -56,6 +57,7 @@ public final class PollingRelay implements AutoCloseable {
     private final Shards shards;
     private final ReadOnlyServer server;
     private final NotificationListener listener;
+    private final TopicWatch topicWatch;
     private final CleanUp cleanUp;
     private final ScheduledExecutorService timers;
 
@@ -72,6 +74,8 @@ public final class PollingRelay implements AutoCloseable {
         this.transactions = context.transactions();
         this.shards = new Shards(context, ManagementFactory.getRuntimeMXBean().getName() + " " + UUID.randomUUID());
         counts.compute(RelayMetric.LAG_SECONDS, shards::lagSeconds);
+        this.topicWatch = context.topicWatch();
+        counts.compute(RelayMetric.LOST_TOPICS, topicWatch::lostTopics);
         Configuration.Retention retention = configuration.retention();
         this.cleanUp = new CleanUp(
                 configuration.database(),
@@ -150,6 +154,7 @@ public final class PollingRelay implements AutoCloseable {
                     admin,
                     new Topics(admin, configuration.topics()),
                     cluster,
+                    new TopicWatch(cluster),
                     transactions,
                     new Counts());
         }
@@ -199,6 +204,9 @@ public final class PollingRelay implements AutoCloseable {
             return;
         }
         try {
+            try (Connection connection = cleanUp.database().connect()) {
+                topicWatch.check(new Statements(connection, cleanUp.database().table()));
+            }
             int removed;
             do {
                 removed = cleanUp.run();

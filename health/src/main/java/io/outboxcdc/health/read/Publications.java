@@ -116,7 +116,17 @@ final class Publications {
         }
         boolean publishesOnlyOthers = !published.isEmpty() && !published.contains(expected);
         return publishesOnlyOthers
-                || SlotRegistrations.read(connection, expected, slot.slot()).isEmpty();
+                || (!standsForRelay(slot, pipeline, catalog)
+                        && SlotRegistrations.read(connection, expected, slot.slot())
+                                .isEmpty());
+    }
+
+    /** Whether the slot is only the default name of a pipeline that the relay publishes, which registers none. */
+    private static boolean standsForRelay(ExpectedSlot slot, Pipeline pipeline, Catalog catalog) {
+        return slot.slot().endsWith("outbox")
+                && catalog.slot().isEmpty()
+                && !pipeline.configured()
+                && catalog.tables().stream().allMatch(CatalogTable::ofRelay);
     }
 
     /** A slot's outboxes as last read; never empty. */

@@ -4,6 +4,7 @@ import io.outboxcdc.health.state.RelayFacts;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.sql.internal.task.Jdbc.RowMapper;
 
 import java.sql.Connection;
@@ -18,7 +19,7 @@ import java.util.Optional;
 record RelayReading(Connection connection, SuffixSearch search) {
 
     /**
-     * The relay that is furthest behind; empty without relay tables. A failure affects only this reading.
+     * The relay that has lost a topic, or else is furthest behind; empty without relay tables. A failure affects only this reading.
      *
      * @param own the outboxes of the monitored slots; another service's relay need not be readable
      */
@@ -39,7 +40,9 @@ record RelayReading(Connection connection, SuffixSearch search) {
                 }
             }
             return relays.stream()
-                    .max(Comparator.comparingDouble(RelayFacts::oldestSeconds))
+                    .max(Comparator.comparing(
+                                    (RelayFacts relay) -> !relay.lostTopics().isEmpty())
+                            .thenComparingDouble(RelayFacts::oldestSeconds))
                     .map(Reading::known);
         } catch (SQLException e) {
             return Optional.of(Reading.unknown(String.valueOf(e.getMessage())));
@@ -50,11 +53,18 @@ record RelayReading(Connection connection, SuffixSearch search) {
         int shards = (int) Sql.number(
                 connection,
                 "SELECT count(*) FROM " + Sql.related(table, "shard").sql());
+        TableId topics = Sql.related(table, "relay_topic");
+        List<String> lost = new CatalogReader(connection).isReadable(topics)
+                ? Sql.texts(
+                        connection,
+                        "SELECT DISTINCT topic FROM " + topics.sql() + " WHERE lost_at IS NOT NULL ORDER BY 1")
+                : List.of();
         RowMapper<RelayFacts> mapper = row -> new RelayFacts(
                 row.getLong("waiting"),
                 Math.max(0, row.getDouble("oldest")),
                 row.getInt("attempts"),
-                row.getInt("instances"));
+                row.getInt("instances"),
+                lost);
         return Sql.list(connection, ServerSql.relay(table, shards), mapper).get(0);
     }
 }

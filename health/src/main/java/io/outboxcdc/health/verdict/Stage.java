@@ -187,7 +187,7 @@ public record Stage(
         return reading.value()
                 .map(relay -> new Stage(
                         "Relay",
-                        relay.instances() == 0
+                        relay.instances() == 0 || !relay.lostTopics().isEmpty()
                                 ? FAILING
                                 : relay.oldestSeconds() > RELAY_LATE_SECONDS ? DEGRADED : HEALTHY,
                         relay.describe()))

@@ -52,7 +52,8 @@ class StageTest {
                 .isEqualTo(Health.DEGRADED);
         assertThat(Stage.consumers(Reading.unknown("denied"), List.of()).health())
                 .isEqualTo(Health.UNKNOWN);
-        assertThat(Stage.relay(Reading.known(new RelayFacts(0, 0, 0, 0))).health())
+        assertThat(Stage.relay(Reading.known(new RelayFacts(0, 0, 0, 0, List.of())))
+                        .health())
                 .isEqualTo(Health.FAILING);
     }
 

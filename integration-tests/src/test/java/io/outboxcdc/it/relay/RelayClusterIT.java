@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -74,11 +75,18 @@ class RelayClusterIT extends OnRelayStack {
 
         outbox.execute(wrong.awaitOutput(STEP).group());
         awaitWithdrawn(production);
-        stack.relay("moved", stagingKafka);
+        Map<String, String> options = new HashMap<>(stagingKafka);
+        options.putAll(RelayDeletedTopicIT.FREQUENT_CLEANUP);
+        RelayProcess moved = stack.relay("moved", options);
         publish("after");
 
         assertThat(count(stagingTopics, "after")).isEqualTo(EVENTS);
         assertThat(count(topics, "after")).isZero();
+
+        // The former cluster's topics are not lost.
+        outbox.execute(RelayDeletedTopicIT.EXPIRE);
+        await().atMost(SOON).until(() -> stack.number("SELECT count(*) FROM outbox") == 0);
+        assertThat(moved.log()).doesNotContain("TOPIC_LOST");
     }
 
     @Test

@@ -203,6 +203,8 @@ class RelayIT extends OnRelayStack {
                     .until(() -> stack.number("SELECT count(*) FROM outbox WHERE published_at IS NULL") == 0);
             assertThat(admin.listTopics().names().get()).contains("outbox.event.deleted");
         }
+        // Retention keeps the rows of a deleted topic, and another test expects it to empty the table.
+        outbox.execute("DELETE FROM outbox WHERE aggregate_type = 'deleted'");
     }
 
     @Test

@@ -18,6 +18,10 @@ public record CleanUp(Database database, Duration retention, int batchRows, long
 
     private static final Logger LOG = LoggerFactory.getLogger(CleanUp.class);
 
+    private static final String EXCEPT_OF_LOST_TOPICS =
+            " AND NOT EXISTS (SELECT FROM {outbox_relay_topic} AS entry WHERE lost_at IS NOT NULL AND %s)"
+                    .formatted(TopicRecord.OF_EVENT);
+
     /** Deletes one batch of expired rows, and returns their number. */
     public int run() throws SQLException {
         try (Connection connection = database.connect()) {
@@ -28,6 +32,7 @@ public record CleanUp(Database database, Duration retention, int batchRows, long
             requirePrivilege(sql);
             String unneeded = exceptListedIn(sql, "kept_row")
                     + (sql.has("held", "hold_key") ? exceptListedIn(sql, "held") : "")
+                    + EXCEPT_OF_LOST_TOPICS
                     + exceptEarlierLargeRows(sql);
             // The condition on created_at uses its index. Retention itself counts from published_at.
             // The default is checked again, because the statement may have waited for a cutover's lock.

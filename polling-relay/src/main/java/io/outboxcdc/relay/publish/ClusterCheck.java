@@ -9,6 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -69,6 +70,19 @@ public final class ClusterCheck {
             // A relay of another cluster may have been first.
             requireMatch(sql, own);
         }
+    }
+
+    /**
+     * Asks the outbox's cluster for the ids of these topics, as in {@link ClusterIds#topics}.
+     *
+     * @throws KafkaException if Kafka does not answer within seconds, or is another cluster
+     */
+    Map<String, String> topicIds(Statements sql, Set<String> names) throws SQLException {
+        Set<String> asked = new HashSet<>(names);
+        asked.addAll(new ClusterRecord(sql).topics().keySet());
+        ClusterIds found = ask(asked, BRIEF_MILLIS);
+        requireMatch(sql, found);
+        return found.topics();
     }
 
     private void requireMatch(Statements sql, ClusterIds found) throws SQLException {

@@ -3,6 +3,7 @@ package io.outboxcdc.relay.shard;
 import io.outboxcdc.relay.core.AggregateKey;
 import io.outboxcdc.relay.core.EventRow;
 import io.outboxcdc.relay.core.Letter;
+import io.outboxcdc.relay.database.TopicRecord;
 import io.outboxcdc.relay.publish.EventRecords;
 import io.outboxcdc.relay.publish.Refusals;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -16,11 +17,13 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -117,6 +120,17 @@ final class Batch {
 
     boolean beginsWithRetry() {
         return !rows.isEmpty() && rows.get(0).attempts() > 0;
+    }
+
+    /** Where the events go. Dead letters are omitted, because their rows are kept anyway. */
+    List<TopicRecord.Route> routes() {
+        return IntStream.range(0, rows.size())
+                .filter(i -> !letters.containsKey(rows.get(i).seq()))
+                .mapToObj(i -> new TopicRecord.Route(
+                        records.get(i).topic(),
+                        Objects.requireNonNullElse(rows.get(i).aggregate().type(), "")))
+                .distinct()
+                .toList();
     }
 
     /** The first events, to be published together. */

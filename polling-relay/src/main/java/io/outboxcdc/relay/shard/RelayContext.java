@@ -9,6 +9,7 @@ import io.outboxcdc.relay.publish.ClusterCheck;
 import io.outboxcdc.relay.publish.EventRecords;
 import io.outboxcdc.relay.publish.Publisher;
 import io.outboxcdc.relay.publish.ShardPublisher;
+import io.outboxcdc.relay.publish.TopicWatch;
 import io.outboxcdc.relay.publish.Topics;
 import io.outboxcdc.relay.publish.TransactionCheck;
 import io.outboxcdc.relay.serve.Counts;
@@ -34,6 +35,7 @@ public record RelayContext(
         Admin admin,
         Topics topics,
         ClusterCheck cluster,
+        TopicWatch topicWatch,
         TransactionCheck transactions,
         Counts counts) {
 

@@ -190,6 +190,7 @@ final class ShardSession implements AutoCloseable {
         idleLock.end();
         boolean byType = mayBlockType && records.routesByType();
         Batch batch = Batch.of(events, records, context.topics()::problem, Instant.now(), holding, byType);
+        context.topicWatch().record(sql, batch.routes());
         kafka.beginBatch();
         // The sender calls commitAndMark: once, or for several parts of the batch if Kafka refuses a record.
         sender.send(batch);

@@ -17,7 +17,7 @@ import java.util.List;
 public record RowSecurity(String table, String role, boolean hidesRows) {
 
     /** Matches the suffixes of the tables that the relay reads. The outbox itself has none. */
-    public static final String RELAY_TABLES = "(_shard|_relay|_kept_row|_held|_hold_decision)?";
+    public static final String RELAY_TABLES = "(_shard|_relay|_relay_topic|_kept_row|_held|_hold_decision)?";
 
     /** Matches the suffixes of the tables in which the connector holds events. */
     public static final String HOLD_TABLES = "_held|_hold_(schema|reader|decision)";
