@@ -81,7 +81,7 @@ class OrderSoakIT {
                     parts,
                     "the relay",
                     Map.of(
-                            "JDBC_URL", TestStacks.jdbcUrl(parts.postgres()),
+                            "JDBC_URL", parts.postgres().jdbcUrl(),
                             "KAFKA_BOOTSTRAP_SERVERS", parts.bootstrapServers()),
                     Map.of("relay killed", relay::killAndRestart));
         }

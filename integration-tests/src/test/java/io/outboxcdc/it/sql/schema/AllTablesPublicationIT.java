@@ -5,11 +5,14 @@ import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.outboxcdc.it.sql.fixture.Upkeep;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -55,10 +58,10 @@ class AllTablesPublicationIT extends EachPostgresVersion {
 
     @ParameterizedTest
     @CsvSource({"current, false", "0.9.0, true"})
-    void maintenanceDropsExpiredPartitionsAndKeptRowsCanBeErased(String installed, boolean upgrade) throws Exception {
+    void maintenanceDropsExpiredPartitionsAndKeptRowsCanBeErased(
+            String installed, boolean upgrade, @TempDir Path folder) throws Exception {
         database.install(scripts(installed));
-        database.install(SqlScripts.migrations()
-                .only("migrations/outbox_to_partitions_1_prepare.sql", "migrations/outbox_to_partitions_2_swap.sql"));
+        database.install(partitioning(installed, folder));
         database.run("ALTER PUBLICATION outbox DROP TABLE outbox_unpartitioned");
         Upkeep upkeep = new Upkeep(database);
         String reduced = upkeep.pastPartition(30);
@@ -82,6 +85,21 @@ class AllTablesPublicationIT extends EachPostgresVersion {
         return release.equals("current")
                 ? SqlScripts.inFolder(TestDatabase.SCRIPTS)
                 : SchemaUpgradeIT.released(release);
+    }
+
+    /** A migration needs the schema of its own release. */
+    private static SqlScripts partitioning(String release, Path folder) throws IOException {
+        String[] steps = {"migrations/outbox_to_partitions_1_prepare.sql", "migrations/outbox_to_partitions_2_swap.sql"
+        };
+        if (release.equals("current")) {
+            return SqlScripts.migrations().only(steps);
+        }
+        try (FileSystem zip =
+                FileSystems.newFileSystem(Path.of("src/test/resources/released-sql-" + release + ".zip"))) {
+            Files.copy(zip.getPath("sql", steps[0]), folder.resolve("1_prepare.sql"));
+            Files.copy(zip.getPath("sql", steps[1]), folder.resolve("2_swap.sql"));
+        }
+        return SqlScripts.inFolder(folder);
     }
 
     /** One run seals a partition, and a later one drops it after the slot has confirmed the seal. */

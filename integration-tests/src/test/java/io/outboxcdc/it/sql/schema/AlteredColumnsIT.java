@@ -24,6 +24,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("ci")
 class AlteredColumnsIT extends EachPostgresVersion {
     private static final String PUBLISH_ALL_COLUMNS = "ALTER PUBLICATION outbox SET TABLE outbox;";
+
+    /** Stands in for the comparison with Kafka that a changed publication needs. */
+    private static final String COMPARE = "UPDATE outbox_slot SET compared_xid = pg_current_xact_id()::text::bigint";
+
     private static final String USE_DOMAIN =
             PUBLISH_ALL_COLUMNS + "CREATE DOMAIN body AS jsonb; ALTER TABLE outbox ALTER payload TYPE body";
     private static final String DROP_DOMAIN = "ALTER TABLE outbox ALTER payload TYPE jsonb; DROP DOMAIN body";
@@ -39,7 +43,7 @@ class AlteredColumnsIT extends EachPostgresVersion {
     @Tag("smoke")
     void earlierRowsStayUntilKafkaWasCheckedAfterTheirDelivery(String partitionBy, boolean disable) throws Exception {
         Upkeep upkeep = Upkeep.of(database, partitionBy);
-        database.run(USE_DOMAIN, MAINTAIN);
+        database.run(USE_DOMAIN, COMPARE, MAINTAIN);
         String table = partitionBy.equals("none") ? "outbox" : upkeep.pastPartition(30);
         database.run(Upkeep.insertFrom(30), DROP_DOMAIN, "SELECT outbox_drop_partitions()", CHECK_KAFKA);
         database.run(BACKFILL);
@@ -105,8 +109,13 @@ class AlteredColumnsIT extends EachPostgresVersion {
                 Connection connection = primary.connect()) {
             SqlScripts.inFolder(TestDatabase.SCRIPTS).applyTo(connection);
             primary.run(
-                    PUBLISH_ALL_COLUMNS, "UPDATE outbox_upkeep SET retention = '60 days'", MAINTAIN, CONFIRM, MAINTAIN);
-            primary.run(USE_DOMAIN, Upkeep.insertFrom(30), DROP_DOMAIN, BACKFILL);
+                    PUBLISH_ALL_COLUMNS,
+                    COMPARE,
+                    "UPDATE outbox_upkeep SET retention = '60 days'",
+                    MAINTAIN,
+                    CONFIRM,
+                    MAINTAIN);
+            primary.run(USE_DOMAIN, COMPARE, Upkeep.insertFrom(30), DROP_DOMAIN, BACKFILL);
             if (!change.equals("unseen")) {
                 primary.run(MAINTAIN, MAINTAIN);
             }
