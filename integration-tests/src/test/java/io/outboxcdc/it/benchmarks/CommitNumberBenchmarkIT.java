@@ -1,6 +1,5 @@
 package io.outboxcdc.it.benchmarks;
 
-import java.util.Map;
 import io.outboxcdc.it.fixture.RelayStack;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.sql.SqlScripts;
@@ -12,6 +11,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -79,7 +79,8 @@ class CommitNumberBenchmarkIT extends EachPostgresVersion {
         }
         double seconds = (System.nanoTime() - begin) / 1e9;
         // A renumbered row has drawn two numbers.
-        assertThat(database.one("SELECT max(seq) FROM outbox")).isEqualTo(String.valueOf(committed * (numbered ? 2 : 1)));
+        assertThat(database.one("SELECT max(seq) FROM outbox"))
+                .isEqualTo(String.valueOf(committed * (numbered ? 2 : 1)));
         return committed / seconds;
     }
 }

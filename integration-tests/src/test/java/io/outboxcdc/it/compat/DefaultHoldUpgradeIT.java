@@ -1,9 +1,5 @@
 package io.outboxcdc.it.compat;
 
-import static io.outboxcdc.it.fixture.TestStacks.SOON;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.FailedTask;
 import io.outboxcdc.it.fixture.OutboxRow;
@@ -18,6 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.UUID;
+
+import static io.outboxcdc.it.fixture.TestStacks.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** With {@code on.invalid.event} unset, 0.11.0 lets events overtake a dead letter, and the current plugin holds them. */
 @Tag("full")

@@ -32,6 +32,8 @@ class UpstreamLinksIT {
     private static final Map<String, String> NEEDED_FROM = Map.of(
             // The binlog guard refuses to start before that.
             "internal/binlog/.*", "3.3",
+            // Only a version that has its interface looks for this provider.
+            "internal/connector/task/SnapshotOrder", "3.3",
             // Only a version that declares one of these methods calls it.
             "OutboxConnectorTask (overrides no preStart|needs .*Task.(preStart|createReplicationConnection)\\(.*)",
                     "3.4",

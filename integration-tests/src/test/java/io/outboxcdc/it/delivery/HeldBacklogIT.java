@@ -1,8 +1,5 @@
 package io.outboxcdc.it.delivery;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.OutboxRow;
 import org.junit.jupiter.api.Tag;
@@ -10,6 +7,9 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.util.UUID;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** Held events wait in PostgreSQL, and are released in pages. Those here are larger than the worker's whole heap of 320 MB. */
 @Tag("full")

@@ -1,9 +1,5 @@
 package io.outboxcdc.it.delivery;
 
-import static io.outboxcdc.it.fixture.ConnectorVariant.ROUTER;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.ConvertedOutbox;
 import io.outboxcdc.it.fixture.FailedTask;
@@ -23,6 +19,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+
+import static io.outboxcdc.it.fixture.ConnectorVariant.ROUTER;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** With {@code on.invalid.event} unset, no event overtakes an invalid one. A task that cannot hold fails, and names the choices. */
 @Tag("full")
@@ -83,7 +83,8 @@ class HoldChoicesIT extends OperatedPipeline {
     @Test
     void installingTheTablesAsDeploySaysEndsItsWarning() throws Exception {
         ConnectorVariant connector = withOwnRoles(new ConvertedOutbox(pipeline.stack(), topics, "planned"));
-        PrintedAdvice warning = PrintedAdvice.of(CODE, PrintedAdvice.in(json(0, "deploy --dry-run " + file(connector))));
+        PrintedAdvice warning =
+                PrintedAdvice.of(CODE, PrintedAdvice.in(json(0, "deploy --dry-run " + file(connector))));
         String install = warning.first("outboxctl (holds install .*)")
                 .replace("FILE", file(connector).toString());
 
@@ -105,10 +106,17 @@ class HoldChoicesIT extends OperatedPipeline {
     void choosingDeadLettersAsTheErrorSaysLetsLaterEventsOvertake(String name, String settings) throws Exception {
         ConvertedOutbox own = new ConvertedOutbox(pipeline.stack(), topics, name).start("jsonb", settings);
         List<UUID> events = writeValidInvalidValid(own);
-        assertThat(FailedTask.awaitCause(connect(), name)).startsWith(CODE + ":").contains("dead-letter");
+        assertThat(FailedTask.awaitCause(connect(), name))
+                .startsWith(CODE + ":")
+                .contains("dead-letter");
         assertThat(topics.idsOf(own.events())).doesNotContain(events.get(2));
 
-        connect().put(name, own.connector(settings).with(ROUTER + "on.invalid.event", "dead-letter").json());
+        connect()
+                .put(
+                        name,
+                        own.connector(settings)
+                                .with(ROUTER + "on.invalid.event", "dead-letter")
+                                .json());
 
         topics.await(own.events(), events.get(2), SOON);
         assertThat(topics.idsOf(own.events())).containsExactly(events.get(0), events.get(2));
@@ -166,16 +174,18 @@ class HoldChoicesIT extends OperatedPipeline {
     private static ConnectorVariant withOwnRoles(ConvertedOutbox table) throws Exception {
         ConnectorVariant connector = table.connector("database.user=" + table.name() + "_login");
         connector.createTable(outbox, "jsonb");
-        outbox.execute("CREATE ROLE %1$s_login LOGIN REPLICATION PASSWORD '%2$s'; CREATE ROLE %1$s_app; ALTER TABLE %1$s OWNER TO %1$s_app"
-                .formatted(table.name(), pipeline.stack().cdcPassword()));
+        outbox.execute(
+                "CREATE ROLE %1$s_login LOGIN REPLICATION PASSWORD '%2$s'; CREATE ROLE %1$s_app; ALTER TABLE %1$s OWNER TO %1$s_app"
+                        .formatted(table.name(), pipeline.stack().cdcPassword()));
         return connector;
     }
 
     private static List<UUID> writeValidInvalidValid(ConvertedOutbox table) throws Exception {
         UUID first = table.insert("a", "1");
         UUID invalid = UUID.randomUUID();
-        outbox.execute("INSERT INTO %1$s (id, aggregate_type, aggregate_id, payload, headers) VALUES ('%2$s', '%1$s', 'a', '2', '[]')"
-                .formatted(table.name(), invalid));
+        outbox.execute(
+                "INSERT INTO %1$s (id, aggregate_type, aggregate_id, payload, headers) VALUES ('%2$s', '%1$s', 'a', '2', '[]')"
+                        .formatted(table.name(), invalid));
         return List.of(first, invalid, table.insert("a", "3"));
     }
 
@@ -187,6 +197,7 @@ class HoldChoicesIT extends OperatedPipeline {
 
     private Path file(ConnectorVariant connector) throws Exception {
         String name = ConnectorVariant.settings(connector.json()).getOrDefault("slot.name", "");
-        return Files.writeString(folder.resolve("connector.json"), connector.with("name", name).json());
+        return Files.writeString(
+                folder.resolve("connector.json"), connector.with("name", name).json());
     }
 }

@@ -49,7 +49,8 @@ class RelayAtLeastOnceIT extends OnRelayStack {
 
         relay(type, "kafka.compression.type", "none", "kafka.max.request.size", producerLimit);
         topics.await(topic, other, SOON);
-        await().atMost(SOON).until(() -> stack.number("SELECT max(attempts) FROM outbox WHERE published_at IS NULL") > 1);
+        await().atMost(SOON)
+                .until(() -> stack.number("SELECT max(attempts) FROM outbox WHERE published_at IS NULL") > 1);
         stack.stopRelays();
         assertThat(topics.idsOf(topic)).filteredOn(written::contains).isEqualTo(written.subList(0, 4));
 

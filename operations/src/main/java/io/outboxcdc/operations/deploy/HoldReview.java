@@ -56,7 +56,7 @@ record HoldReview(Pipeline pipeline) {
         return outboxes.isEmpty()
                 ? Optional.empty()
                 : failsAtInvalidEvent("To hold only its aggregate, run: " + INSTALL + " --connector-config FILE"
- + (pipeline.role().isPresent() ? "" : " --login ROLE"));
+                        + (pipeline.role().isPresent() ? "" : " --login ROLE"));
     }
 
     private Optional<Finding> abandoned(Connection connection, List<TableId> outboxes) throws SQLException {

@@ -1,10 +1,10 @@
 package io.outboxcdc.operations.schema;
 
-import io.outboxcdc.pipeline.postgres.table.HoldTables;
-import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.table.HoldTables;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.TableName;
 
@@ -66,8 +66,7 @@ public record HoldInstallation(SchemaPlan plan, String login) {
         }
         TableName table = new TableName(outbox.schema(), outbox.name());
         Installation installed = new SchemaReader(connection).outbox(table);
-        Optional<String> chosen = name.or(
-                () -> installed.exists() ? Optional.empty() : Optional.of(nameFor(slot)));
+        Optional<String> chosen = name.or(() -> installed.exists() ? Optional.empty() : Optional.of(nameFor(slot)));
         PipelineNames names = InstalledNames.resolve(connection, chosen, Optional.of(table), Optional.empty());
         Installation noInbox = new Installation(names.inbox(), Optional.empty(), List.of());
         SchemaPlan plan = installed.exists()

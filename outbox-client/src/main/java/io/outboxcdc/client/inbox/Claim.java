@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 record Claim(String id, String topic) {
 
     /** The versions that are random or based on time. Name-based UUIDs recur with their names. */
-    private static final Pattern GENERATED_UUID =
-            Pattern.compile("\\p{XDigit}{8}-\\p{XDigit}{4}-[1467]\\p{XDigit}{3}-[89abAB]\\p{XDigit}{3}-\\p{XDigit}{12}");
+    private static final Pattern GENERATED_UUID = Pattern.compile(
+            "\\p{XDigit}{8}-\\p{XDigit}{4}-[1467]\\p{XDigit}{3}-[89abAB]\\p{XDigit}{3}-\\p{XDigit}{12}");
 
     static Claim of(InboxMessage message) {
         return new Claim(message.id(), GENERATED_UUID.matcher(message.id()).matches() ? "" : message.topic());

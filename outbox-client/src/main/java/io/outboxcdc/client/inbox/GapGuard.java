@@ -1,6 +1,5 @@
 package io.outboxcdc.client.inbox;
 
-import java.util.Objects;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -17,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -129,7 +129,8 @@ final class GapGuard {
             }
         }
         if (!jumped.isEmpty() && !findGaps(jumped, records, reached)) {
-            jumped.forEach(partition -> polled.put(partition, position(partition).next()));
+            jumped.forEach(
+                    partition -> polled.put(partition, position(partition).next()));
             return false;
         }
         reached.forEach((partition, position) -> {
@@ -146,12 +147,14 @@ final class GapGuard {
             Set<TopicPartition> jumped, ConsumerRecords<byte[], byte[]> records, Map<TopicPartition, Long> reached) {
         try {
             Map<TopicPartition, Long> expired = new HashMap<>(kafka.beginningOffsets(jumped, LOOKUP_TIMEOUT));
-            expired.entrySet().removeIf(each -> each.getValue() <= position(each.getKey()).next());
+            expired.entrySet()
+                    .removeIf(each -> each.getValue() <= position(each.getKey()).next());
             Map<TopicPartition, OffsetTable.LastClaim> claims = table.lastClaims(expired.keySet());
             outage.reset();
             expired.forEach((partition, beginning) -> {
                 // The database can be ahead of the group's offset, as after a crash or a reset.
-                long claimed = claims.containsKey(partition) ? claims.get(partition).next() : -1;
+                long claimed =
+                        claims.containsKey(partition) ? claims.get(partition).next() : -1;
                 long missing = Math.max(position(partition).next(), claimed);
                 boolean mayBeMarker = beginning == claimed + 1 && missing == claimed;
                 List<ConsumerRecord<byte[], byte[]>> own = records.records(partition);
@@ -160,7 +163,8 @@ final class GapGuard {
                     reached.remove(partition);
                 } else if (missing < beginning
                         && !(mayBeMarker && hasMarkers(own, reached.getOrDefault(partition, beginning)))) {
-                    report(new InboxGap(table.group(), partition.topic(), partition.partition(), missing, beginning - 1));
+                    report(new InboxGap(
+                            table.group(), partition.topic(), partition.partition(), missing, beginning - 1));
                     reached.remove(partition);
                 }
             });

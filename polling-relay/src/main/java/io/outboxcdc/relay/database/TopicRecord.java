@@ -88,7 +88,8 @@ public record TopicRecord(Statements sql) {
         return Jdbc.list(
                 sql.connection(),
                 LOSSES.formatted(table()),
-                row -> new Loss(row.getString(1), List.of((String[]) row.getArray(2).getArray()), row.getLong(3)));
+                row -> new Loss(
+                        row.getString(1), List.of((String[]) row.getArray(2).getArray()), row.getLong(3)));
     }
 
     /** The statement with which an operator gives up a lost topic's events. A topic's name needs no escaping. */

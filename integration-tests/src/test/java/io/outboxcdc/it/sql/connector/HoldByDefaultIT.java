@@ -1,10 +1,5 @@
 package io.outboxcdc.it.sql.connector;
 
-import java.util.UUID;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
-
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.SimulatedWorker;
 import io.outboxcdc.it.sql.fixture.SimulatedWorker.Row;
@@ -16,6 +11,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.sql.SQLException;
 import java.util.List;
+import java.util.UUID;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 /** Without {@code on.invalid.event}, no event overtakes an invalid one: the task holds its aggregate, or else fails. */
 class HoldByDefaultIT extends EachPostgresVersion {

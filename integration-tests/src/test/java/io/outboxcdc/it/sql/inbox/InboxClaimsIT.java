@@ -5,7 +5,6 @@ import io.outboxcdc.client.inbox.InboxRetention;
 import io.outboxcdc.client.inbox.MessageHandler;
 import io.outboxcdc.client.inbox.RetryPolicy;
 import io.outboxcdc.client.inbox.WaitingMessages;
-
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

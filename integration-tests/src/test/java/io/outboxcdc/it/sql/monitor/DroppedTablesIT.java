@@ -1,11 +1,11 @@
 package io.outboxcdc.it.sql.monitor;
 
-import io.outboxcdc.it.sql.fixture.Upkeep;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.PrintedAdvice;
 import io.outboxcdc.it.sql.fixture.Events;
+import io.outboxcdc.it.sql.fixture.Upkeep;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
@@ -27,8 +27,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 class DroppedTablesIT extends WatchedDatabase {
 
     private static final String CODE = "SUPPORTING_TABLES_MISSING";
-    private static final String TABLES = "SELECT format('%I.%I', schemaname, tablename) FROM pg_tables WHERE tablename ~ '^outbox_[a-z]' ORDER BY 1";
-    private static final String SETTINGS = "SELECT settings FROM outbox_schema_version ORDER BY applied_at DESC LIMIT 1";
+    private static final String TABLES =
+            "SELECT format('%I.%I', schemaname, tablename) FROM pg_tables WHERE tablename ~ '^outbox_[a-z]' ORDER BY 1";
+    private static final String SETTINGS =
+            "SELECT settings FROM outbox_schema_version ORDER BY applied_at DESC LIMIT 1";
 
     private final Map<String, String> connector = ConnectorVariant.shipped("minimal/outbox-connector.json");
 
@@ -40,7 +42,8 @@ class DroppedTablesIT extends WatchedDatabase {
 
     @Test
     void statusAndDoctorNameTheCommandThatRestoresTheTablesAndTheirSettings() throws Exception {
-        database.apply(SqlScripts.bundled().with("outbox.max_record_bytes", "5000").with("outbox.allow_null_payload", "on"));
+        database.apply(
+                SqlScripts.bundled().with("outbox.max_record_bytes", "5000").with("outbox.allow_null_payload", "on"));
         database.run(Events.INSERT);
         String settings = database.one(SETTINGS);
         List<String> tables = dropSupportingTables();
@@ -56,7 +59,8 @@ class DroppedTablesIT extends WatchedDatabase {
 
     @Test
     void aNamedPipelineIsRestoredWithItsOwnRolesAndSlot() throws Exception {
-        PipelineNames names = new PipelineNames("billing", new TableName("billing", "outbox"), new TableName("billing", "inbox"));
+        PipelineNames names =
+                new PipelineNames("billing", new TableName("billing", "outbox"), new TableName("billing", "inbox"));
         database.apply(SqlScripts.bundled().named(names));
         String slot = database.one("SELECT slot_name FROM billing.outbox_slot");
         connector.putAll(Map.of("slot.name", slot, "publication.name", slot, "table.include.list", "billing.outbox"));
@@ -73,7 +77,8 @@ class DroppedTablesIT extends WatchedDatabase {
     @Test
     void maintenanceOfAPartitionedOutboxResumes() throws Exception {
         Upkeep.of(database, "day");
-        String registry = "SELECT concat_ws(' ', partition_name, range_from, range_to) FROM outbox_partition ORDER BY 1";
+        String registry =
+                "SELECT concat_ws(' ', partition_name, range_from, range_to) FROM outbox_partition ORDER BY 1";
         List<String> partitions = database.query(registry);
         dropSupportingTables();
 
@@ -88,9 +93,11 @@ class DroppedTablesIT extends WatchedDatabase {
     void singleTablesAreRestored() throws Exception {
         database.apply();
         List<String> tables = database.query(TABLES);
-        for (String dropped : List.of("outbox_slot, outbox_audit_state", "outbox_audit_mark, outbox_audit_event, outbox_kept_row")) {
+        for (String dropped :
+                List.of("outbox_slot, outbox_audit_state", "outbox_audit_mark, outbox_audit_event, outbox_kept_row")) {
             database.run("DROP TABLE " + dropped + " CASCADE");
-            assertThat(Outboxctl.run(environment(), "schema", "status").output()).contains("57_audit.sql");
+            assertThat(Outboxctl.run(environment(), "schema", "status").output())
+                    .contains("57_audit.sql");
 
             obeyDoctor();
 

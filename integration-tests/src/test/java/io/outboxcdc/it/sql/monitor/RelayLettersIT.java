@@ -28,7 +28,9 @@ class RelayLettersIT extends WatchedDatabase {
 
         database.runAs("outbox_relay", "SELECT outbox_keep_rows(ARRAY[gen_random_uuid()::text])");
 
-        await().atMost(SOON).ignoreExceptions().untilAsserted(() -> assertThat(alerts()).containsOnlyOnce(ALERT));
+        await().atMost(SOON)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(alerts()).containsOnlyOnce(ALERT));
         assertThat(detail().toString()).contains("1 unresolved dead letter", "outboxctl deadletters list");
 
         database.run("DELETE FROM outbox_kept_row");

@@ -60,7 +60,8 @@ public final class SupportingTables {
         if (!functions.contains(VERSIONS.function())) {
             return List.of();
         }
-        String[] tables = SCRIPTS.stream().flatMap(script -> script.tables().stream()).toArray(String[]::new);
+        String[] tables =
+                SCRIPTS.stream().flatMap(script -> script.tables().stream()).toArray(String[]::new);
         List<String> absent = Sql.texts(connection, ABSENT_TABLES, tables, outbox.schema(), outbox.name());
         List<Missing> missing = new ArrayList<>();
         for (Script script : SCRIPTS) {

@@ -37,8 +37,9 @@ record InstalledHolds(OutboxObjects tables, boolean writable, boolean mayHaveEve
             }
             String rows = "SELECT FROM " + tables.related("held") + " WHERE ";
             if (exists(session, rows + "slot_name = ?", RELAY_SLOT)) {
-                throw new ConnectException(TaskCode.HOLDS_REMAIN.message(
-                        "The polling relay holds aggregates of this outbox. Run it until they are released, then restart the task."));
+                throw new ConnectException(
+                        TaskCode.HOLDS_REMAIN.message(
+                                "The polling relay holds aggregates of this outbox. Run it until they are released, then restart the task."));
             }
             boolean permitted = isPermitted(session, tables);
             boolean standby = session.one("SELECT pg_is_in_recovery()", row -> row.getBoolean(1));
