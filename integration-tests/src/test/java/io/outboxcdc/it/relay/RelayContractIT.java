@@ -35,7 +35,7 @@ class RelayContractIT extends OnSharedPipeline {
 
     @BeforeAll
     static void start() throws Exception {
-        deployConnector();
+        deployWithDeadLetters();
         RelayStack.addTo(pipeline.stack().postgres());
     }
 
