@@ -134,7 +134,10 @@ class StoredContinuityIT {
     private Optional<SlotRow> read(JsonNode row, String slot) throws SQLException {
         TestDatabase database = databases.create(PostgresVersion.PG18);
         database.apply(SqlScripts.bundled().only("10_roles.sql", "15_event_rules.sql", "20_outbox.sql"));
-        database.run("INSERT INTO outbox_slot SELECT * FROM json_populate_record(NULL::outbox_slot, $$" + row + "$$)");
+        // An upgrade fills the columns that the recorded row lacks.
+        database.run(
+                "INSERT INTO outbox_slot SELECT * FROM jsonb_populate_record(NULL::outbox_slot, '{\"compared_xid\": 0}' || $$%s$$::jsonb)"
+                        .formatted(row));
         try (Connection connection = database.connect()) {
             return Optional.of(SlotRow.read(connection, "outbox_slot", Optional.empty(), slot)
                     .orElseThrow());
