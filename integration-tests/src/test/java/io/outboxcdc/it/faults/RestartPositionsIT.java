@@ -166,6 +166,7 @@ class RestartPositionsIT extends PipelineTrials {
                     "outbox_batches",
                     "outbox_passed",
                     "outbox_passed_xmax",
+                    "outbox_published_since",
                     "delivery_guard",
                     "exactly_once",
                     "offset_flush_interval_ms"));
