@@ -155,7 +155,7 @@ public final class AlertEngine {
                 continue;
             }
             Instant gone = track.goneSince(now);
-            if (Duration.between(gone, now).compareTo(quietTime(track, gone)) >= 0) {
+            if (Duration.between(gone, now).compareTo(quietTime(track, gone, measured)) >= 0) {
                 Diagnosis standing = details.of(track.rule(), track.labels(), true);
                 alerts.add(track.alert(standing, Optional.of(gone)));
             } else {
@@ -175,9 +175,14 @@ public final class AlertEngine {
      * How long a condition must stay clear. A lag or a forecast returns with the next batch job, or the connector's next stop, so an
      * alert that has fired for long outlasts such a cycle.
      */
-    private Duration quietTime(Track track, Instant gone) {
+    private Duration quietTime(Track track, Instant gone, MeasurementIndex measured) {
         Duration usual = settings.resolveAfter();
-        if (!track.rule().isForecast() && track.rule() != AlertRule.LAG_HIGH) {
+        // A forecast that still exists has ended its alert because there is more space.
+        boolean forecastHasEnded = track.rule().isForecast()
+                && track.rule().metrics().stream()
+                        .noneMatch(timeLeft -> new Subject(track.labels())
+                                .meets(Condition.below(timeLeft, Double.POSITIVE_INFINITY), measured));
+        if (!forecastHasEnded && track.rule() != AlertRule.LAG_HIGH) {
             return usual;
         }
         Duration quarter = Duration.between(track.holding(), gone)
