@@ -151,8 +151,9 @@ class StoredOffsetsIT {
                 }));
         // Any transaction that happens to be open, such as autovacuum's, adds this key.
         form.remove("outbox_passed_xmax");
-        // Earlier plugins and tools ignore this later key.
+        // Earlier plugins and tools ignore these later keys.
         form.remove("outbox_slot");
+        form.remove("outbox_published_since");
         return form;
     }
 }

@@ -12,7 +12,7 @@ public record InboxGap(String group, String topic, int partition, long first, lo
     /** Describes the gap and how to resolve it, in one line. */
     public String advice() {
         return ("INBOX_RECORDS_EXPIRED: Kafka deleted offsets %s to %s of %s-%s before group %s read them, so that partition waits."
-                        + " Republish the events with outboxctl replay. To accept the gap, stop the group's consumers and run:"
+                        + " Republish the events with outboxctl replay, unless you give them up. In either case, then accept the gap: stop the group's consumers and run:"
                         + " kafka-consumer-groups.sh --bootstrap-server SERVERS --group %5$s --topic %3$s:%4$s"
                         + " --reset-offsets --to-earliest --execute")
                 .formatted(first, last, topic, partition, group);
