@@ -16,7 +16,7 @@ public sealed interface Publisher extends AutoCloseable permits ShardPublisher, 
     /** Whether it publishes in transactions, and has fenced all earlier sessions. */
     boolean isTransactional();
 
-    /** The note of the last batch that was published in a transaction before this session. */
+    /** The note of the last batch that was published in a transaction before this publisher started. */
     Optional<BatchNote> lastNote();
 
     /** Announces that the records of earlier calls will not be passed again. */

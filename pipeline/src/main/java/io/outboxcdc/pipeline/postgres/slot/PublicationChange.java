@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * When a publication last changed in a way that concerns some outboxes. The catalogs keep the id of the transaction that wrote each
- * row, so a change shows however briefly it lasted, and whoever was running. All components are full transaction ids.
+ * row, so a change shows however briefly it lasted, even if no monitor ran. All components are full transaction ids.
  *
  * @param last 0 if the change is too old to tell
  * @param attached when a table that may have had rows last became a partition. Those rows were no events of the outbox
