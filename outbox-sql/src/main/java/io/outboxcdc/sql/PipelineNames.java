@@ -1,5 +1,7 @@
 package io.outboxcdc.sql;
 
+import io.outboxcdc.sql.internal.task.OutboxName;
+
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
@@ -10,8 +12,6 @@ import java.util.regex.Pattern;
  * @param name also the connector's name and its {@code topic.prefix}
  */
 public record PipelineNames(String name, TableName outbox, TableName inbox) {
-
-    private static final Pattern NAME = Pattern.compile("(?!pg(?:[_-]|$))[a-z][a-z0-9_-]{0,35}");
 
     /** The characters allowed in a name. They need no escaping in the scripts' nested string literals and format strings. */
     private static final Pattern IDENTIFIER = Pattern.compile("(?! )[\\p{L}\\p{N}_ -]+(?<! )");
@@ -25,11 +25,9 @@ public record PipelineNames(String name, TableName outbox, TableName inbox) {
     public static final PipelineNames STANDARD = of("outbox");
 
     public PipelineNames {
-        if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException(
-                    "The pipeline name '" + name + "' is invalid. Use up to 36 lower-case letters,"
-                            + " digits, hyphens and underscores, starting with a letter. PostgreSQL reserves the prefix pg_.");
-        }
+        new OutboxName(name).problem().ifPresent(problem -> {
+            throw new IllegalArgumentException(problem);
+        });
         requireInstallable(outbox);
         requireInstallable(inbox);
         if (outbox.equals(inbox) || outbox.equals(inbox.related("message"))) {
@@ -78,20 +76,16 @@ public record PipelineNames(String name, TableName outbox, TableName inbox) {
 
     /** What precedes the aggregate type in a topic name. */
     public String eventTopicPrefix() {
-        return name + ".event.";
+        return new OutboxName(name).eventTopicPrefix();
     }
 
     /** The topic for rows that cannot be routed. */
     public String deadLetterTopic() {
-        return name + ".dead-letter";
+        return new OutboxName(name).deadLetterTopic();
     }
 
-    /**
-     * Prefixes a standard name with the pipeline's name, unless that is {@code outbox}. The whole standard name is kept, as in
-     * {@code billing_outbox_owner}, because a service often has a role such as {@code billing_owner} already.
-     */
     String prefixed(String standardName) {
-        return name.equals("outbox") ? standardName : name.replace('-', '_') + "_" + standardName;
+        return new OutboxName(name).prefixed(standardName);
     }
 
     private static void requireInstallable(TableName table) {

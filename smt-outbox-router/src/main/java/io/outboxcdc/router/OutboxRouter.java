@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
 
 import java.time.Clock;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -58,7 +59,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
 
     private final Clock clock;
     private final LocalCounts counts;
-    private @Nullable Settings configured;
+    private @Nullable Map<String, ?> configured;
     private volatile @Nullable Binding binding;
 
     /** A configured router in its task. */
@@ -87,7 +88,8 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
     /** @throws ConfigException if any option is unknown or invalid; the message lists every problem */
     @Override
     public synchronized void configure(Map<String, ?> options) {
-        configured = SettingsReader.read(options);
+        SettingsReader.read(options);
+        configured = new HashMap<>(options);
         binding = null;
         FallbackMetrics.register(counts);
     }
@@ -129,11 +131,14 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
             throw new IllegalStateException("OutboxRouter has not been configured; call configure before apply.");
         }
         if (binding == null) {
-            if (configured.broker() == Choice.Broker.KAFKA) {
+            TaskLink task = TaskThread.link().orElseGet(StockTaskLink::new);
+            Map<String, Object> options = new HashMap<>(configured);
+            task.routerDefaults().forEach(options::putIfAbsent);
+            Settings settings = SettingsReader.read(options);
+            if (settings.broker() == Choice.Broker.KAFKA) {
                 TracingAgent.warnIfItReplacesTraces();
             }
-            TaskLink task = TaskThread.link().orElseGet(StockTaskLink::new);
-            binding = new Binding(configured, new Router(configured, clock, task, task.topics()), task);
+            binding = new Binding(settings, new Router(settings, clock, task, task.topics()), task);
         }
         return binding;
     }

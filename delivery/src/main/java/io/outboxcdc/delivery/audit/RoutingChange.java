@@ -29,7 +29,9 @@ public final class RoutingChange {
     public static void report(DatabaseAddress database, Map<String, String> before, Map<String, String> after)
             throws SQLException {
         Pipeline pipeline = Pipeline.of(after);
-        if (pipeline.slot().isEmpty() || RoutingDigest.of(before).equals(RoutingDigest.of(after))) {
+        if (pipeline.slot().isEmpty()
+                || RoutingDigest.of(Pipeline.of(before).settings().raw())
+                        .equals(RoutingDigest.of(pipeline.settings().raw()))) {
             return;
         }
         String name = Shard.of(pipeline.slot().get()).base();

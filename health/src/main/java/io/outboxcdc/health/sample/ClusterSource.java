@@ -121,7 +121,8 @@ final class ClusterSource implements AutoCloseable {
 
     /** Adds the settings that name each connector's topics, by {@link ConnectorRef#toString()}. */
     void saveTopics(Map<String, Map<String, String>> saved) {
-        watched.forEach((name, facts) -> saved.put(key(name), KafkaReader.topicSettings(facts.config())));
+        watched.forEach((name, facts) -> saved.put(
+                key(name), KafkaReader.topicSettings(facts.pipeline().settings().raw())));
     }
 
     /** Lets a restarted monitor read Kafka while Connect is unavailable. */

@@ -21,7 +21,8 @@ final class RouterReview {
         return Pipeline.of(settings).routers().stream()
                 .filter(router -> !router.stock())
                 .map(router -> router.setting(""))
-                .flatMap(prefix -> refusal(prefix, settings).stream())
+                .flatMap(prefix ->
+                        refusal(prefix, Pipeline.of(settings).settings().raw()).stream())
                 .toList();
     }
 

@@ -49,7 +49,7 @@ final class WorkerReview {
         String object = "setting " + setting;
         String problem = "the worker refuses " + setting + ": " + error;
         String login = "the worker cannot log in to the database as "
-                + settings.getOrDefault("database.user", "database.user");
+                + Pipeline.of(settings).settings().text("database.user").orElse("database.user");
         String rotation = " After a password change, see docs/how-to/rotate-passwords.md.";
         if (error.contains("authentication failed")) {
             return Finding.error(

@@ -92,11 +92,19 @@ public record SlotContext(Server server, Optional<ReplicationSlot> slot, Optiona
         }
 
         public static String slot(Map<String, String> config) {
-            return config.getOrDefault("slot.name", DEFAULT_SLOT).trim();
+            return Pipeline.of(config)
+                    .settings()
+                    .raw()
+                    .getOrDefault("slot.name", DEFAULT_SLOT)
+                    .trim();
         }
 
         public static String publication(Map<String, String> config) {
-            return config.getOrDefault("publication.name", DEFAULT_PUBLICATION).trim();
+            return Pipeline.of(config)
+                    .settings()
+                    .raw()
+                    .getOrDefault("publication.name", DEFAULT_PUBLICATION)
+                    .trim();
         }
 
         public boolean isStopped() {

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The defaults in which {@code OutboxConnector} is safer than Debezium. Its validation, its tasks and the tools all apply them. */
+/** The defaults of {@code OutboxConnector}: those that are safer than Debezium's, and those of its {@link OutboxName}. Its validation, its tasks and the tools all apply them. */
 public final class ConnectorDefaults {
 
     private static final Map<String, String> FIXED = Map.of(
@@ -24,6 +24,7 @@ public final class ConnectorDefaults {
     /** A copy of the settings, with a default for each one that is missing or blank. */
     public static Map<String, String> addTo(Map<String, String> settings) {
         Map<String, String> all = new HashMap<>(settings);
+        OutboxName.in(settings).ifPresent(name -> ofName(name, settings).forEach(all::putIfAbsent));
         FIXED.forEach((key, value) -> {
             if (text(settings, key).isEmpty()) {
                 all.put(key, value);
@@ -43,14 +44,30 @@ public final class ConnectorDefaults {
         return all;
     }
 
+    private static Map<String, String> ofName(OutboxName name, Map<String, String> settings) {
+        Map<String, String> defaults = name.connectorDefaults();
+        // Debezium refuses both lists together.
+        if (!text(settings, "table.exclude.list").isEmpty()) {
+            defaults.remove("table.include.list");
+        }
+        transforms(settings)
+                .filter(prefix -> text(settings, prefix + "type").endsWith("OutboxRouter"))
+                .forEach(prefix -> name.routerDefaults().forEach((key, value) -> defaults.put(prefix + key, value)));
+        return defaults;
+    }
+
+    private static Stream<String> transforms(Map<String, String> settings) {
+        return Stream.of(text(settings, "transforms").split(",", -1)).map(alias -> "transforms." + alias.strip() + ".");
+    }
+
     /** A reference to a config provider, which only the tools see, stays one. */
     private static String pattern(String prefix) {
         return prefix.contains("${") ? prefix : prefix.replaceAll("[\\p{Punct}&&[^_-]]", "\\\\$0");
     }
 
     private static List<String> ofTransforms(Map<String, String> settings, String option) {
-        return Stream.of(text(settings, "transforms").split(",", -1))
-                .map(alias -> text(settings, "transforms." + alias.strip() + "." + option))
+        return transforms(settings)
+                .map(prefix -> text(settings, prefix + option))
                 .filter(value -> !value.isEmpty())
                 .toList();
     }

@@ -132,7 +132,7 @@ public final class ConnectReader {
 
     private Reading<Optional<StoredOffset>> requestOffset(ConnectClient connect, ConnectorFacts connector) {
         String name = connector.name();
-        String prefix = connector.config().getOrDefault(PREFIX, "");
+        String prefix = connector.pipeline().settings().raw().getOrDefault(PREFIX, "");
         try {
             JsonNode response = connect.get(ConnectClient.path(name) + "/offsets");
             if (prefix.contains(REFERENCE)) {

@@ -10,6 +10,7 @@ import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
 
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -17,6 +18,11 @@ import java.util.Optional;
  * defaults stand for a task that keeps no state.
  */
 public interface TaskLink extends SourceCatalog {
+
+    /** The router's options that follow from the connector's, which Connect does not show to a transform. */
+    default Map<String, String> routerDefaults() {
+        return Map.of();
+    }
 
     default TopicCatalog topics() {
         return TopicCatalog.UNKNOWN;

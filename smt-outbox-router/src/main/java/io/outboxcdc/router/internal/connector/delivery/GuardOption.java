@@ -2,11 +2,13 @@ package io.outboxcdc.router.internal.connector.delivery;
 
 import io.outboxcdc.router.internal.connector.output.OutputLimits;
 import io.outboxcdc.sql.internal.task.MarkerDefect;
+import io.outboxcdc.sql.internal.task.OutboxName;
 import io.outboxcdc.sql.internal.task.RecoveryOption;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import io.outboxcdc.sql.internal.task.UnsafeSetting;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +27,14 @@ public final class GuardOption {
 
     public static ConfigDef addTo(ConfigDef options) {
         return options.define(
+                        OutboxName.OPTION,
+                        ConfigDef.Type.STRING,
+                        null,
+                        GuardOption::requireValidName,
+                        ConfigDef.Importance.HIGH,
+                        "The name under which outboxctl schema apply installed the outbox. The defaults of the login, slot,"
+                                + " publication, table and topics follow from it.")
+                .define(
                         NAME,
                         ConfigDef.Type.BOOLEAN,
                         null,
@@ -83,6 +93,14 @@ public final class GuardOption {
                         ConfigDef.Importance.LOW,
                         "States that every writer locks the aggregate before it inserts an event. Replays then keep the commit"
                                 + " order without track_commit_timestamp.");
+    }
+
+    private static void requireValidName(String option, @Nullable Object value) {
+        if (value instanceof String name) {
+            new OutboxName(name).problem().ifPresent(problem -> {
+                throw new ConfigException(option, name, problem);
+            });
+        }
     }
 
     private static void requireFixedRelease(String option, Object value) {

@@ -22,6 +22,7 @@ import io.outboxcdc.router.internal.smt.route.Router;
 import io.outboxcdc.router.internal.smt.route.RowProtection;
 import io.outboxcdc.router.internal.smt.route.Verdict;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
+import io.outboxcdc.sql.internal.task.OutboxName;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
     private final DisabledSafeguards disabled;
     private final TaskHolds holds = new TaskHolds();
     private Optional<DeliveryGuard> guard = Optional.empty();
+    private Map<String, String> routerDefaults = Map.of();
     private boolean deferred;
     private boolean maySkip = true;
     private Optional<ColumnCatalog> catalog = Optional.empty();
@@ -48,6 +50,10 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
 
     public OutboxTaskLink(DisabledSafeguards disabled) {
         this.disabled = disabled;
+    }
+
+    public void routeAs(OutboxName name) {
+        routerDefaults = name.routerDefaults();
     }
 
     /** The guard also lets a dead letter wait out a database outage of any length. To be called before {@link #start}. */
@@ -108,6 +114,11 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
         TaskThread.unbind();
         holds.stop();
         keptRows.ifPresent(KeptRowWriter::close);
+    }
+
+    @Override
+    public Map<String, String> routerDefaults() {
+        return routerDefaults;
     }
 
     @Override

@@ -13,7 +13,9 @@ import io.outboxcdc.router.internal.connector.offset.IdentityRecord;
 import io.outboxcdc.router.internal.upstream.DebeziumField;
 import io.outboxcdc.sql.internal.task.AcksEntry;
 import io.outboxcdc.sql.internal.task.OffsetKey;
+import io.outboxcdc.sql.internal.task.OutboxName;
 import io.outboxcdc.sql.internal.task.Safeguard;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 import org.apache.kafka.connect.source.SourceTaskContext;
@@ -53,6 +55,14 @@ public final class TaskDelivery {
         this.context = context;
         this.link = link;
         engine = EngineOffsets.of(context);
+        OutboxName.in(config).ifPresent(name -> {
+            // The engine applies transforms on other threads, where the router would use another pipeline's topics.
+            if (engine.isPresent()) {
+                throw new ConfigException(OutboxName.OPTION + " needs Kafka Connect. In Debezium Server or the embedded"
+                        + " engine, set the names themselves: see docs/reference/connector-settings.md#outboxname.");
+            }
+            link.routeAs(name);
+        });
         if (engine.isPresent() && !GuardOption.isRequired(config)) {
             // The embedded engine has no Kafka producer to guard.
             new HoldOptions(config).rejectInEmbeddedEngine();
