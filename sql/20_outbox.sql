@@ -241,6 +241,7 @@ ALTER TABLE public.outbox_slot ADD COLUMN IF NOT EXISTS owes_events boolean NOT 
     ADD COLUMN IF NOT EXISTS delivered_lsn pg_lsn,
     ADD COLUMN IF NOT EXISTS delivered_at timestamptz,
     ADD COLUMN IF NOT EXISTS receipt jsonb,
+    ADD COLUMN IF NOT EXISTS connector_settings jsonb,
     ADD COLUMN IF NOT EXISTS listed_at timestamptz;
 
 DO $compared$
@@ -384,6 +385,8 @@ COMMENT ON COLUMN public.outbox_slot.delivered_lsn IS
     'How far the connector had delivered when it last started or stopped. Void unless delivered_at is after registered_at.';
 COMMENT ON COLUMN public.outbox_slot.listed_at IS
     'Equals registered_at until the connector has published the events that a recovery listed. Retention waits until then.';
+COMMENT ON COLUMN public.outbox_slot.connector_settings IS
+    'What the connector captures, without secrets. The monitor needs it to drop the slot while Kafka Connect is down.';
 COMMENT ON COLUMN public.outbox_slot.receipt IS
     'The connector and Kafka cluster that delivered_lsn applies to, and the offsets that Kafka acknowledged. '
     'The connector checks that Kafka still has them.';

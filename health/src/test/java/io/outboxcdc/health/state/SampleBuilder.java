@@ -804,7 +804,7 @@ public final class SampleBuilder {
                 "shop",
                 "UTF8",
                 settings(),
-                List.of(new CatalogTable(relations, columns, rowFilter, false, true, List.of())),
+                List.of(new CatalogTable(relations, columns, rowFilter, false, true, List.of(), false)),
                 List.of(),
                 publicationOid.map(
                         oid -> new Catalog.Publication(oid, List.of("insert"), viaRoot, published, publicationYounger)),

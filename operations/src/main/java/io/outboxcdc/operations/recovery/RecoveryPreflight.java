@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.recovery;
 
 import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.operations.slot.EmergencyDrop;
 import io.outboxcdc.operations.slot.RecoverySession;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.pipeline.model.Pipeline;
@@ -52,7 +53,10 @@ record RecoveryPreflight(Connection connection, RecoveryTarget target, SlotConte
         }
         List<String> problems = new ArrayList<>(ownProblems(options));
         // A running task keeps its connection even if its login no longer works.
-        if (isStreaming() || target.scope().tables().pipeline().takesSnapshot()) {
+        // After an emergency drop, a new slot that nothing reads would fill the disk again.
+        EmergencyDrop drop = new EmergencyDrop(
+                connection, target.slot(), target.scope().tables().routed(connection));
+        if (isStreaming() || target.scope().tables().pipeline().takesSnapshot() || drop.awaitsRecovery()) {
             target.connector()
                     .validationErrors()
                     .forEach(error -> problems.add("connector "

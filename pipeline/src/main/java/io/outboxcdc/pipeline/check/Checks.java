@@ -52,7 +52,7 @@ public final class Checks {
     /** The checks that apply to a server even without a pipeline. */
     public static List<Finding> run(ServerSettings server) {
         Findings out = new Findings(new ArrayList<>(), "server");
-        ServerChecks.run(server, out);
+        ServerChecks.run(server, /* mayDropSlot= */ false, out);
         return out.all();
     }
 
@@ -82,7 +82,7 @@ public final class Checks {
         }
         // The relay needs no slot or publication, and advice to create them would only retain WAL.
         if (ofRelay.isEmpty() || !ofRelay.equals(catalog.tables())) {
-            ServerChecks.run(catalog, out.on("server"));
+            ServerChecks.run(pipeline, catalog, out.on("server"));
             TableChecks.run(pipeline, catalog, out);
             pipeline.publication().ifPresent(name -> new PublicationChecks(pipeline, facts, name).run(catalog, out));
             SlotChecks.run(pipeline, facts, catalog, out);

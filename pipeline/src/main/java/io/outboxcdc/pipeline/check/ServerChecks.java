@@ -1,6 +1,8 @@
 package io.outboxcdc.pipeline.check;
 
+import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.postgres.catalog.Catalog;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import io.outboxcdc.pipeline.postgres.catalog.ReplicationSlot;
 import io.outboxcdc.pipeline.postgres.catalog.ServerSettings;
 
@@ -19,9 +21,9 @@ final class ServerChecks {
 
     private ServerChecks() {}
 
-    static void run(Catalog catalog, Findings out) {
+    static void run(Pipeline pipeline, Catalog catalog, Findings out) {
         ServerSettings server = catalog.server();
-        run(server, out);
+        run(server, mayDropSlot(pipeline, catalog), out);
         if (!CONVERTIBLE.contains(catalog.encoding())) {
             out.on("database " + catalog.database())
                     .warn(
@@ -38,12 +40,19 @@ final class ServerChecks {
         }
     }
 
-    static void run(ServerSettings server, Findings out) {
+    /** Whether the monitor can protect the disk by dropping the slot. It warns by itself if it finds an obstacle. */
+    private static boolean mayDropSlot(Pipeline pipeline, Catalog catalog) {
+        return pipeline.usesOutboxConnector()
+                && !pipeline.routesMessages()
+                && catalog.tables().stream().allMatch(CatalogTable::hasRegistry);
+    }
+
+    static void run(ServerSettings server, boolean mayDropSlot, Findings out) {
         if (!server.walLevel().equals("logical")) {
             out.error(
                     "WAL_LEVEL_NOT_LOGICAL", "wal_level is " + server.walLevel(), restartWith("wal_level", "logical"));
         }
-        if (server.maxSlotWalKeepBytes().isEmpty()) {
+        if (server.maxSlotWalKeepBytes().isEmpty() && !mayDropSlot) {
             String key = "max_slot_wal_keep_size";
             out.warn(
                     key,

@@ -79,6 +79,25 @@ class DatabaseChecksTest {
     }
 
     @Test
+    void aWalLimitIsAdvisedOnlyWhereTheMonitorCannotDropTheSlot() {
+        server = new ServerSettings("logical", OptionalLong.empty(), 1, 60_000, 0, 1, 10, 1, 10, 1);
+        assertThat(findings()).isEmpty();
+
+        Pipeline shipped = pipeline;
+        for (String change : List.of(
+                "connector.class=io.debezium.connector.postgresql.PostgresConnector", ".message.prefix=outbox")) {
+            pipeline = Shipped.with(change);
+            assertThat(findings()).extracting(Finding::code).contains("max_slot_wal_keep_size");
+        }
+
+        pipeline = shipped;
+        CatalogTable table = tables.get(0);
+        tables = List.of(
+                new CatalogTable(table.relations(), table.columns(), Optional.empty(), false, true, List.of(), false));
+        assertThat(findings()).extracting(Finding::code).containsExactly("max_slot_wal_keep_size");
+    }
+
+    @Test
     void aPhysicalSlotHasNoDatabaseToCompare() {
         slot = slot("", "", Optional.empty());
 
@@ -127,6 +146,12 @@ class DatabaseChecksTest {
                 .forEach(name -> columns.add(new Column(name, "text", 'S', false, false, false, false, true)));
         columns.add(new Column("created_at", "timestamp with time zone", 'D', false, true, false, false, false));
         return List.of(new CatalogTable(
-                List.of(new Relation(OUTBOX, false, true, true)), columns, Optional.empty(), ofRelay, true, List.of()));
+                List.of(new Relation(OUTBOX, false, true, true)),
+                columns,
+                Optional.empty(),
+                ofRelay,
+                true,
+                List.of(),
+                true));
     }
 }

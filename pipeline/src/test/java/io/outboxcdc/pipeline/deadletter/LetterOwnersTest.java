@@ -28,7 +28,8 @@ class LetterOwnersTest {
                 new CatalogTable.Relation(outbox, true, true, true),
                 new CatalogTable.Relation(TableId.parse("archive.rest"), false, true, true));
         LetterOwners owners = new LetterOwners(
-                List.of(outbox), List.of(new CatalogTable(tree, List.of(), Optional.empty(), false, true, List.of())));
+                List.of(outbox),
+                List.of(new CatalogTable(tree, List.of(), Optional.empty(), false, true, List.of(), false)));
         ConsumerRecord<String, String> record = new ConsumerRecord<>("dead", 0, 0, "", "");
         record.headers()
                 .add("outbox.error.message", ("KEY_MISSING: row 1 of table " + table + ": no key").getBytes(UTF_8));

@@ -9,5 +9,8 @@ public final class StalledReader {
     /** The session's {@code application_name} is this and the slot's name, which PostgreSQL cuts to 63 characters. */
     public static final String PREFIX = "Outbox stalled: ";
 
+    /** While a session has this name and the slot's, the task closes its replication connection, so that the slot can be dropped. */
+    public static final String RELEASE_PREFIX = "Outbox dropping: ";
+
     private StalledReader() {}
 }

@@ -121,7 +121,8 @@ public final class CatalogReader {
                 Optional.ofNullable(row.getString("row_filter")),
                 row.getBoolean("of_relay"),
                 row.getBoolean("has_identity"),
-                Sql.array(row, "grantees"));
+                Sql.array(row, "grantees"),
+                row.getBoolean("has_registry"));
         return selection.outboxes(Sql.list(connection, with + CatalogSql.TABLES, table, publication, oids));
     }
 

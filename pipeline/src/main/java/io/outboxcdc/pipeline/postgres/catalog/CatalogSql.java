@@ -94,6 +94,8 @@ final class CatalogSql {
                 EXISTS (SELECT FROM pg_attribute a, pg_class s
                     WHERE a.attrelid = c.oid AND a.attname = 'published_at' AND NOT a.atthasdef
                         AND s.relname = (c.relname || '_shard')::name AND s.relnamespace = c.relnamespace AND s.oid <> c.oid) AS of_relay,
+                EXISTS (SELECT FROM pg_class s JOIN pg_attribute ON attrelid = s.oid AND attname = 'registered_lsn'
+                    WHERE s.relname = (c.relname || '_slot')::name AND s.relnamespace = c.relnamespace) AS has_registry,
                 c.relreplident = 'f' OR EXISTS (SELECT FROM pg_index i WHERE i.indrelid = c.oid
                     AND (i.indisreplident OR i.indisprimary AND c.relreplident = 'd')) AS has_identity,
                 ARRAY(SELECT DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE pg_get_userbyid(grantee)::text END

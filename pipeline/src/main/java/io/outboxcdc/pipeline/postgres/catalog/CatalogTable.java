@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param rowFilter the publication's condition, unless other filtered publications share the table
  * @param ofRelay whether the polling relay publishes it
  * @param grantees the roles besides the owner that may read or insert rows, or {@code PUBLIC}
+ * @param hasRegistry whether our scripts have installed it, so that retention waits for a replay
  */
 public record CatalogTable(
         List<Relation> relations,
@@ -21,7 +22,8 @@ public record CatalogTable(
         Optional<String> rowFilter,
         boolean ofRelay,
         boolean hasReplicaIdentity,
-        List<String> grantees) {
+        List<String> grantees,
+        boolean hasRegistry) {
 
     /**
      * The table or a partition.

@@ -31,6 +31,9 @@ public final class SlotAttachment {
     private static final String OVER_LIMIT =
             "SELECT FROM pg_replication_slots WHERE slot_name = ? AND wal_status IN ('unreserved', 'lost')";
 
+    private static final String RELEASE_REQUEST =
+            "SELECT FROM pg_stat_activity WHERE application_name = left(?, 63) AND datname = current_database()";
+
     private final StreamSettings settings;
     private final ServerSnapshot server;
     private final Optional<EarlierRows> earlierRows;
@@ -107,6 +110,12 @@ public final class SlotAttachment {
             return Condition.INACTIVE;
         }
         return session.ifAllowed(OVER_LIMIT, row -> true, name()).isPresent() ? Condition.OVER_LIMIT : Condition.ACTIVE;
+    }
+
+    /** Whether the monitor is waiting to drop the slot, whose WAL is about to fill the disk. */
+    public boolean isReleaseRequested(Session session) throws SQLException {
+        return session.ifAllowed(RELEASE_REQUEST, row -> true, StalledReader.RELEASE_PREFIX + name())
+                .isPresent();
     }
 
     /** Opens the session of a {@link StalledReader}. */

@@ -117,6 +117,11 @@ final class StallWatch {
                 LOG.warn("Reconnecting to slot {}, because the server has lost the task's connection", slot.name());
                 stream.disconnect();
             }
+            // With few events, the queue never fills, so the reader keeps its slot throughout an outage of Kafka.
+            if (slot.isReleaseRequested(session)) {
+                LOG.warn("Disconnecting from slot {}, whose WAL is about to fill the disk", slot.name());
+                stream.disconnect();
+            }
             timer.setServerWaits(condition == Condition.OVER_LIMIT);
             if (condition == Condition.ACTIVE || condition == Condition.OVER_LIMIT) {
                 retained.free(session, slot.name());
