@@ -28,6 +28,7 @@ class OlderRowsIT extends EachPostgresVersion {
         old = SimulatedWorker.storedId(database);
         database.run("ALTER TABLE outbox ADD tenant text", "ALTER PUBLICATION outbox SET TABLE outbox");
         worker = new SimulatedWorker(database, "outbox", true);
+        worker.transactionId = transactionOf(old);
         worker.config.put(PLACEMENT, "tenant:header");
         worker.wal.add(new Row(old, "order", "a", "{}"));
     }
@@ -94,6 +95,24 @@ class OlderRowsIT extends EachPostgresVersion {
         database.run("ALTER PUBLICATION outbox SET TABLE outbox (id, aggregate_type, aggregate_id, payload)");
 
         assertThatThrownBy(this::deliver).hasMessageContaining("no column tenant");
+    }
+
+    @Test
+    void aRowWhoseColumnThePublicationOmittedForAWhileIsADeadLetter() throws Exception {
+        String id = SimulatedWorker.storedId(database);
+        worker.wal.set(0, new Row(id, "order", "a", "{}"));
+        worker.transactionId = transactionOf(id);
+
+        deliver();
+
+        assertThat(worker.kafka)
+                .extracting(letter -> SimulatedWorker.header(letter, "outbox.error.reason"))
+                .containsExactly("COLUMN_UNDECODABLE");
+        assertThat(database.query("SELECT event_id FROM outbox_kept_row")).containsExactly(id);
+    }
+
+    private long transactionOf(String id) throws SQLException {
+        return Long.parseLong(database.one("SELECT xmin FROM outbox WHERE id = '" + id + "'"));
     }
 
     private void deliver() throws InterruptedException {

@@ -11,8 +11,8 @@ import io.outboxcdc.router.internal.smt.decode.TableName;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Reads a table's current columns with the connector's credentials. Used only for rows that do not fit the router's options. */
@@ -26,16 +26,23 @@ public record ColumnCatalog(StreamSettings settings, Map<String, String> config,
             SELECT array_agg(attname::text),
                 coalesce(array_agg(attname::text) FILTER (WHERE coalesce(listed @> to_jsonb(attname::text), true)
                     AND (attgenerated = '' OR current_setting('server_version_num')::int >= 180000)), '{}'),
-                CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END - '0/0'::pg_lsn
+                CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END - '0/0'::pg_lsn,
+                array_agg(a.xmin::text::bigint)
             FROM pg_class c
             JOIN pg_namespace n ON n.oid = relnamespace
-            JOIN pg_attribute ON attrelid = c.oid AND attnum > 0 AND NOT attisdropped
+            JOIN pg_attribute a ON attrelid = c.oid AND attnum > 0 AND NOT attisdropped
             LEFT JOIN (SELECT schemaname, tablename, to_jsonb(p) -> 'attnames' AS listed FROM pg_publication_tables p WHERE pubname = ?)
                 AS published ON (schemaname, tablename) = (nspname, relname)
             WHERE nspname = ? AND relname = ? GROUP BY c.oid""";
 
     public Optional<CurrentColumns> read(TableName table) {
         return retry.call("read the columns of table " + table, () -> query(table));
+    }
+
+    private static Map<String, Integer> definitions(String[] columns, Long[] transactions) {
+        return IntStream.range(0, columns.length)
+                .boxed()
+                .collect(Collectors.toMap(i -> columns[i], i -> transactions[i].intValue()));
     }
 
     private boolean omitsDroppedTypes() {
@@ -53,7 +60,8 @@ public record ColumnCatalog(StreamSettings settings, Map<String, String> config,
             return session.ifAllowed(
                     COLUMNS,
                     row -> new CurrentColumns(
-                            Set.of((String[]) row.getArray(1).getArray()),
+                            definitions((String[]) row.getArray(1).getArray(), (Long[])
+                                    row.getArray(4).getArray()),
                             Stream.of((String[]) row.getArray(2).getArray())
                                     .filter(column -> included.matches(null, table.schema(), table.table(), column))
                                     .collect(Collectors.toSet()),

@@ -89,6 +89,7 @@ public final class ChangeReader {
         Envelope envelope = envelope(change.schema());
         Struct row = Objects.requireNonNull(envelope.after(change));
         OutboxTable table = envelope.heldOutbox(
+                change,
                 row,
                 settings.columns(),
                 heldWith,

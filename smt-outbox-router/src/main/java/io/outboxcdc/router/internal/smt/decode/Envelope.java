@@ -175,7 +175,8 @@ public final class Envelope {
                     .flatMap(name -> catalog.columns(record, name))
                     .filter(now -> OutboxTableReader.predates(row.schema(), columns, now))
                     .map(now -> new Outdated(
-                            OutboxTableReader.readPartly(row.schema(), columns, Optional.of(now)), now.lsn()))
+                            OutboxTableReader.readPartly(row.schema(), columns, Optional.of(now), position(change)),
+                            now.lsn()))
                     .orElse(null);
             outdated = earlier;
         }
@@ -197,6 +198,7 @@ public final class Envelope {
     }
 
     OutboxTable heldOutbox(
+            Struct change,
             Struct row,
             Settings.Columns current,
             Optional<Settings.Columns> heldWith,
@@ -205,7 +207,7 @@ public final class Envelope {
         if (known == null) {
             known = OutboxTableReader.ifFits(row.schema(), current)
                     .or(() -> heldWith.flatMap(earlier -> OutboxTableReader.ifFits(row.schema(), earlier)))
-                    .orElseGet(() -> OutboxTableReader.readPartly(row.schema(), current, now.get()));
+                    .orElseGet(() -> OutboxTableReader.readPartly(row.schema(), current, now.get(), position(change)));
             outbox = known;
         }
         return known;

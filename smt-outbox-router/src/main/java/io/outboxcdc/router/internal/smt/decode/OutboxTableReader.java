@@ -36,6 +36,9 @@ final class OutboxTableReader {
     /** The columns that are unusable or whose type was dropped. A column appears once for each option that uses it. */
     private final List<Column> untyped = new ArrayList<>();
 
+    /** The table had these columns, so rows lack one only if the publication omitted it. */
+    private Set<String> unpublished = Set.of();
+
     private boolean maybeRenamed;
     private boolean maybeDropped;
 
@@ -75,13 +78,16 @@ final class OutboxTableReader {
 
     /**
      * Maps the columns of rows that predate a column change. Omits the missing columns that an event can do without. Any other
-     * mismatch makes each row a dead letter. So does a column that may have been renamed, because omitting it would lose its
-     * value.
+     * mismatch makes each row a dead letter. So does a column that was unpublished or may have been renamed, because omitting
+     * it would lose its value.
      */
-    static OutboxTable readPartly(Schema rows, Settings.Columns names, Optional<CurrentColumns> now) {
+    static OutboxTable readPartly(
+            Schema rows, Settings.Columns names, Optional<CurrentColumns> now, SourcePosition position) {
         OutboxTableReader reader = new OutboxTableReader(rows);
+        reader.unpublished = now.flatMap(columns -> position.transaction().map(columns::olderThan))
+                .orElse(Set.of());
         reader.maybeRenamed = now.isPresent()
-                && !rows.fields().stream().map(Field::name).allMatch(now.get().all()::contains);
+                && !rows.fields().stream().map(Field::name).allMatch(now.get().all()::containsKey);
         reader.maybeDropped = now.filter(CurrentColumns::droppedTypesOmitted).isPresent();
         OutboxTable table = reader.table(names);
         LOG.warn(
@@ -189,7 +195,7 @@ final class OutboxTableReader {
         if (column.isEmpty()) {
             problems.add("there is no column " + String.join(" or ", names) + " (" + option.key + ")");
             missing.add(names);
-            if (maybeRenamed) {
+            if (maybeRenamed || !Collections.disjoint(names, unpublished)) {
                 unusable(names.get(0));
             }
         }

@@ -33,7 +33,7 @@ public enum DeadLetterReason {
             "The payload is NULL and tombstones are disabled.",
             "Set the payload in the INSERT (updates are ignored). To publish such rows, set on.null.payload=publish."),
     COLUMN_UNDECODABLE(
-            "A column's enum or domain was dropped before the connector read the row, or the row predates a required or renamed column.",
+            "A column's enum or domain was dropped before the connector read the row, the row predates a required or renamed column, or the publication omitted one.",
             "Redrive from the outbox table. Let the connector catch up before you drop a type."),
     NOT_EXPRESSIBLE(
             "The payload cannot be expanded: it is invalid JSON, or no Connect schema represents it exactly.",
