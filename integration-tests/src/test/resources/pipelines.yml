@@ -148,7 +148,6 @@ classes:
       database.initial.statements: SELECT pg_logical_emit_message(true, 'heartbeat', '')
       .on.invalid.event: dead-letter
     tolerated: [connector.class, TRANSACTION_VERSION]
-    warns: [DEAD_LETTERS_EXPIRE]
   - name: strict
     settings: {.on.invalid.event: fail}
     letters: ""

@@ -221,6 +221,10 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
     @Override
     public void close() {
         FallbackMetrics.unregister(counts);
+        Binding bound = binding;
+        if (bound != null) {
+            bound.task.routerClosed();
+        }
     }
 
     @Override

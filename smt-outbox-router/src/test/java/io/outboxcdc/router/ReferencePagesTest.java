@@ -224,8 +224,8 @@ class ReferencePagesTest {
                 A dead letter is incomplete if it omits a column, or if Debezium gave no value for a column whose type was dropped. The router sends
                 it only after PostgreSQL has found the row and recorded it as [kept](../how-to/keep-the-outbox-small.md#rows-that-dead-letters-need).
                 Otherwise the task fails with `DEAD_LETTER_INCOMPLETE`, and its offset stays before the event.
-                `OutboxConnector` treats a dead letter alike if [its topic](connector-settings.md#topics) expires or is compacted, and fails with `DEAD_LETTERS_EXPIRE`.
-                It needs DescribeConfigs on the topic to notice that.
+                In Kafka Connect, the router treats a dead letter alike if [its topic](connector-settings.md#topics) expires or is compacted, and fails with `DEAD_LETTERS_EXPIRE`.
+                The same applies if the connector's login lacks DescribeConfigs on that topic.
 
                 No row is kept for your own table, a deleted row, a logical message, MySQL, a connector that reads a standby, or a snapshot
                 under Debezium's connector class or Debezium Server.

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.sql.SQLException;
 import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -40,6 +41,30 @@ class DeadLetterRetentionIT extends OperatedPipeline {
         assertThat(kafka().setting(own.letters(), "retention.ms")).isEqualTo("-1");
         assertThat(kafka().partitions(own.letters())).hasSize(1);
         assertThat(kafka().setting(own.events(), "retention.ms")).isEqualTo(WEEK);
+    }
+
+    @Test
+    @Tag("ci")
+    void underDebeziumsClassTheRouterCreatesATopicThatKeepsItsDeadLetters() throws Exception {
+        ConvertedOutbox own = underDebeziumsClass(outbox("stock"));
+
+        own.await(own.letters(), own.insert("", "1"));
+
+        assertThat(kafka().setting(own.letters(), "retention.ms")).isEqualTo("-1");
+    }
+
+    @Test
+    void underDebeziumsClassTheOnlyCopyWaitsUntilItsTopicKeepsIt() throws Exception {
+        ConvertedOutbox own = outbox("stock_expiring");
+        kafka().createTopic(own.letters(), Map.of("retention.ms", "86400000"));
+        underDebeziumsClass(own);
+
+        UUID invalid = own.insert("", "1");
+
+        assertThat(FailedTask.awaitCause(connect(), own.name())).startsWith("DEAD_LETTERS_EXPIRE:");
+        kafka().configure(own.letters(), "retention.ms", "-1");
+        run(0, "restart --connector=" + own.name());
+        topics.await(own.letters(), invalid, SOON);
     }
 
     @Test
@@ -107,6 +132,10 @@ class DeadLetterRetentionIT extends OperatedPipeline {
         own.await(own.letters(), own.insert("", "1"));
 
         assertThat(kafka().setting(own.letters(), "retention.ms")).isEqualTo("86400000");
+    }
+
+    private static ConvertedOutbox underDebeziumsClass(ConvertedOutbox own) throws SQLException {
+        return own.start("jsonb", own.connector(DEAD_LETTER).withDebeziumsClass());
     }
 
     private static ConvertedOutbox outbox(String name) {

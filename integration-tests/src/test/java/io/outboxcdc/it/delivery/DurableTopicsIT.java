@@ -96,6 +96,19 @@ class DurableTopicsIT {
     }
 
     @Test
+    void underDebeziumsClassTheRouterGivesEventsAndDeadLettersThreeReplicas() throws Exception {
+        ConvertedOutbox own = new ConvertedOutbox(pipeline.stack(), topics, "stock");
+        own.start("jsonb", own.connector(DEAD_LETTER).withDebeziumsClass());
+
+        own.await(own.letters(), own.insert("", "1"));
+        own.await(own.events(), own.insert("a", "2"));
+
+        for (String topic : List.of(own.events(), own.letters())) {
+            assertThat(kafka.partitions(topic).get(0).replicas()).as(topic).hasSize(3);
+        }
+    }
+
+    @Test
     void aPolicyThatRefusesADefaultLeavesTheOthersAndTheRowIsKept() throws Exception {
         OutboxTable outbox = new OutboxTable(pipeline.stack().postgres());
         outbox.dropAllChecks();

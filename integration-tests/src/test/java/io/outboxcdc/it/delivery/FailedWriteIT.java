@@ -112,7 +112,7 @@ class FailedWriteIT {
             deploy(Map.of());
             events.awaitArrived(BACKLOG / 8, SOON);
 
-            deny(AclOperation.WRITE);
+            deny(TOPIC, AclOperation.WRITE);
             Path log = stack.connectProcess().log();
             await().atMost(SOON).until(() -> Files.readString(log).contains(DENIED));
             allowEverything();
@@ -182,7 +182,7 @@ class FailedWriteIT {
             events.keepWriting(500);
             events.awaitArrived(1_000, SOON);
 
-            deny(AclOperation.WRITE);
+            deny(TOPIC, AclOperation.WRITE);
             await().atMost(SOON).until(() -> relay.metric("outbox_relay_failed_attempts_total") > 0);
             allowEverything();
 
@@ -226,6 +226,26 @@ class FailedWriteIT {
     }
 
     @Test
+    void anOnlyCopyWaitsUntilTheTaskMayReadTheRetentionOfDeadLetters() throws Exception {
+        String letters = "hidden.letters";
+        kafka.createTopic(letters, Map.of());
+        deny(letters, AclOperation.DESCRIBE_CONFIGS);
+        OutboxTable outbox = new OutboxTable(stack.postgres());
+        UUID invalid = outbox.insertUnchecked(OutboxRow.of("no topic!"));
+        outbox.execute("DELETE FROM outbox");
+
+        deploy(Map.of(ConnectorVariant.ROUTER + "dead.letter.topic", letters));
+
+        assertThat(FailedTask.awaitCause(stack.connect(), NAME)).startsWith("DEAD_LETTERS_EXPIRE:");
+        allowEverything();
+        stack.connect().restart(NAME);
+        try (Topics topics = new Topics(stack.bootstrapServers())) {
+            topics.await(letters, invalid, SOON);
+        }
+        assertThat(kafka.setting(letters, "retention.ms")).isEqualTo("-1");
+    }
+
+    @Test
     @Order(Integer.MAX_VALUE)
     void aWorkerWithSeveralRequestsInFlightNeedsTheConnectorsOverride() throws Exception {
         restartWorkerWith("producer." + IN_FLIGHT + "=5");
@@ -247,7 +267,7 @@ class FailedWriteIT {
     /** Also hides the topic's limit, since the router would otherwise make a dead letter. */
     private static List<UUID> writeFiftyWithALargeFifth(int bytes, String limit) throws Exception {
         kafka.createTopic(TOPIC, Map.of("max.message.bytes", limit));
-        deny(AclOperation.DESCRIBE_CONFIGS);
+        deny(TOPIC, AclOperation.DESCRIBE_CONFIGS);
         return writeFifty('"' + "x".repeat(bytes) + '"');
     }
 
@@ -295,18 +315,19 @@ class FailedWriteIT {
     }
 
     /** A topic's first ACL would deny everything else too, so all other operations are allowed by name. */
-    private static void deny(AclOperation operation) throws Exception {
+    private static void deny(String topic, AclOperation operation) throws Exception {
         try (Admin admin = kafka.admin()) {
             admin.createAcls(List.of(
-                            acl(AclOperation.ALL, AclPermissionType.ALLOW), acl(operation, AclPermissionType.DENY)))
+                            acl(topic, AclOperation.ALL, AclPermissionType.ALLOW),
+                            acl(topic, operation, AclPermissionType.DENY)))
                     .all()
                     .get();
         }
     }
 
-    private static AclBinding acl(AclOperation operation, AclPermissionType permission) {
+    private static AclBinding acl(String topic, AclOperation operation, AclPermissionType permission) {
         return new AclBinding(
-                new ResourcePattern(ResourceType.TOPIC, TOPIC, PatternType.LITERAL),
+                new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
                 new AccessControlEntry("User:*", "*", operation, permission));
     }
 

@@ -96,7 +96,9 @@ record TopicChecks(Pipeline pipeline, String name, Topic topic, boolean exists, 
                                     : ""));
         }
         if (deadLetters && expires()) {
-            out.warn(
+            // The router alone cannot see a topic that a later transform chooses.
+            out.errorIf(
+                    !pipeline.usesOutboxConnector() && pipeline.chain().renames(),
                     "DEAD_LETTERS_EXPIRE",
                     out.object() + " has limited retention: unresolved dead letters disappear, and cannot be redriven",
                     set("retention.ms=-1,retention.bytes=-1")

@@ -105,7 +105,7 @@ public record KafkaCluster(
         Map<String, String> config = new HashMap<>(brokerSettings.under("log.").raw());
         BROKER_NAMES.forEach(
                 (key, ofBroker) -> brokerSettings.text(ofBroker).ifPresent(value -> config.put(key, value)));
-        boolean byTask = pipeline.usesOutboxConnector();
+        boolean byTask = pipeline.usesOutboxConnector() || isCreatedByRouter(pipeline, kind);
         if (byTask) {
             long ofBrokers = brokerSettings.number("default.replication.factor").orElse(1L);
             long durable = Math.min(TopicPlan.DURABLE_REPLICAS, brokers);
@@ -119,5 +119,15 @@ public record KafkaCluster(
                 settings.number("partitions").orElse(0L),
                 settings.number("replication.factor").orElse(0L),
                 settings);
+    }
+
+    /** Under Debezium's connector classes, OutboxRouter creates the topics whose names it knows to be final. */
+    private static boolean isCreatedByRouter(Pipeline pipeline, TopicPlan.Kind kind) {
+        boolean isFinal = switch (kind) {
+            case EVENTS -> pipeline.settings().list("transforms").size() == 1;
+            case DEAD_LETTERS -> !pipeline.chain().renames();
+            case HEARTBEATS -> false;
+        };
+        return isFinal && pipeline.routers().stream().anyMatch(router -> !router.stock());
     }
 }

@@ -162,7 +162,7 @@ class KafkaChecksTest {
 
         assertThat(objectsOf("TOPIC_NOT_REPLICATED")).containsExactly("topic outbox-connect-offsets");
         assertThat(objectsOf("TOPIC_NOT_REPLICATED", STOCK))
-                .contains("new topic outbox.event.*", "new topic outbox.dead-letter");
+                .containsExactly("new topic __debezium-heartbeat.outbox", "topic outbox-connect-offsets");
         assertThat(objectsOf("TOPIC_NOT_REPLICATED", "topic.creation.default.replication.factor=1"))
                 .contains("new topic outbox.event.*");
     }
@@ -180,12 +180,20 @@ class KafkaChecksTest {
     }
 
     @Test
-    void aNewDeadLetterTopicExpiresOnlyUnderDebeziumsClassOrItsOwnGroup() {
+    void aNewDeadLetterTopicExpiresOnlyByItsOwnGroupOrIfRenamedUnderDebeziumsClass() {
         broker.put("log.retention.hours", "168");
 
         assertThat(findings(".dead.letter.topic=letters", "topic.creation.default.retention.ms=1000"))
                 .isEmpty();
-        assertThat(objectsOf("DEAD_LETTERS_EXPIRE", STOCK)).containsExactly("new topic outbox.dead-letter");
+        assertThat(objectsOf("DEAD_LETTERS_EXPIRE", STOCK)).isEmpty();
+        assertThat(objectsOf(
+                        "DEAD_LETTERS_EXPIRE",
+                        STOCK,
+                        "transforms=outbox,prefix",
+                        "transforms.prefix.type=org.apache.kafka.connect.transforms.RegexRouter",
+                        "transforms.prefix.regex=(.*)",
+                        "transforms.prefix.replacement=prod.$1"))
+                .containsExactly("new topic prod.outbox.dead-letter");
         assertThat(findings(
                         "topic.creation.groups=letters",
                         "topic.creation.letters.include=.*letter",

@@ -82,13 +82,14 @@ public record TopicCreator(Admin admin, Duration timeout) {
         return settings;
     }
 
-    /** The brokers' default, or 1 if they refuse it or show it only with DescribeConfigs. */
+    /** The brokers' default, or 1 if a policy refuses it, or they show it only with DescribeConfigs. */
     private int defaultReplicas(String topic, Map<String, String> settings)
             throws ExecutionException, InterruptedException {
         try {
             return request(topic, settings, true).replicationFactor(topic).get();
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof RetriableException) {
+            // While too few brokers run for their own default, fewer replicas would stay for good.
+            if (isTransient(e)) {
                 throw e;
             }
             return 1;

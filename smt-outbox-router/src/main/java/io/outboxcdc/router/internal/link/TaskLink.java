@@ -66,10 +66,13 @@ public interface TaskLink extends SourceCatalog {
         return letter;
     }
 
-    /** False if this topic is known to delete dead letters, by retention or compaction. */
+    /** False if this topic may delete dead letters, by retention or compaction. */
     default boolean keepsLetters(String topic) {
         return true;
     }
+
+    /** Releases what the link has opened for its router. */
+    default void routerClosed() {}
 
     /** Whether Connect may skip the record if the SMT throws. True if the connector's configuration is unknown. */
     default boolean maySkip(ConnectRecord<?> change) {

@@ -31,6 +31,7 @@ public final class DeliveryGuard {
     private final ProducerWatch watch;
     private final DisabledSafeguards disabled;
     private final TaskTopics topics;
+    private final Set<String> letterTopics;
     private final Optional<OutageWait> outageWait; // suspends the task during an outage, if the runtime allows it
     private final Optional<GuardedChain> chain; // checks each record before it is sent, if needed and possible
 
@@ -83,8 +84,10 @@ public final class DeliveryGuard {
             });
         }
         outageWait = installOutageWait(worker);
-        topics = new TaskTopics(watch, worker.mayCreateTopics(), letterTopics, outageWait.orElse(NEVER_RETRY));
-        watch.repeat(topics::protectLetters);
+        this.letterTopics = Set.copyOf(letterTopics);
+        topics = new TaskTopics(
+                watch.admin, watch.catalog, watch.settings, worker.mayCreateTopics(), outageWait.orElse(NEVER_RETRY));
+        watch.repeat(() -> topics.protectLetters(letterTopics));
         chain = installChain(worker, outageWait.orElse(NEVER_RETRY), history);
         try {
             ChainInstaller.observeTopics(worker, topics::beforeRecord);
@@ -161,7 +164,7 @@ public final class DeliveryGuard {
 
     /** Whether a dead letter will remain in this topic. */
     public boolean keepsLetters(String topic) {
-        return topics.keepsLetters(topic);
+        return topics.keepsLetters(topic, letterTopics);
     }
 
     /** How many writes Kafka has answered. */

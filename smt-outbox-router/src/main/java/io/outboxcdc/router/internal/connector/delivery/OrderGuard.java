@@ -19,7 +19,10 @@ import java.lang.reflect.Proxy;
 import java.util.Map;
 import java.util.Optional;
 
-/** The part of the {@link DeliveryGuard} that keeps the order, for the tasks of Debezium's own connector classes. */
+/**
+ * The part of the {@link DeliveryGuard} that keeps the order, for the tasks of Debezium's own connector classes. It also shows the
+ * task to {@link StockTopics}.
+ */
 public final class OrderGuard implements InvocationHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(OrderGuard.class);
@@ -69,6 +72,7 @@ public final class OrderGuard implements InvocationHandler {
                 worker.replaceProducer((Producer<byte[], byte[]>) Proxy.newProxyInstance(
                         Producer.class.getClassLoader(), new Class<?>[] {Producer.class}, new OrderGuard(producer)));
             }
+            StockTopics.register(worker, settings);
             return Optional.empty();
         } catch (ReflectiveOperationException
                 | InaccessibleObjectException

@@ -46,29 +46,40 @@ final class ProducerWatch {
         offsetsTopic = worker.transactionalOffsetsTopic();
         config = worker.producerConfig();
         Producer<byte[], byte[]> original = worker.producer();
-        String name = config.getString(ProducerConfig.CLIENT_ID_CONFIG) + "-guard";
-        // The producer's settings reach the same cluster as the same principal.
-        Map<String, Object> adminSettings = new HashMap<>(config.originals());
-        adminSettings.put(AdminClientConfig.CLIENT_ID_CONFIG, name);
-        adminSettings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, ADMIN_TIMEOUT_MILLIS);
-        adminSettings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, ADMIN_TIMEOUT_MILLIS);
-        admin = Admin.create(adminSettings);
+        admin = adminOf(config);
         catalog = new KafkaTopicCatalog(admin);
         // With fewer acks, an acknowledged record can be past the end that Kafka reports.
         losses = Set.of("all", "-1").contains(config.getString(ProducerConfig.ACKS_CONFIG))
-                ? Optional.of(new LossDetector(new KafkaLogs(admin, adminSettings)))
+                ? Optional.of(new LossDetector(new KafkaLogs(admin, adminSettings(config))))
                 : Optional.empty();
         BatchLimit batchLimit = new BatchLimit(config.getInt(ProducerConfig.BATCH_SIZE_CONFIG), catalog);
         PartitionGrouping grouping = PartitionGrouping.of(config, settings, catalog, RUNNING::size);
         FailStop failStop =
                 worker.needsFailStop(settings) ? FailStop.atFailedWrite(original) : FailStop.onRequest(original);
         producer = new GuardedProducer(original, failStop, batchLimit, grouping, offsetsTopic, losses);
-        DaemonThreads threads = new DaemonThreads(name);
+        DaemonThreads threads = new DaemonThreads(name(config));
         // Without transactions, the watchdog also sends records, which can block until its second thread sees a stall.
         watchdog = Executors.newScheduledThreadPool(offsetsTopic.isPresent() ? 1 : 2, threads);
         promptFlush = offsetsTopic.isEmpty() && PromptFlush.isNeeded(config)
                 ? Optional.of(new PromptFlush(original::flush, threads))
                 : Optional.empty();
+    }
+
+    /** The producer's settings reach the same cluster as the same principal. */
+    static Admin adminOf(AbstractConfig producer) {
+        return Admin.create(adminSettings(producer));
+    }
+
+    private static Map<String, Object> adminSettings(AbstractConfig producer) {
+        Map<String, Object> settings = new HashMap<>(producer.originals());
+        settings.put(AdminClientConfig.CLIENT_ID_CONFIG, name(producer));
+        settings.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, ADMIN_TIMEOUT_MILLIS);
+        settings.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, ADMIN_TIMEOUT_MILLIS);
+        return settings;
+    }
+
+    private static String name(AbstractConfig producer) {
+        return producer.getString(ProducerConfig.CLIENT_ID_CONFIG) + "-guard";
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // close() cancels it

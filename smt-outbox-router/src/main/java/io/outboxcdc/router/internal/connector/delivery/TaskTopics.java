@@ -5,6 +5,7 @@ import io.outboxcdc.router.internal.kafka.LetterRetention;
 import io.outboxcdc.router.internal.kafka.TopicCreator;
 import io.outboxcdc.router.internal.smt.topic.TopicLimits;
 import io.outboxcdc.sql.internal.task.TopicPlan;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RetriableException;
@@ -31,9 +32,9 @@ final class TaskTopics {
 
     private record Answer(boolean keepsLetters, long nanoTime) {}
 
-    private final ProducerWatch watch;
+    private final KafkaTopicCatalog catalog;
+    private final Map<String, String> settings;
     private final boolean mayCreate;
-    private final Set<String> letterTopics;
     private final OutageWait outage;
     private final TopicCreation creation;
     private final LetterRetention retention;
@@ -41,18 +42,20 @@ final class TaskTopics {
     private final Set<String> written = new HashSet<>();
     private final Map<String, Answer> answers = new HashMap<>();
 
-    /**
-     * @param mayCreate whether the worker lets connectors create topics
-     * @param letterTopics the dead-letter topics that the routers' options name
-     */
-    TaskTopics(ProducerWatch watch, boolean mayCreate, Set<String> letterTopics, OutageWait outage) {
-        this.watch = watch;
+    /** @param mayCreate whether the worker lets connectors create topics */
+    TaskTopics(
+            Admin admin,
+            KafkaTopicCatalog catalog,
+            Map<String, String> settings,
+            boolean mayCreate,
+            OutageWait outage) {
+        this.catalog = catalog;
+        this.settings = settings;
         this.mayCreate = mayCreate;
-        this.letterTopics = Set.copyOf(letterTopics);
         this.outage = outage;
-        creation = new TopicCreation(new TopicCreator(watch.admin, TIMEOUT)::create, outage);
-        retention = new LetterRetention(watch.admin, TIMEOUT);
-        heartbeatTopic = StallDetector.heartbeatTopic(watch.settings);
+        creation = new TopicCreation(new TopicCreator(admin, TIMEOUT)::create, outage);
+        retention = new LetterRetention(admin, TIMEOUT);
+        heartbeatTopic = StallDetector.heartbeatTopic(settings);
     }
 
     /** Creates the topic of an event, a heartbeat or any other record, if it is missing. */
@@ -65,13 +68,13 @@ final class TaskTopics {
     }
 
     private void before(String topic, TopicPlan.Kind kind) {
-        if (mayCreate && written.add(topic) && watch.catalog.limits(topic).equals(TopicLimits.UNKNOWN)) {
-            creation.create(TopicPlan.of(watch.settings, topic, kind));
+        if (mayCreate && written.add(topic) && catalog.limits(topic).equals(TopicLimits.UNKNOWN)) {
+            creation.create(TopicPlan.of(settings, topic, kind));
         }
     }
 
     /** Stops the expiry of earlier dead letters, which must not wait for the next one. */
-    void protectLetters() {
+    void protectLetters(Set<String> letterTopics) {
         for (String topic : letterTopics) {
             try {
                 retention.keepForever(topic);
@@ -83,18 +86,22 @@ final class TaskTopics {
         }
     }
 
-    /** Whether a dead letter will remain in this topic. Waits while Kafka is unavailable. */
-    boolean keepsLetters(String topic) {
+    /**
+     * Whether a dead letter is known to remain in this topic. Waits while Kafka is unavailable.
+     *
+     * @param letterTopics the dead-letter topics that the routers' options name
+     */
+    boolean keepsLetters(String topic, Set<String> letterTopics) {
         Answer answer = answers.get(topic);
         if (answer == null || System.nanoTime() - answer.nanoTime > ANSWER_TTL.toNanos()) {
-            answer = new Answer(askKafka(topic), System.nanoTime());
+            answer = new Answer(askKafka(topic, letterTopics), System.nanoTime());
             answers.put(topic, answer);
         }
         return answer.keepsLetters;
     }
 
-    private boolean askKafka(String topic) {
-        TopicPlan plan = TopicPlan.of(watch.settings, topic, TopicPlan.Kind.DEAD_LETTERS);
+    private boolean askKafka(String topic, Set<String> letterTopics) {
+        TopicPlan plan = TopicPlan.of(settings, topic, TopicPlan.Kind.DEAD_LETTERS);
         do {
             try {
                 // A topic that a later transform chose may also carry events, so its retention stays as it is.
@@ -103,7 +110,7 @@ final class TaskTopics {
                         : retention.limits(topic).isEmpty();
             } catch (ExecutionException e) {
                 if (!(e.getCause() instanceof RetriableException)) {
-                    return true; // the login may not read the settings, which the task reports as a disabled safeguard
+                    return false; // the login may not read the settings
                 }
                 if (e.getCause() instanceof UnknownTopicOrPartitionException && !(mayCreate && creation.create(plan))) {
                     // Connect creates it as the file says, or the brokers do with their retention.

@@ -112,6 +112,12 @@ public record HoldOptions(Map<String, String> config) {
         return !routers().isEmpty();
     }
 
+    /** Whether no later transform can rename a record's topic. */
+    public boolean endsWithRouter() {
+        List<String> transforms = transforms();
+        return routers().equals(List.of(transforms.get(transforms.size() - 1)));
+    }
+
     /** The routers' dead-letter topics, before any later transform. */
     public Set<String> letterTopics() {
         return routers().stream()

@@ -12,6 +12,7 @@ import io.debezium.spi.schema.DataCollectionId;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
 import io.outboxcdc.router.internal.connector.delivery.DisabledSafeguards;
 import io.outboxcdc.router.internal.connector.delivery.OrderGuard;
+import io.outboxcdc.router.internal.connector.delivery.StockTopics;
 import io.outboxcdc.router.internal.connector.hold.ColumnCatalog;
 import io.outboxcdc.router.internal.connector.hold.DatabaseRetry;
 import io.outboxcdc.router.internal.connector.hold.HoldOptions;
@@ -55,6 +56,8 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
     private static final Map<Source, KeptRowWriter> WITHOUT_KAFKA = new ConcurrentHashMap<>();
 
     private static final Map<String, List<String>> SIGNAL_TABLES = new ConcurrentHashMap<>();
+
+    private @Nullable StockTopics topics;
 
     /** Records the signal tables of a starting task, by its topic prefix. Connect shows a transform only its own options. */
     public static void registerSignalTables(Map<String, String> connector) {
@@ -123,6 +126,35 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
             return rows;
         });
         return true;
+    }
+
+    @Override
+    public <R extends ConnectRecord<R>> R publish(R event, Verdict.Publish verdict, boolean expanded) {
+        StockTopics opened = openTopics();
+        if (opened != null) {
+            opened.beforeEvent(event.topic());
+        }
+        return event;
+    }
+
+    @Override
+    public boolean keepsLetters(String topic) {
+        StockTopics opened = openTopics();
+        return opened == null || opened.keepsLetters(topic);
+    }
+
+    @Override
+    public void routerClosed() {
+        if (topics != null) {
+            topics.close();
+        }
+    }
+
+    private @Nullable StockTopics openTopics() {
+        if (topics == null) {
+            topics = StockTopics.open().orElse(null);
+        }
+        return topics;
     }
 
     @Override

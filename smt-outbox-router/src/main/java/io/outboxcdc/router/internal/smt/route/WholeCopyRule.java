@@ -49,9 +49,10 @@ public record WholeCopyRule(Settings settings) {
         RowProtection row = verdict.event().isMessage() ? RowProtection.NO_ROW : keepRow.get();
         if (row != RowProtection.KEPT && settings.onIncomplete() == Choice.OnIncomplete.FAIL) {
             throw new ConnectException(TaskCode.DEAD_LETTERS_EXPIRE.message(DeadLetterRecord.problem(verdict)
-                    + " Topic " + topic + " would not keep its dead letter, and " + row.clause
+                    + " Topic " + topic + " may not keep its dead letter, and " + row.clause
                     + ". A restart resumes at this event. Create or alter the topic with "
-                    + "retention.ms=-1,retention.bytes=-1,cleanup.policy=delete, and restart the task." + ACCEPT));
+                    + "retention.ms=-1,retention.bytes=-1,cleanup.policy=delete, let the connector's login describe"
+                    + " its configuration (DescribeConfigs), and restart the task." + ACCEPT));
         }
     }
 
