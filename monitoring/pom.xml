@@ -36,6 +36,11 @@
       <groupId>io.outboxcdc</groupId>
       <artifactId>outbox-client</artifactId>
     </dependency>
+    <!-- For the recovery, which shares the plugin's check of Kafka's logs. -->
+    <dependency>
+      <groupId>io.outboxcdc</groupId>
+      <artifactId>outbox-operations</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.outboxcdc</groupId>
       <artifactId>outbox-service</artifactId>

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Remembers the slots that {@code outboxctl slot recover --watch} has watched, and measures whether it still does. Not thread-safe. */
+/** Remembers the slots that a recovery service has watched, and measures whether one still does. Not thread-safe. */
 final class RecoveryServices {
 
     private final Sources sources;
@@ -32,6 +32,15 @@ final class RecoveryServices {
 
     void restore(Map<String, Boolean> saved) {
         running.putAll(saved);
+    }
+
+    /** Whether a recovery holds the slot's lock. It is read now, because a sample can be seconds old. */
+    boolean isRecovering(ExpectedSlot slot) {
+        return sources.database(slot.database())
+                .heldLocks(List.of(AdvisoryLock.slotRecovery(slot.slot())))
+                .value()
+                .filter(held -> !held.isEmpty())
+                .isPresent();
     }
 
     List<Measurement> measure(HealthSample healthSample) {

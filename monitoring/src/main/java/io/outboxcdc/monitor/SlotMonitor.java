@@ -23,6 +23,7 @@ import io.outboxcdc.monitor.incident.Incident;
 import io.outboxcdc.monitor.incident.Incidents;
 import io.outboxcdc.monitor.incident.SlotDependencies;
 import io.outboxcdc.monitor.inspect.Inspection;
+import io.outboxcdc.monitor.recovery.RecoverySchedule;
 import io.outboxcdc.monitor.serve.Pages;
 import io.outboxcdc.monitor.serve.Trends;
 import io.outboxcdc.monitor.serve.View;
@@ -47,6 +48,7 @@ import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A running monitor. One thread samples, evaluates the rules and takes actions. Other threads serve the latest sample and send alerts. */
 public final class SlotMonitor implements AutoCloseable {
@@ -72,6 +74,7 @@ public final class SlotMonitor implements AutoCloseable {
     private final AlertDetails details;
     private final UpkeepSchedule upkeep;
     private final AuditSchedule audits;
+    private final RecoverySchedule recoveries;
     private final PublicationComparisons comparisons;
     private final UnresolvedWatch unresolved;
     private volatile View view = View.NONE;
@@ -105,13 +108,17 @@ public final class SlotMonitor implements AutoCloseable {
                         .collect(Collectors.toMap(
                                 ConnectTarget::name,
                                 cluster -> cluster.kafka().getOrDefault("bootstrap.servers", ""))));
+        this.recoveryServices = new RecoveryServices(sources);
         this.actions = new Actions(
-                configuration.actions(), sources, configuration.alerts().holds());
+                configuration.actions(), sources, configuration.alerts().holds(), recoveryServices::isRecovering);
         this.audits = new AuditSchedule(configuration, () -> view.healthSample());
+        this.recoveries = new RecoverySchedule(
+                configuration,
+                slot -> discovery.map(search -> search.isNamed(slot)).orElse(true),
+                () -> view.healthSample());
         this.comparisons = new PublicationComparisons(configuration);
         this.upkeep = new UpkeepSchedule(configuration, audits::delaysRetention);
         this.unresolved = new UnresolvedWatch(configuration.databases(), configuration.clusters());
-        this.recoveryServices = new RecoveryServices(sources);
         this.stateFile = new StateFile(configuration.stateFile());
         this.site = new Inspection(
                 configuration,
@@ -165,6 +172,7 @@ public final class SlotMonitor implements AutoCloseable {
         monitor.restore();
         monitor.upkeep.start();
         monitor.audits.start();
+        monitor.recoveries.start();
         var unused = monitor.loop.scheduleAtFixedRate(
                 monitor::tick, 0, configuration.sampleInterval().toMillis(), TimeUnit.MILLISECONDS);
         return monitor;
@@ -181,6 +189,7 @@ public final class SlotMonitor implements AutoCloseable {
         server.close();
         site.close();
         audits.close();
+        recoveries.close();
         comparisons.close();
         upkeep.close();
         loop.shutdown();
@@ -267,7 +276,11 @@ public final class SlotMonitor implements AutoCloseable {
                         alerts,
                         HealthReport.of(healthSample, unresolved.backlogs(), conditions),
                         trends.after(healthSample, sampler.histories()))
-                .with(unresolved.parkedInboxes(), incidents, notifier.notices());
+                .with(
+                        unresolved.parkedInboxes(),
+                        incidents,
+                        Stream.concat(notifier.notices().stream(), recoveries.obstacles().stream())
+                                .toList());
         notifier.take(alerts, changed);
         if (Duration.between(savedAt, now).abs().compareTo(SAVE_EVERY) >= 0
                 || !savedBindings.equals(discovery.map(SlotDiscovery::bindings))) {

@@ -74,7 +74,7 @@ public final class ConnectorArgument extends ConnectArgument {
 
     /** {@code confirmation} fails if the connector may no longer be changed. */
     public SlotConnector slotReader(String name, Demand demand, Runnable confirmation) {
-        return new SlotConnector(name, url(), client(), () -> reader(name), demand, confirmation);
+        return SlotConnector.of(target(Set.of(), Map.of()), name, demand, confirmation);
     }
 
     /** Chooses again at each call, and refuses nothing. */

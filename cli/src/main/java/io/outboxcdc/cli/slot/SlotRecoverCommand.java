@@ -27,9 +27,9 @@ import io.outboxcdc.operations.recovery.SlotConnector;
 import io.outboxcdc.operations.recovery.SlotRecovery;
 import io.outboxcdc.operations.recovery.SlotReplay;
 import io.outboxcdc.operations.recovery.SlotWatcher;
+import io.outboxcdc.operations.recovery.UnattendedChoice;
 import io.outboxcdc.operations.slot.RecoverySession;
 import io.outboxcdc.pipeline.binding.Access;
-import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.operation.ProgressLog;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.MissingGrant;
@@ -47,8 +47,10 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.function.BiFunction;
 
 /** Recovers a pipeline from a lost slot in one command. */
@@ -241,7 +243,8 @@ final class SlotRecoverCommand extends PipelineCommand {
             throws InterruptedException {
         ProgressLog progress = new ProgressLog(output.text());
         RecoveryService service = new RecoveryService(
-                new UnattendedChoice(connector),
+                new UnattendedChoice(
+                        connector.target(Set.of(), Map.of()), connector.finder(ConnectorArgument.EVIDENCE_TIMEOUT)),
                 targets,
                 listener -> new SlotWatcher(options, interval, progress, listener),
                 new RecoveryReport(output)::update);
@@ -271,15 +274,7 @@ final class SlotRecoverCommand extends PipelineCommand {
     }
 
     private RecoveryTarget target(DatabaseAddress address, Properties client, SlotConnector reader) {
-        Pipeline pipeline = reader.pipeline();
-        if (pipeline.routers().isEmpty()
-                || pipeline.slot().isEmpty()
-                || pipeline.publication().isEmpty()) {
-            throw new CommandFailure(
-                    "Connector " + reader.name()
-                            + " must use pgoutput and an outbox router, and name its slot and publication without a config provider.");
-        }
-        OutboxTables tables = OutboxTables.of(Optional.of(pipeline));
+        OutboxTables tables = OutboxTables.of(Optional.of(RecoveryTarget.recoverable(reader)));
         List<String> slots = List.of(slot == null ? tables.slot() : slot);
         return new RecoveryTarget(
                 reader,

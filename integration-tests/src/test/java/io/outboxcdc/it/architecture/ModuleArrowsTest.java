@@ -3,6 +3,7 @@ package io.outboxcdc.it.architecture;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
+import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.sql.internal.task.Jdbc;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -180,6 +181,21 @@ class ModuleArrowsTest {
                 .dependOnClassesThat(
                         resideInAnyPackage("io.outboxcdc.router..", "io.debezium..", "org.apache.kafka.connect.."))
                 .because("it also monitors pipelines that do not use this plugin")
+                .check(OURS);
+    }
+
+    @Test
+    void onlyTheMonitorsRecoveryUsesOperationsOrItsLogin() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("io.outboxcdc.monitor..", "io.outboxcdc.health..")
+                .and()
+                .resideOutsideOfPackage("io.outboxcdc.monitor.recovery")
+                .should()
+                .dependOnClassesThat(resideInAnyPackage("io.outboxcdc.operations.."))
+                .orShould()
+                .callMethod(Configuration.class, "recoveries")
+                .because("sampling and the pages must be unable to change a slot")
                 .check(OURS);
     }
 

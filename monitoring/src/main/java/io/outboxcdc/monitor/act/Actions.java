@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Takes the enabled actions after each sample, and logs and counts them. Not thread-safe. */
 public final class Actions {
@@ -41,6 +42,7 @@ public final class Actions {
 
     private final Configuration.Actions settings;
     private final Sources sources;
+    private final Predicate<ExpectedSlot> recovering;
     private final Map<String, RestartPlan> plans = new HashMap<>();
     private final Map<String, Instant> heartbeats = new HashMap<>();
     private final Map<Outcome, Long> counts = new HashMap<>();
@@ -56,8 +58,13 @@ public final class Actions {
         void perform() throws SQLException;
     }
 
-    /** {@code holds} has the configured delays of the alerts, by name. */
-    public Actions(Configuration.Actions settings, Sources sources, Map<String, Duration> holds) {
+    /** {@code holds} has the configured delays of the alerts, by name. No task is restarted while its slot is {@code recovering}. */
+    public Actions(
+            Configuration.Actions settings,
+            Sources sources,
+            Map<String, Duration> holds,
+            Predicate<ExpectedSlot> recovering) {
+        this.recovering = recovering;
         this.blockedSenders = new BlockedSenders(holds);
         this.settings = settings;
         this.sources = sources;
@@ -132,6 +139,9 @@ public final class Actions {
         boolean canComeUp = slot.observation().connectReadsKafka() && RestartRules.databaseAnswers(slot);
         Optional<String> refusal = failed || stuck ? RestartRules.refusal(slot, facts, plan) : Optional.empty();
         boolean due = settings.restart() && refusal.isEmpty() && ((failed && canComeUp) || stuck) && plan.isDue(now);
+        if (due && recovering.test(slot.expected())) {
+            return;
+        }
         Login probed = due ? probe(now, slot, connector, facts) : Login.POSSIBLE;
         if (probed != Login.POSSIBLE) {
             logOnce(

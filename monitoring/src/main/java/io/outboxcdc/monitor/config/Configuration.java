@@ -4,6 +4,7 @@ import io.outboxcdc.health.read.DatabaseTarget;
 import io.outboxcdc.health.state.Thresholds;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.sql.TableName;
 
 import java.net.URI;
@@ -17,6 +18,7 @@ import java.util.Set;
 /**
  * What the monitor is to do.
  *
+ * @param recoveries the login with REPLICATION, for each database whose slots are recovered
  * @param audits the delay between audit rounds, for each database that is audited
  * @param secrets values that must never be shown
  */
@@ -32,6 +34,7 @@ public record Configuration(
         Alerts alerts,
         Actions actions,
         List<UpkeepTarget> upkeeps,
+        Map<String, DatabaseAddress> recoveries,
         Map<String, Duration> audits,
         Set<String> secrets) {
 
@@ -69,6 +72,7 @@ public record Configuration(
      * @param password never shown
      * @param interval the delay between runs
      * @param inboxConsumers the consumers whose claims are deleted after {@code inboxWindow}; usually none
+     * @param outboxes empty for those that were installed with the user
      */
     public record UpkeepTarget(
             String database,
@@ -113,6 +117,7 @@ public record Configuration(
                 alerts,
                 actions,
                 upkeeps,
+                recoveries,
                 audits,
                 secrets);
     }

@@ -7,6 +7,7 @@ import io.outboxcdc.monitor.config.Configuration.Alerts;
 import io.outboxcdc.monitor.config.Configuration.Stop;
 import io.outboxcdc.pipeline.check.SecretRules;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.service.Values;
@@ -109,8 +110,16 @@ public final class ConfigurationReader {
                 databases.stream()
                         .flatMap(database -> new MaintenanceSection(database).read().stream())
                         .toList(),
+                recoveries(databases),
                 audits(databases),
                 secrets());
+    }
+
+    private static Map<String, DatabaseAddress> recoveries(List<Entries> databases) {
+        Map<String, DatabaseAddress> logins = new HashMap<>();
+        databases.forEach(database ->
+                new RecoverySection(database).read().ifPresent(login -> logins.put(database.name(), login)));
+        return logins;
     }
 
     private static Map<String, Duration> audits(List<Entries> databases) {

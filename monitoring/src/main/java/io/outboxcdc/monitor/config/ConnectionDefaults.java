@@ -3,6 +3,7 @@ package io.outboxcdc.monitor.config;
 import io.outboxcdc.service.ConfigurationFile;
 import io.outboxcdc.service.DatabaseOptions;
 import io.outboxcdc.service.Endpoint;
+import io.outboxcdc.service.PostgresUrl;
 import io.outboxcdc.service.Values;
 
 import java.util.List;
@@ -33,14 +34,47 @@ final class ConnectionDefaults {
         List<String> clusters = names(file, Option.CLUSTERS, Endpoint.CONNECT_URL, Endpoint.KAFKA_BOOTSTRAP_SERVERS);
         for (String name : databases) {
             defaultSlot(file, name, databases.size() == 1 ? clusters : List.of());
-            new DatabaseOptions(
-                            Option.DATABASE_URL.key(name),
-                            Option.DATABASE_USER.key(name),
-                            Option.DATABASE_PASSWORD.key(name))
-                    .resolve(file, databases.size() == 1);
+            logins(file, name, databases.size() == 1);
+        }
+        if (databases.size() == 1) {
+            Optional.ofNullable(environment.get("OUTBOX_WAL_VOLUME"))
+                    .ifPresent(size -> setIfAbsent(file, Option.DATABASE_WAL_VOLUME.key(databases.get(0)), size));
         }
         if (clusters.size() == 1) {
             cluster(file, clusters.get(0));
+        }
+    }
+
+    private static void logins(ConfigurationFile file, String database, boolean onlyDatabase) {
+        DatabaseOptions keys = new DatabaseOptions(
+                Option.DATABASE_URL.key(database),
+                Option.DATABASE_USER.key(database),
+                Option.DATABASE_PASSWORD.key(database));
+        boolean hadPassword = file.has(keys.password());
+        keys.resolve(file, onlyDatabase);
+        String password = file.entries().getOrDefault(keys.password(), "");
+        boolean namesPassword = hadPassword
+                || !(password.isEmpty() || password.equals(file.environment().get("PGPASSWORD")));
+        InstalledLogins.of(role(file, keys)).ifPresent(logins -> {
+            logins.password(file, "monitor")
+                    .filter(any -> !namesPassword)
+                    .ifPresent(own -> file.set(keys.password(), own));
+            logins.addTo(file, "maintenance", Option.UPKEEP_USER.key(database), Option.UPKEEP_PASSWORD.key(database));
+            logins.addTo(file, "recovery", Option.RECOVERY_USER.key(database), Option.RECOVERY_PASSWORD.key(database));
+        });
+    }
+
+    /** The monitor's role; empty text if the URL is invalid, which is reported elsewhere. */
+    private static String role(ConfigurationFile file, DatabaseOptions keys) {
+        String option = file.has(keys.user())
+                ? file.entries().getOrDefault(keys.user(), "")
+                : Option.DATABASE_USER.byDefault().orElseThrow();
+        try {
+            return PostgresUrl.parse(file.entries().getOrDefault(keys.url(), ""), Map.of())
+                    .parameter("user")
+                    .orElse(option);
+        } catch (IllegalArgumentException e) {
+            return "";
         }
     }
 

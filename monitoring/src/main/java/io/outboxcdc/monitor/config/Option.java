@@ -67,8 +67,9 @@ enum Option {
     UPKEEP_TABLES(
             "database.<database>.upkeep.tables",
             Kind.TEXT,
-            "public.outbox",
-            "The outboxes to maintain, as schema.table, separated by commas."),
+            "",
+            "The outboxes to maintain, as schema.table, separated by commas. By default, those that were installed with"
+                    + " the maintenance user, or else public.outbox."),
     UPKEEP_INBOX_TABLE(
             "database.<database>.upkeep.inbox.table", Kind.TEXT, "public.inbox", "The inbox, as schema.table."),
     UPKEEP_INBOXES(
@@ -81,6 +82,12 @@ enum Option {
             Kind.DURATION,
             "30d",
             "Retention of inbox claims. Must exceed the topic retention and the longest outage."),
+    RECOVERY_USER(
+            "database.<database>.recovery.user",
+            Kind.TEXT,
+            "",
+            "Enables the recovery of lost slots, run as this user. It must be a member of outbox_owner, with REPLICATION."),
+    RECOVERY_PASSWORD("database.<database>.recovery.password", Kind.SECRET, "", "Password of the recovery user."),
     SLOT_PUBLICATION(
             "database.<database>.slot.<slot>.publication",
             Kind.TEXT,

@@ -115,6 +115,15 @@ public final class SlotDiscovery implements Admission {
         Optional.ofNullable(sampled.getAndSet(null)).ifPresent(this::updateBindings);
     }
 
+    /** Whether the user has named the slot's connector. */
+    public boolean isNamed(ExpectedSlot slot) {
+        return slot.connector().map(ConnectorRef::name).filter(this::isNamed).isPresent();
+    }
+
+    private boolean isNamed(String connector) {
+        return named.contains(connector) || named.contains(Shard.of(connector).base());
+    }
+
     public Bindings bindings() {
         return discovered.bindings();
     }
@@ -190,8 +199,7 @@ public final class SlotDiscovery implements Admission {
 
     /** Whether the monitor would watch the connector if it read this database. */
     private boolean isEligible(ConnectorFacts connector) {
-        if (named.contains(connector.name())
-                || named.contains(Shard.of(connector.name()).base())) {
+        if (isNamed(connector.name())) {
             return true;
         }
         if (ConnectorSearch.hasDefaultNameOrSlot(connector)) {

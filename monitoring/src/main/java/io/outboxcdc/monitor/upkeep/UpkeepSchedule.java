@@ -7,6 +7,7 @@ import io.outboxcdc.health.metric.MaintenanceCounts;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.config.Configuration.UpkeepTarget;
 import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.service.Daemons;
 import io.outboxcdc.sql.TableName;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -32,6 +33,14 @@ public final class UpkeepSchedule implements AutoCloseable {
 
     /** Long enough for a first run with much to delete. Without a timeout, a hung server would stop maintenance forever. */
     private static final int ANSWER_SECONDS = 600;
+
+    /** Goes by the role's name and not by its privileges, which can extend to another team's outbox. */
+    private static final String INSTALLED_OUTBOXES = """
+            SELECT n.nspname, c.relname FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+            WHERE c.relkind IN ('r', 'p') AND current_user ~ 'outbox_maintenance$'
+                AND pg_get_userbyid(c.relowner) = regexp_replace(current_user, 'maintenance$', 'owner')
+                AND EXISTS (SELECT FROM pg_proc WHERE pronamespace = n.oid AND proname = c.relname || '_delete_old')
+            ORDER BY 1, 2""";
 
     private final List<UpkeepTarget> targets;
     private final LetterCheck letters;
@@ -96,7 +105,7 @@ public final class UpkeepSchedule implements AutoCloseable {
     /** Maintains each outbox. An outbox that fails must not keep the others from getting their partitions. */
     private void outboxes(UpkeepTarget target) throws SQLException, InterruptedException {
         SQLException failure = null;
-        for (TableName table : target.outboxes()) {
+        for (TableName table : target.outboxes().isEmpty() ? installedOutboxes(target) : target.outboxes()) {
             try {
                 outbox(target, table);
             } catch (SQLException e) {
@@ -105,6 +114,14 @@ public final class UpkeepSchedule implements AutoCloseable {
         }
         if (failure != null) {
             throw failure;
+        }
+    }
+
+    private static List<TableName> installedOutboxes(UpkeepTarget target) throws SQLException {
+        try (Connection connection = dataSource(target).getConnection()) {
+            List<TableName> found =
+                    Sql.list(connection, INSTALLED_OUTBOXES, row -> new TableName(row.getString(1), row.getString(2)));
+            return found.isEmpty() ? List.of(TableName.OUTBOX) : found;
         }
     }
 

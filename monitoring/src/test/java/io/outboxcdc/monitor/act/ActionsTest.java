@@ -60,6 +60,7 @@ class ActionsTest {
     private HttpServer connect;
     private Sources sources;
     private Actions actions;
+    private boolean recovering;
 
     @SuppressWarnings("NullAway.Init") // before each test
     ActionsTest() {}
@@ -91,7 +92,11 @@ class ActionsTest {
                 List.of(),
                 List.of(new ConnectTarget(
                         "main", url, Optional.empty(), Optional.empty(), Set.of("outbox"), Map.of(), List.of())));
-        actions = new Actions(new Configuration.Actions(true, false, 0, Stop.NONE, false, false), sources, Map.of());
+        actions = actions(new Configuration.Actions(true, false, 0, Stop.NONE, false, false));
+    }
+
+    private Actions actions(Configuration.Actions settings) {
+        return new Actions(settings, sources, Map.of(), slot -> recovering);
     }
 
     @AfterEach
@@ -144,8 +149,7 @@ class ActionsTest {
     @Test
     void aRestartedMonitorRemembersItsActions() {
         standStill(NOW, Duration.ofMinutes(1), false);
-        Actions next =
-                new Actions(new Configuration.Actions(true, false, 0, Stop.NONE, false, false), sources, Map.of());
+        Actions next = actions(new Configuration.Actions(true, false, 0, Stop.NONE, false, false));
         next.restore(actions.save());
         actions = next;
 
@@ -165,6 +169,20 @@ class ActionsTest {
 
         assertThat(restarts).hasValue(2);
         assertThat(counted()).as("the refused one is none").isEqualTo(1);
+    }
+
+    @Test
+    void aFailedTaskIsRestartedOnlyAfterARecoveryHasReleasedItsLock() {
+        Observation failed = healthy().taskFailure("reset").build();
+        recovering = true;
+        see(NOW, failed);
+        see(NOW.plusSeconds(60), failed);
+        assertThat(restarts).hasValue(0);
+
+        recovering = false;
+        see(NOW.plusSeconds(65), failed);
+
+        assertThat(restarts).hasValue(1);
     }
 
     @Test
@@ -287,7 +305,7 @@ class ActionsTest {
         see(NOW, SlotState.LOST, healthy().build());
         assertThat(stops).hasValue(0);
 
-        actions = new Actions(new Configuration.Actions(false, false, 0, Stop.ALL, false, false), sources, Map.of());
+        actions = actions(new Configuration.Actions(false, false, 0, Stop.ALL, false, false));
         see(NOW, SlotState.LOST, healthy().build());
         assertThat(stops).hasValue(1);
     }
@@ -315,10 +333,7 @@ class ActionsTest {
             boolean failed,
             ServiceReport.@Nullable Activity service,
             boolean stopped) {
-        actions = new Actions(
-                new Configuration.Actions(false, false, 0, Stop.THOSE_THAT_COULD_SKIP, false, false),
-                sources,
-                Map.of());
+        actions = actions(new Configuration.Actions(false, false, 0, Stop.THOSE_THAT_COULD_SKIP, false, false));
         SampleBuilder sample = healthy()
                 .config(Map.of(
                         "connector.class",
@@ -347,10 +362,7 @@ class ActionsTest {
 
     @Test
     void aFailedConnectorOfAnOwnTableIsLeftToItsUnattendedRecovery() {
-        actions = new Actions(
-                new Configuration.Actions(false, false, 0, Stop.THOSE_THAT_COULD_SKIP, false, false),
-                sources,
-                Map.of());
+        actions = actions(new Configuration.Actions(false, false, 0, Stop.THOSE_THAT_COULD_SKIP, false, false));
 
         for (String kept : List.of("true", "false")) {
             Map<String, String> config = Map.of("slot.name", "outbox", "recovery.rows.kept", kept);
@@ -366,7 +378,7 @@ class ActionsTest {
     /** The monitor's own URL may be the one that leads to the wrong server. */
     @Test
     void aConnectorIsNotStoppedForASlotThatIsMissingOnAnotherServer() {
-        actions = new Actions(new Configuration.Actions(false, false, 0, Stop.ALL, false, false), sources, Map.of());
+        actions = actions(new Configuration.Actions(false, false, 0, Stop.ALL, false, false));
 
         see(NOW, SlotState.MISSING, healthy().serverChange("another one").build());
 
@@ -375,7 +387,7 @@ class ActionsTest {
 
     @Test
     void aConnectorThatReadsAnotherServerByNowIsNotStoppedForTheSlotItHasLeft() {
-        actions = new Actions(new Configuration.Actions(false, false, 0, Stop.ALL, false, false), sources, Map.of());
+        actions = actions(new Configuration.Actions(false, false, 0, Stop.ALL, false, false));
         see(
                 NOW,
                 SlotState.OK,
@@ -394,7 +406,7 @@ class ActionsTest {
 
     @Test
     void nothingIsStartedAgainWhereThatIsSwitchedOff() {
-        actions = new Actions(new Configuration.Actions(false, false, 0, Stop.NONE, false, false), sources, Map.of());
+        actions = actions(new Configuration.Actions(false, false, 0, Stop.NONE, false, false));
 
         see(NOW, healthy().taskFailure("reset").build());
         see(NOW.plus(AN_HOUR), healthy().taskFailure("reset").build());

@@ -1,8 +1,11 @@
 package io.outboxcdc.monitor.config;
 
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.service.ConfigurationException;
 import io.outboxcdc.service.ConfigurationFile;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -10,6 +13,7 @@ import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 class ConnectionDefaultsTest {
     private static final Map<String, String> EXPORTED = Map.of(
@@ -30,6 +34,61 @@ class ConnectionDefaultsTest {
         assertThat(configuration.clusters().get(0).url()).hasToString("http://up:3");
         assertThat(configuration.clusters().get(0).connectors()).containsExactly("outbox");
         assertThat(configuration.clusters().get(0).kafka()).containsEntry("bootstrap.servers", "up:2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', OUTBOX_", "billing_, OUTBOX_BILLING_"})
+    void theExportedPasswordsEnableTheLoginsOfTheMonitorsRole(String role, String variable)
+            throws ConfigurationException {
+        Map<String, String> environment = passwords(variable);
+        environment.put("PGUSER", role + "outbox_monitor");
+
+        Configuration configuration = read(Map.of(), environment);
+
+        assertThat(configuration.databases().get(0).password()).isEqualTo("watch");
+        assertThat(configuration.upkeeps())
+                .extracting(Configuration.UpkeepTarget::user, Configuration.UpkeepTarget::password)
+                .containsExactly(tuple(role + "outbox_maintenance", "delete"));
+        assertThat(configuration.recoveries().values())
+                .extracting(DatabaseAddress::user, DatabaseAddress::password)
+                .containsExactly(tuple(role + "outbox_recovery", "recover"));
+        assertThat(configuration.secrets()).containsExactlyInAnyOrder("watch", "delete", "recover");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"postgresql://dba@db/shop, outbox_monitor", "postgresql://db/shop, postgres"})
+    void anotherRoleOnlyWatchesWhateverIsExported(String url, String user) throws ConfigurationException {
+        Map<String, String> environment = passwords("OUTBOX_");
+        environment.putAll(Map.of("JDBC_URL", url, "PGUSER", user));
+
+        Configuration configuration = read(Map.of(), environment);
+
+        assertThat(configuration.databases().get(0).password()).isEqualTo("administer");
+        assertThat(configuration.upkeeps()).isEmpty();
+        assertThat(configuration.recoveries()).isEmpty();
+    }
+
+    @Test
+    void anEmptyUserTurnsItsJobOff() throws ConfigurationException {
+        Configuration configuration =
+                read(Map.of("database.main.upkeep.user", "", "database.main.recovery.user", ""), passwords("OUTBOX_"));
+
+        assertThat(configuration.upkeeps()).isEmpty();
+        assertThat(configuration.recoveries()).isEmpty();
+    }
+
+    private static Map<String, String> passwords(String prefix) {
+        return new HashMap<>(Map.of(
+                "JDBC_URL",
+                "postgresql://db/shop",
+                "PGPASSWORD",
+                "administer",
+                prefix + "MONITOR_PASSWORD",
+                "watch",
+                prefix + "MAINTENANCE_PASSWORD",
+                "delete",
+                prefix + "RECOVERY_PASSWORD",
+                "recover"));
     }
 
     @Test

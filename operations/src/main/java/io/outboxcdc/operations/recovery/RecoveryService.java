@@ -3,6 +3,7 @@ package io.outboxcdc.operations.recovery;
 import io.outboxcdc.operations.recovery.SlotWatcher.State;
 import io.outboxcdc.operations.recovery.SlotWatcher.Update;
 import io.outboxcdc.pipeline.connect.ConnectRestException;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 
 import java.sql.SQLException;
@@ -45,12 +46,17 @@ public final class RecoveryService implements AutoCloseable {
         this.listener = listener;
     }
 
+    /** Shows that the service watches a slot, before Connect has answered. */
+    public void announce(DatabaseAddress address, String connector, String slot) {
+        presence.announce(address, connector, slot);
+    }
+
     public void checkAll() throws InterruptedException {
         Optional<SlotConnector> pipeline = choice.pipeline(this::reportAlone);
         for (String name : pipeline.map(this::connectors).orElse(List.of())) {
             try {
                 RecoveryTarget target = targets.apply(pipeline.orElseThrow(), name);
-                presence.announce(target.address(), name, target.slot());
+                announce(target.address(), name, target.slot());
                 watchers.computeIfAbsent(name, key -> newWatcher.apply(update -> report(name, update)))
                         .check(target);
             } catch (SQLException e) {

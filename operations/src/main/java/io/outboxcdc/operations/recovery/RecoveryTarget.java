@@ -1,19 +1,26 @@
 package io.outboxcdc.operations.recovery;
 
 import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.delivery.topic.EventTopics;
 import io.outboxcdc.delivery.verify.VerifyOptions;
 import io.outboxcdc.operations.schema.RepairVersions;
 import io.outboxcdc.operations.slot.SlotDatabase;
 import io.outboxcdc.pipeline.binding.Misdirection;
 import io.outboxcdc.pipeline.binding.PipelineIdentity;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.model.Router;
+import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.postgres.AdvisoryLock;
 import io.outboxcdc.pipeline.postgres.DatabaseAddress;
 import io.outboxcdc.sql.internal.task.ServerIdentity;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 
 /**
  * The pipeline or shard to recover.
@@ -21,6 +28,42 @@ import java.util.Optional;
  * @param scope its slot, tables, topics and Kafka client
  */
 public record RecoveryTarget(SlotConnector connector, VerifyOptions scope) {
+
+    /** How long a comparison waits for the slot to deliver. */
+    private static final Duration SLOT_WAIT = Duration.ofMinutes(1);
+
+    /** The target that a connector's own configuration describes. */
+    public static RecoveryTarget of(SlotConnector connector, DatabaseAddress address, Properties kafka) {
+        Pipeline pipeline = recoverable(connector);
+        for (Router router : pipeline.routers()) {
+            for (String option : List.of("dead.letter.topic", "route.topic.replacement")) {
+                if (router.options().isReference(option)) {
+                    throw new OperationException(
+                            router.setting(option) + " comes from a config provider, so the topics"
+                                    + " are unknown. Run outboxctl slot recover --watch with --topics and --dead-letter-topic.");
+                }
+            }
+        }
+        OutboxTables tables = OutboxTables.of(Optional.of(pipeline));
+        List<String> slots = List.of(tables.slot());
+        return new RecoveryTarget(
+                connector,
+                VerifyOptions.of(address, tables, Optional.empty(), slots, kafka, EventTopics.of(pipeline), SLOT_WAIT));
+    }
+
+    /** The connector's pipeline. Fails if no recovery can work with it. */
+    public static Pipeline recoverable(SlotConnector connector) {
+        Pipeline pipeline = connector.pipeline();
+        if (pipeline.routers().isEmpty()
+                || pipeline.slot().isEmpty()
+                || pipeline.publication().isEmpty()) {
+            throw new OperationException(
+                    "Connector " + connector.name()
+                            + " must use pgoutput and an outbox router, and name its slot and publication without a config provider.");
+        }
+        return pipeline;
+    }
+
     public DatabaseAddress address() {
         return scope.database();
     }

@@ -12,6 +12,7 @@ import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.connect.WorkerAnswer;
 import io.outboxcdc.pipeline.connect.WorkerAnswer.Demand;
 import io.outboxcdc.pipeline.connect.reader.ConnectReader;
+import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.connect.reader.ConnectorOffsets;
 import io.outboxcdc.pipeline.model.Pipeline;
@@ -25,10 +26,12 @@ import io.outboxcdc.sql.internal.task.UnsafeSetting;
 import java.net.URI;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -47,6 +50,9 @@ public record SlotConnector(
         Runnable confirmation) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
+    /** Connect responds slowly during a rebalance. */
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
+
     /**
      * The combined state of a connector and its task.
      *
@@ -56,6 +62,16 @@ public record SlotConnector(
         boolean mayBeStopped() {
             return state == ConnectorStatus.STOPPED || state == ConnectorStatus.UNASSIGNED;
         }
+    }
+
+    public static SlotConnector of(ConnectTarget cluster, String name, Demand demand, Runnable confirmation) {
+        return new SlotConnector(
+                name,
+                cluster.url(),
+                cluster.client(ConnectClient.CHANGE_TIMEOUT),
+                () -> new ConnectReader(cluster.watching(Set.of(name)), READ_TIMEOUT),
+                demand,
+                confirmation);
     }
 
     public Pipeline pipeline() {

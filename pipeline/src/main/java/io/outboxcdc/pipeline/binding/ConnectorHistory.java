@@ -30,6 +30,10 @@ final class ConnectorHistory {
         return pinnedPipeline;
     }
 
+    void pin(String pipeline) {
+        pinnedPipeline = Optional.of(pipeline);
+    }
+
     /** Forgets each connector whose database address has changed, because it may now be another team's. */
     void forgetMoved(Map<String, ConnectorFacts> deployed) {
         deployed.forEach((name, connector) -> {

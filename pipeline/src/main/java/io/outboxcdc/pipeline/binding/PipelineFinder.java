@@ -70,6 +70,18 @@ public final class PipelineFinder {
                 : byConnectorNames(deployed, "No --jdbc-url shows which is yours.", Optional.empty());
     }
 
+    /** How certain it is that this pipeline is the database's. It never chooses another. */
+    public PipelineChoice check(String pipeline) {
+        history.pin(pipeline);
+        PipelineChoice choice = find();
+        return choice.name().equals(pipeline)
+                ? choice
+                : PipelineChoice.inferred(
+                        pipeline,
+                        Certainty.FOREIGN,
+                        "Connector " + pipeline + " does not read this database." + ADVICE);
+    }
+
     private PipelineChoice byEvidence(ConnectorSearch search, Map<String, ConnectorFacts> deployed) {
         Connection connection;
         try {

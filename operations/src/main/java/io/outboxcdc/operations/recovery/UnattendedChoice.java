@@ -1,9 +1,5 @@
-package io.outboxcdc.cli.slot;
+package io.outboxcdc.operations.recovery;
 
-import io.outboxcdc.cli.arguments.ConnectorArgument;
-import io.outboxcdc.cli.console.CommandFailure;
-import io.outboxcdc.operations.recovery.RecoveryService;
-import io.outboxcdc.operations.recovery.SlotConnector;
 import io.outboxcdc.operations.recovery.SlotWatcher.State;
 import io.outboxcdc.operations.recovery.SlotWatcher.Update;
 import io.outboxcdc.pipeline.binding.Access;
@@ -11,21 +7,21 @@ import io.outboxcdc.pipeline.binding.Certainty;
 import io.outboxcdc.pipeline.binding.Certainty.Permission;
 import io.outboxcdc.pipeline.binding.ConnectorSearch;
 import io.outboxcdc.pipeline.binding.PipelineChoice;
+import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
+import io.outboxcdc.pipeline.operation.OperationException;
 
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /** Chooses the recovery service's pipeline before each check, and again before each change. */
-final class UnattendedChoice implements RecoveryService.Choice {
-    private final ConnectorArgument argument;
+public final class UnattendedChoice implements RecoveryService.Choice {
+    private final ConnectTarget cluster;
     private final Supplier<PipelineChoice> finder;
 
-    UnattendedChoice(ConnectorArgument argument) {
-        // A missing URL is a usage error, and no reason to wait.
-        argument.url();
-        this.argument = argument;
-        this.finder = argument.finder(ConnectorArgument.EVIDENCE_TIMEOUT);
+    public UnattendedChoice(ConnectTarget cluster, Supplier<PipelineChoice> finder) {
+        this.cluster = cluster;
+        this.finder = finder;
     }
 
     @Override
@@ -40,7 +36,7 @@ final class UnattendedChoice implements RecoveryService.Choice {
         }
         if (choice.certainty().permits(Access.UNATTENDED) != Permission.NO) {
             return Optional.of(
-                    argument.slotReader(choice.name(), choice.demand(Access.UNATTENDED), () -> confirm(choice)));
+                    SlotConnector.of(cluster, choice.name(), choice.demand(Access.UNATTENDED), () -> confirm(choice)));
         }
         boolean outage =
                 choice.certainty() == Certainty.EVIDENCE_UNREAD || choice.certainty() == Certainty.CONNECT_UNREAD;
@@ -54,7 +50,7 @@ final class UnattendedChoice implements RecoveryService.Choice {
         if (now.certainty().permits(Access.UNATTENDED) == Permission.NO
                 || !now.name().equals(planned.name())
                 || now.demand(Access.UNATTENDED).compareTo(planned.demand(Access.UNATTENDED)) > 0) {
-            throw new CommandFailure("Connector " + planned.name() + " is no longer confirmed. " + now.doubt());
+            throw new OperationException("Connector " + planned.name() + " is no longer confirmed. " + now.doubt());
         }
     }
 }

@@ -1,0 +1,69 @@
+package io.outboxcdc.monitor.recovery;
+
+import io.outboxcdc.health.read.DatabaseTarget;
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.monitor.config.Configuration;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.model.ExpectedSlot.ConnectorRef;
+import io.outboxcdc.pipeline.model.Shard;
+import io.outboxcdc.service.Daemons;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Gives each pipeline that has a recovery login and a known Kafka cluster a thread of its own, so that a recovery delays no sample. */
+public final class RecoverySchedule implements AutoCloseable {
+
+    private final List<RecoveryLoop> loops = new ArrayList<>();
+    private final List<Thread> threads = new ArrayList<>();
+
+    /** @param named whether the user has named a slot's connector. Any other must be confirmed before each change */
+    public RecoverySchedule(
+            Configuration configuration, Predicate<ExpectedSlot> named, Supplier<HealthSample> healthSample) {
+        for (DatabaseTarget database : configuration.databases()) {
+            if (!configuration.recoveries().containsKey(database.name())) {
+                continue;
+            }
+            pipelines(configuration, database).forEach((name, shards) -> {
+                RecoveryLoop loop =
+                        new RecoveryLoop(configuration, shards, shards.stream().allMatch(named), healthSample);
+                loops.add(loop);
+                threads.add(Daemons.named("slot-monitor-recovery-" + name).newThread(loop::run));
+            });
+        }
+    }
+
+    /** The slots of each connector, or of its shards. */
+    private static Map<String, List<ExpectedSlot>> pipelines(Configuration configuration, DatabaseTarget database) {
+        return database.slots().stream()
+                .filter(slot -> slot.kind() == ExpectedSlot.Kind.OUTBOX
+                        && configuration.clusterWithKafka(slot).isPresent())
+                .collect(Collectors.groupingBy(RecoverySchedule::pipeline, TreeMap::new, Collectors.toList()));
+    }
+
+    private static String pipeline(ExpectedSlot slot) {
+        ConnectorRef connector = slot.connector().orElseThrow();
+        return connector.cluster() + "/" + Shard.of(connector.name()).base();
+    }
+
+    public void start() {
+        threads.forEach(Thread::start);
+    }
+
+    /** Why a recovery cannot run now, in sentences for the status page. */
+    public List<String> obstacles() {
+        return loops.stream().flatMap(loop -> loop.obstacles().stream()).toList();
+    }
+
+    /** Does not wait. An interrupted recovery is recorded in the database, and the next service continues it. */
+    @Override
+    public void close() {
+        loops.forEach(RecoveryLoop::stop);
+        threads.forEach(Thread::interrupt);
+    }
+}
