@@ -201,6 +201,7 @@ services:
       # Keeps a connector that you have changed or paused.
       - --keep-existing
 
+  # Alerts, audits delivery, deletes old events, and recovers a lost slot.
   monitor:
     <<: *service
     image: ${MONITOR_IMAGE}
@@ -217,18 +218,18 @@ services:
       MONITOR_TOKEN: ${MONITOR_TOKEN:-}
       OUTBOX_MONITOR_PASSWORD: ${OUTBOX_MONITOR_PASSWORD}
       OUTBOX_MAINTENANCE_PASSWORD: *maintenance-password
+      OUTBOX_RECOVERY_PASSWORD: *recovery-password
       # The rest is for "docker compose exec monitor outboxctl ...", whose login can run the repair that an alert names.
       <<: *addresses
       PGUSER: outbox_recovery
       PGPASSFILE: /tmp/pgpass
-      OUTBOX_RECOVERY_PASSWORD: *recovery-password
     entrypoint: [with-logins.sh]
     command: [slot-monitor]
     volumes: ["monitor:/var/lib/slot-monitor"]
     ports: ["${PUBLISH_ADDRESS}:${MONITOR_PORT}:8090"]
     healthcheck: *health
     # Leaves room for outboxctl beside the monitor.
-    mem_limit: 768m
+    mem_limit: 1g
 
   prometheus:
     <<: *service
@@ -299,19 +300,6 @@ services:
       connector: {condition: service_completed_successfully}
     environment: *shop
     command: [outboxctl, consume, "--jdbc-url=jdbc:postgresql://postgres:5432/shop?user=shop", --bootstrap-servers=kafka:9092]
-    healthcheck: *reaches-both
-
-  # Repairs a lost slot if no event would be lost, and otherwise logs the reason.
-  slot-recovery:
-    <<: [*service, *outboxctl]
-    # A lost slot does not block this: once the connector exists, its service succeeds without a change.
-    depends_on:
-      connector: {condition: service_completed_successfully}
-    environment:
-      <<: *addresses
-      PGUSER: outbox_recovery
-      PGPASSWORD: *recovery-password
-    command: [outboxctl, slot, recover, --watch]
     healthcheck: *reaches-both
 
 volumes:

@@ -25,8 +25,8 @@ refuse_renamed OUTBOX_UPKEEP_PASSWORD OUTBOX_MAINTENANCE_PASSWORD
 until pg_isready -q; do sleep 1; done
 sql -f /compose/wal-limit.sql
 if slot_is_lost; then
-  # The scripts refuse a lost slot, and a failure here would keep the monitor and the recovery from starting.
-  echo "A slot is lost, so the schema is not updated. Run 'docker compose up -d' again after slot-recovery has recovered it."
+  # The scripts refuse a lost slot, and a failure here would keep the monitor from starting.
+  echo "A slot is lost, so the schema is not updated. Run 'docker compose up -d' again after the monitor has recovered it."
 else
   for script in /sql/[0-9]*.sql; do
     sql -f "$script"

@@ -12,8 +12,8 @@ entry() {
   { entry outbox_monitor "$OUTBOX_MONITOR_PASSWORD"; entry outbox_recovery "$OUTBOX_RECOVERY_PASSWORD"; } >"$PGPASSFILE"
 )
 if [ "$1" = slot-monitor ]; then
-  # The monitor itself only has its own login and that of maintenance.
-  unset OUTBOX_RECOVERY_PASSWORD PGPASSFILE PGUSER
+  # The monitor reads its passwords from the variables.
+  unset PGPASSFILE PGUSER
   export PGPASSWORD=$OUTBOX_MONITOR_PASSWORD
 fi
 exec "$@"

@@ -1,4 +1,4 @@
-# Deploys the slot monitor, which also runs retention. See docs/how-to/run-on-kubernetes.md
+# Deploys the slot monitor, which also runs retention and recovers a lost slot. See docs/how-to/run-on-kubernetes.md
 # Replace the values on the lines that end in "yours".
 apiVersion: v1
 kind: ConfigMap
@@ -12,7 +12,6 @@ data:
     http.address=0.0.0.0
     state.file=/var/lib/slot-monitor/slot-monitor.state
     http.token=${env:OUTBOX_MONITOR_TOKEN:-}
-    alert.incidents=on
     databases=shop
     database.shop.jdbc.url=jdbc:postgresql://${env:OUTBOX_DB_HOST}:${env:OUTBOX_DB_PORT}/${env:OUTBOX_DB_NAME}
     database.shop.user=${env:OUTBOX_MONITOR_USER}
@@ -21,6 +20,8 @@ data:
     database.shop.slot.outbox.connector=main/outbox
     database.shop.upkeep.user=${env:OUTBOX_MAINTENANCE_USER}
     database.shop.upkeep.password=${env:OUTBOX_MAINTENANCE_PASSWORD}
+    database.shop.recovery.user=${env:PGUSER}
+    database.shop.recovery.password=${env:OUTBOX_RECOVERY_PASSWORD}
     connect.clusters=main
     connect.main.url=${env:CONNECT_URL}
     connect.main.kafka.bootstrap.servers=${env:KAFKA_BOOTSTRAP_SERVERS}
@@ -68,6 +69,7 @@ spec:
         - name: slot-monitor
           image: "registry.example.com/outbox-monitor:0.12.0" # yours
           env:
+            # Connect directly to the primary. A recovery cannot work through a connection pooler.
             - name: OUTBOX_DB_HOST
               value: "postgres" # yours
             - name: OUTBOX_DB_PORT
@@ -104,6 +106,24 @@ spec:
                 secretKeyRef:
                   name: outbox-maintenance
                   key: password
+            - name: OUTBOX_RECOVERY_PASSWORD
+              valueFrom:
+                secretKeyRef:
+                  name: outbox-recovery
+                  key: password
+            # The rest is also for outboxctl, started with kubectl exec.
+            - name: JDBC_URL
+              value: "jdbc:postgresql://postgres:5432/shop" # yours
+            - name: PGUSER
+              valueFrom:
+                secretKeyRef:
+                  name: outbox-recovery
+                  key: username
+            - name: PGPASSWORD
+              valueFrom:
+                secretKeyRef:
+                  name: outbox-recovery
+                  key: password
           ports:
             - name: http
               containerPort: 8090
@@ -131,7 +151,8 @@ spec:
               cpu: 50m
               memory: 256Mi
             limits:
-              memory: 384Mi
+              # Leaves room for outboxctl.
+              memory: 1Gi
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:

@@ -66,6 +66,7 @@
         <include>monitoring/jmx-exporter/**</include>
         <include>monitoring/kubernetes/**</include>
         <include>monitoring/prometheus/**</include>
+        <include>monitoring/systemd/**</include>
         <!-- The manual links to these. -->
         <include>CONTRIBUTING.md</include>
         <include>examples/spring-boot-orders/*.*</include>

@@ -3,6 +3,7 @@ package io.outboxcdc.monitor;
 import org.slf4j.event.Level;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /** Logs when the audit of one pipeline stops or resumes, and each new reason once. */
@@ -15,11 +16,18 @@ final class AuditLog {
     private final BiConsumer<Level, String> log;
     private boolean starting = true;
     private boolean waiting;
-    private String reported = "";
+    private volatile String reported = "";
 
     AuditLog(String pipeline, BiConsumer<Level, String> log) {
         this.pipeline = pipeline;
         this.log = log;
+    }
+
+    /** Why the audit does not run. Any thread may ask. */
+    Optional<String> obstacle() {
+        return Optional.of(reported)
+                .filter(reason -> !reason.isEmpty())
+                .map(reason -> "Cannot audit " + pipeline + ": " + reason);
     }
 
     void succeeded() {

@@ -46,10 +46,12 @@ record AuditLoop(
     private static final Logger LOG = LoggerFactory.getLogger("slot-monitor.audit");
     private static final Duration MAX_EXTENDED_PAUSE = Duration.ofMinutes(1);
 
-    void run() {
-        String name = shards.get(0).key();
+    AuditLog newLog() {
+        return new AuditLog(shards.get(0).key(), this::log);
+    }
+
+    void run(AuditLog log) {
         Audit audit = new Audit(database.address(), shards.get(0).slot(), Audit.SMALL_TABLE_BYTES);
-        AuditLog log = new AuditLog(name, this::log);
         long begin = System.nanoTime();
         try {
             // A sample establishes that the connector reads this database.

@@ -22,6 +22,7 @@ final class AuditSchedule implements AutoCloseable {
     private record Key(String database, String pipeline) {}
 
     private final List<Thread> threads = new ArrayList<>();
+    private final List<AuditLog> logs = new ArrayList<>();
     private final Map<Key, Predicate<TableId>> delayed = new ConcurrentHashMap<>();
 
     AuditSchedule(Configuration configuration, Supplier<HealthSample> healthSample) {
@@ -44,7 +45,9 @@ final class AuditSchedule implements AutoCloseable {
                                 interval,
                                 healthSample,
                                 outboxes -> delayed.put(key, outboxes));
-                        threads.add(Daemons.named("slot-monitor-audit-" + name).newThread(loop::run));
+                        AuditLog log = loop.newLog();
+                        logs.add(log);
+                        threads.add(Daemons.named("slot-monitor-audit-" + name).newThread(() -> loop.run(log)));
                     });
         }
     }
@@ -57,6 +60,11 @@ final class AuditSchedule implements AutoCloseable {
         return delayed.entrySet().stream()
                 .anyMatch(audit -> audit.getKey().database().equals(database)
                         && audit.getValue().test(outbox));
+    }
+
+    /** Why an audit does not run, in sentences for the status page. */
+    List<String> obstacles() {
+        return logs.stream().flatMap(log -> log.obstacle().stream()).toList();
     }
 
     void start() {

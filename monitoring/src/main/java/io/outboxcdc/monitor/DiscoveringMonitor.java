@@ -42,14 +42,13 @@ public final class DiscoveringMonitor implements AutoCloseable {
     /** Starts as {@link SlotMonitor#start} does, with the saved bindings and those that a first search finds. */
     public static DiscoveringMonitor start(SlotDiscovery discovery) throws IOException {
         Configuration given = discovery.configuration();
-        new StateFile(given.stateFile())
-                .read()
-                .ifPresent(state -> state.bindings()
-                        .ifPresentOrElse(
-                                discovery::restore,
-                                () -> discovery.restoreDefault(
-                                        state.samples().slots().keySet(),
-                                        state.restarts().keySet())));
+        new StateFile(given.stateFile()).read().ifPresent(state -> {
+            if (state.allBindings().isEmpty()) {
+                discovery.restoreDefault(
+                        state.samples().slots().keySet(), state.restarts().keySet());
+            }
+            state.allBindings().forEach(discovery::restore);
+        });
         discovery.searchNow();
         DiscoveringMonitor running = new DiscoveringMonitor(discovery);
         long millis = given.sampleInterval().toMillis();

@@ -3,6 +3,7 @@ package io.outboxcdc.monitor;
 import io.outboxcdc.health.alert.AlertRule;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.config.ConfigurationReader;
+import io.outboxcdc.monitor.config.NamedInFile;
 import io.outboxcdc.monitor.config.OptionFlags;
 import io.outboxcdc.monitor.discovery.SlotDiscovery;
 import io.outboxcdc.service.ConfigurationException;
@@ -82,8 +83,7 @@ public final class Main implements Program {
     @SuppressWarnings("SystemOut") // the command's result
     public int run(ConfigurationFile file) throws ConfigurationException, IOException, InterruptedException {
         options.apply(file);
-        boolean namesSlots = ConfigurationReader.namesSlots(file);
-        boolean namesConnector = ConfigurationReader.namesConnector(file);
+        NamedInFile named = NamedInFile.of(file);
         Configuration given = ConfigurationReader.read(file, AlertRule.names());
         if (check) {
             new StateFile(given.stateFile()).requireFolder();
@@ -93,8 +93,7 @@ public final class Main implements Program {
         if (testAlert) {
             return ReceiverCheck.run(given.alerts(), System.out, System.err);
         }
-        Optional<SlotDiscovery> discovery =
-                namesSlots ? Optional.empty() : SlotDiscovery.of(given, namesConnector, file.environment());
+        Optional<SlotDiscovery> discovery = SlotDiscovery.of(given, named, file.environment());
         if (once) {
             discovery.ifPresent(SlotDiscovery::searchNow);
             return SingleCheck.run(

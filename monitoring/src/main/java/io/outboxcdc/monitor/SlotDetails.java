@@ -217,7 +217,7 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
                 stating(Words.count(count, "held aggregate") + ".").step(LIST_LETTERS);
             case RECOVERY_SERVICE_GONE ->
                 stating("A lost slot would not be recovered.")
-                        .step("Start outboxctl slot recover --watch again, or read its log.");
+                        .step("Check the monitor's recovery login, or start outboxctl slot recover --watch again.");
             case HEARTBEAT_OLD, HEARTBEAT_DEAD -> stating("The next heartbeat is " + Words.duration(value) + " late.");
             case LAG_HIGH, LAG_VERY_HIGH -> stating("The lag is " + Words.duration(value) + ".");
             case SPILL_STORM -> {

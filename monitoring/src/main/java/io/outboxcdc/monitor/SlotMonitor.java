@@ -48,7 +48,6 @@ import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** A running monitor. One thread samples, evaluates the rules and takes actions. Other threads serve the latest sample and send alerts. */
 public final class SlotMonitor implements AutoCloseable {
@@ -83,7 +82,7 @@ public final class SlotMonitor implements AutoCloseable {
     private final ScheduledExecutorService loop;
     private final AtomicBoolean told = new AtomicBoolean();
     private Instant savedAt = Instant.EPOCH;
-    private Optional<Bindings> savedBindings = Optional.empty();
+    private List<Bindings> savedBindings = List.of();
     private List<Incident> incidents = List.of();
     private long samples;
     private long begun;
@@ -276,22 +275,22 @@ public final class SlotMonitor implements AutoCloseable {
                         alerts,
                         HealthReport.of(healthSample, unresolved.backlogs(), conditions),
                         trends.after(healthSample, sampler.histories()))
-                .with(
-                        unresolved.parkedInboxes(),
-                        incidents,
-                        Stream.concat(notifier.notices().stream(), recoveries.obstacles().stream())
-                                .toList());
+                .with(unresolved.parkedInboxes(), incidents, notifier.notices())
+                .withIdleJobs(new IdleJobs(configuration, audits, recoveries).after(healthSample));
         notifier.take(alerts, changed);
-        if (Duration.between(savedAt, now).abs().compareTo(SAVE_EVERY) >= 0
-                || !savedBindings.equals(discovery.map(SlotDiscovery::bindings))) {
+        if (Duration.between(savedAt, now).abs().compareTo(SAVE_EVERY) >= 0 || !savedBindings.equals(bindings())) {
             save(now);
         }
+    }
+
+    private List<Bindings> bindings() {
+        return discovery.map(SlotDiscovery::bindings).orElse(List.of());
     }
 
     private void save(Instant now) {
         // Wait for the next interval even if the write fails, because the log may be on the same full disk.
         savedAt = now;
-        savedBindings = discovery.map(SlotDiscovery::bindings);
+        savedBindings = bindings();
         StateFile.SavedIncidents open = new StateFile.SavedIncidents(incidents, notifier.saveNotifications());
         try {
             stateFile.write(new StateFile.State(
@@ -304,7 +303,8 @@ public final class SlotMonitor implements AutoCloseable {
                     Optional.of(watch.save()),
                     Optional.of(open),
                     Optional.of(recoveryServices.save()),
-                    savedBindings));
+                    savedBindings.stream().findFirst(),
+                    Optional.of(savedBindings.stream().skip(1).toList())));
         } catch (IOException e) {
             LOG.warn("The state file {} cannot be written: {}", configuration.stateFile(), e.getMessage());
         }

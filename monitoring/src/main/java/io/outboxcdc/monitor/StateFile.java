@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The state that survives a restart, in one JSON file that is replaced as a whole. */
 record StateFile(Path file) {
@@ -58,7 +59,8 @@ record StateFile(Path file) {
      * @param written the time of the save; empty in files of earlier versions
      * @param receivers the sent and pending alerts of each receiver
      * @param kafka what was observed in Kafka; like the components after it, empty in files of earlier versions
-     * @param bindings the discovered connectors; also empty if the configuration names the slots
+     * @param bindings the discovered connectors of the first database; also empty if the configuration names the slots
+     * @param furtherBindings those of the other databases
      */
     record State(
             int form,
@@ -70,7 +72,14 @@ record StateFile(Path file) {
             Optional<KafkaHistory.Saved> kafka,
             Optional<SavedIncidents> incidents,
             Optional<Map<String, Boolean>> recoveryServices,
-            Optional<Bindings> bindings) {}
+            Optional<Bindings> bindings,
+            Optional<List<Bindings>> furtherBindings) {
+
+        List<Bindings> allBindings() {
+            return Stream.concat(bindings.stream(), furtherBindings.orElse(List.of()).stream())
+                    .toList();
+        }
+    }
 
     /** The open incidents, and the sent and pending notifications of each receiver. */
     record SavedIncidents(List<Incident> open, Map<String, NotificationQueue.Saved<Notification>> receivers) {}

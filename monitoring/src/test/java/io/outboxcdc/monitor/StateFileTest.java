@@ -62,6 +62,7 @@ class StateFileTest {
                         Map.of("shop/outbox", "5000"))),
                 Optional.of(incidents()),
                 Optional.of(Map.of("shop/outbox", true)),
+                Optional.empty(),
                 Optional.empty());
 
         file.write(state);
@@ -129,6 +130,7 @@ class StateFileTest {
                         Optional.of(new KafkaHistory().save()),
                         Optional.of(incidents()),
                         Optional.of(Map.of()),
+                        Optional.empty(),
                         Optional.empty()));
         Files.writeString(path, Files.readString(path).replace("LAG_HIGH", "OF_ANOTHER_VERSION"));
 

@@ -23,14 +23,12 @@ record KubernetesFiles(PipelineFiles pipeline, Addresses addresses, Path home, P
     private static final List<String> TEMPLATES = List.of(
             "connector-configs/strimzi/kafka-connect.yml",
             "connector-configs/strimzi/connect-metrics.yml",
-            "monitoring/kubernetes/slot-monitor.yml",
-            "monitoring/kubernetes/slot-recovery.yml");
+            "monitoring/kubernetes/slot-monitor.yml");
     private static final ObjectMapper YAML =
             YAMLMapper.builder().disable(YAMLGenerator.Feature.SPLIT_LINES).build();
 
     /** The start of a resource's name, or of a reference to one. */
-    private static final Pattern RESOURCE_NAME =
-            Pattern.compile("(?m)(?<=: |http://)(?=outbox$|outbox-|slot-monitor|slot-recovery)");
+    private static final Pattern RESOURCE_NAME = Pattern.compile("(?m)(?<=: |http://)(?=outbox$|outbox-|slot-monitor)");
 
     private static final Pattern QUOTED_VALUE = Pattern.compile("(?<=: \")[^\"\n]*(?=\")");
     private static final Pattern MONITOR_PROPERTIES = Pattern.compile("(?<=monitor\\.properties: \\|\n)( {4}.*\n)+");
@@ -115,7 +113,6 @@ record KubernetesFiles(PipelineFiles pipeline, Addresses addresses, Path home, P
                 .matcher(template)
                 .replaceAll(resourcePrefix())
                 .replace("name: OUTBOX_", "name: " + pipeline.variablePrefix())
-                .replace("--connector=outbox", "--connector=" + pipeline.names().name())
                 .replaceFirst("^# Made from .*\n", "");
     }
 

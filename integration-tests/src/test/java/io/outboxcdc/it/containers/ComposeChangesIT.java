@@ -29,8 +29,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 class ComposeChangesIT {
 
     private static final String TOPIC = "outbox.event.kept";
-    private static final String CONTAINERS =
-            "docker compose ps -q postgres kafka connect monitor slot-recovery prometheus | sort";
+    private static final String CONTAINERS = "docker compose ps -q postgres kafka connect monitor prometheus | sort";
 
     private static final List<UUID> written = new ArrayList<>();
     private static ComposeStack stack;

@@ -43,11 +43,7 @@ class ComposeFaultsIT {
 
     /** After "down", the setup services run again while the slot is still missing. */
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "docker compose start connect",
-                "docker compose down; " + UP + "; docker compose --profile recovery up -d slot-recovery"
-            })
+    @ValueSource(strings = {"docker compose start connect", "docker compose down; " + UP})
     void aDroppedSlotIsRecoveredWithEveryEventInOrder(String resume) throws Exception {
         String type = "missed" + resume.length();
         String topic = "outbox.event." + type;

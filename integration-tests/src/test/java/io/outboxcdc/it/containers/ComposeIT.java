@@ -60,7 +60,7 @@ class ComposeIT {
 
         stack.run(blocks.get(0));
         firstEvent = stack.run(blocks.get(1));
-        firstLogs = stack.run("docker compose logs schema connector monitor slot-recovery");
+        firstLogs = stack.run("docker compose logs schema connector monitor");
     }
 
     @AfterAll

@@ -147,7 +147,7 @@ final class ComposeStack implements AutoCloseable {
     public void close() throws IOException, InterruptedException {
         Path log = LogLinks.appendTo(folder.resolve("compose.log")).file().toPath();
         Files.writeString(log, run("docker compose --profile demo logs --no-color || true"));
-        run("docker compose --profile demo --profile recovery down -v --remove-orphans --rmi local");
+        run("docker compose --profile demo down -v --remove-orphans --rmi local");
         run("docker image rm -f $CONNECT_IMAGE $MONITOR_IMAGE");
         String label = " -q --filter label=com.docker.compose.project=" + project;
         assertThat(run("docker ps -a" + label + "; docker volume ls" + label + "; docker network ls" + label))

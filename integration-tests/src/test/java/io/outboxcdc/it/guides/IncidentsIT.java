@@ -188,7 +188,6 @@ class IncidentsIT {
 
     private void startMonitor(String... more) throws Exception {
         List<String> settings = new ArrayList<>(List.of(
-                "alert.incidents=on",
                 "database.main.wal.volume=50GB",
                 "alert.webhook.url=" + webhook.url(),
                 "alert.alertmanager.url=" + alertmanager.url()));

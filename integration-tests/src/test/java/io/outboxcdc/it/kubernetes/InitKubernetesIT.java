@@ -47,15 +47,12 @@ class InitKubernetesIT {
         assertThat(resource("connectors/connector.yml", "KafkaConnector").findValuesAsText("strimzi.io/cluster"))
                 .containsExactly(cluster);
         assertThat(workers().findValuesAsText("name")).containsAll(variables("connectors/connector.yml"));
-        for (String file : List.of("slot-monitor.yml", "slot-recovery.yml")) {
-            JsonNode pod = resource(file, "Deployment").at("/spec/template");
-            JsonNode policy = resource(file, "NetworkPolicy");
-            assertThat(variables(file)).isSubsetOf(pod.findValuesAsText("name"));
-            assertThat(pod.findValuesAsText("value")).contains("http://" + cluster + "-connect-api:8083");
-            assertThat(policy.findValuesAsText("strimzi.io/cluster")).containsExactly(cluster);
-            assertThat(policy.at("/spec/ingress/0/from/0/podSelector/matchLabels"))
-                    .isEqualTo(pod.at("/metadata/labels"));
-        }
+        JsonNode pod = resource("slot-monitor.yml", "Deployment").at("/spec/template");
+        JsonNode policy = resource("slot-monitor.yml", "NetworkPolicy");
+        assertThat(variables("slot-monitor.yml")).isSubsetOf(pod.findValuesAsText("name"));
+        assertThat(pod.findValuesAsText("value")).contains("http://" + cluster + "-connect-api:8083");
+        assertThat(policy.findValuesAsText("strimzi.io/cluster")).containsExactly(cluster);
+        assertThat(policy.at("/spec/ingress/0/from/0/podSelector/matchLabels")).isEqualTo(pod.at("/metadata/labels"));
         assertThat(resource("slot-monitor.yml", "Deployment")
                         .findPath("startupProbe")
                         .at("/httpGet/path")
@@ -79,7 +76,7 @@ class InitKubernetesIT {
         assertThat(Resources.in(folder.toString()))
                 .flatMap(resource -> resource.findValuesAsText("image"))
                 .as("the shipped manifests must name the project's version")
-                .containsExactly(connect, monitor, monitor);
+                .containsExactly(connect, monitor);
         assertThat(workers().path("spec").has("build"))
                 .as("a build pod needs root")
                 .isFalse();
@@ -102,8 +99,6 @@ class InitKubernetesIT {
         assertThat(workers().findValuesAsText("value")).startsWith("shop", port, "postgres");
         assertThat(resource("slot-monitor.yml", "Deployment").findValuesAsText("value"))
                 .startsWith("shop", port, "postgres")
-                .contains("k1:9092,k2:9092");
-        assertThat(resource("slot-recovery.yml", "Deployment").findValuesAsText("value"))
                 .contains("jdbc:postgresql://shop:" + port + "/postgres", "k1:9092,k2:9092");
     }
 

@@ -98,6 +98,7 @@ class SlotMonitorResourcesTest {
 
         assertThat(configuration.databases()).hasSize(1);
         assertThat(configuration.upkeeps()).hasSize(1);
+        assertThat(configuration.recoveries()).hasSize(1);
     }
 
     private static HasMetadata read(JsonNode resource) throws IOException {

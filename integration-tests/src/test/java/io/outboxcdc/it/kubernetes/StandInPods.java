@@ -64,17 +64,9 @@ record StandInPods(Path folder, LocalStack stack) {
                 "monitor.properties");
     }
 
-    LoggedProcess startRecovery() throws IOException {
-        return inRecoveryPod(resource("slot-recovery.yml", "Deployment")
-                .findPath("command")
-                .valueStream()
-                .map(JsonNode::asText)
-                .collect(Collectors.joining(" ")));
-    }
-
     /** Runs a command line, with or without its leading {@code kubectl exec}. Like that, it passes input through a pipe. */
-    LoggedProcess inRecoveryPod(String command) throws IOException {
-        JsonNode deployment = resource("slot-recovery.yml", "Deployment");
+    LoggedProcess inMonitorPod(String command) throws IOException {
+        JsonNode deployment = resource("slot-monitor.yml", "Deployment");
         Map<String, String> variables = environment(deployment);
         variables.put("PATH", TestHome.path() + ":" + System.getenv("PATH"));
         String inside = command.replaceFirst(
@@ -83,7 +75,7 @@ record StandInPods(Path folder, LocalStack stack) {
                         "")
                 .replaceFirst("< (\\S+)$", "< <(cat $1)");
         if (!inside.startsWith("outboxctl ")) {
-            throw new IllegalArgumentException("Not a command of the recovery pod: " + command);
+            throw new IllegalArgumentException("Not a command of the monitor's pod: " + command);
         }
         return LoggedProcess.start(folder, variables, "bash", "-c", "exec " + inside);
     }

@@ -67,7 +67,7 @@ class StrimziPipelineIT {
                 .awaitExit(0);
         worker.awaitUntil(stack.connect()::isReady);
         String check = KubernetesPage.blocks("Apply").get(1).lines().toList().get(1);
-        assertThat(pods.inRecoveryPod(check).awaitExit(0))
+        assertThat(pods.inMonitorPod(check).awaitExit(0))
                 .as("the check skips nothing for lack of an address, so it would find unsafe brokers")
                 .doesNotContain("--bootstrap-servers", "--connect-url", "--jdbc-url");
         operator = new StandInOperator(stack.connect(), pods.resource("connectors/connector.yml", "KafkaConnector"));
@@ -123,7 +123,7 @@ class StrimziPipelineIT {
     }
 
     @Test
-    void theRecoveryPodRepairsASlotAlthoughTheOperatorResumesTheConnectorMidway() throws Exception {
+    void theMonitorPodRepairsASlotAlthoughTheOperatorResumesTheConnectorMidway() throws Exception {
         List<UUID> events = loseSlot("watched");
         operator.reconcile();
 
@@ -131,7 +131,7 @@ class StrimziPipelineIT {
                 Statement statement = writer.createStatement()) {
             // Blocks the recovery between its list and the new slot.
             statement.execute("BEGIN; SELECT pg_current_xact_id()");
-            try (LoggedProcess recovery = pods.startRecovery()) {
+            try (LoggedProcess recovery = pods.startMonitor()) {
                 recovery.awaitOutput("Waiting for open transactions");
                 operator.reconcile();
                 recovery.awaitUntil(() ->
@@ -157,7 +157,7 @@ class StrimziPipelineIT {
     }
 
     private static String recoverWhileReconciling(int exitCode) throws Exception {
-        try (LoggedProcess command = pods.inRecoveryPod(RECOVER.get(1) + " --yes")) {
+        try (LoggedProcess command = pods.inMonitorPod(RECOVER.get(1) + " --yes")) {
             await().atMost(SOON.multipliedBy(2)).until(() -> {
                 operator.reconcile();
                 return !command.process().isAlive();

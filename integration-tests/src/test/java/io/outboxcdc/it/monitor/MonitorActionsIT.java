@@ -327,6 +327,7 @@ class MonitorActionsIT {
         List<String> told = new CopyOnWriteArrayList<>();
         HttpServer webhook = webhook(told);
         String[] settings = {
+            "alert.incidents=off",
             "alert.webhook.url=http://127.0.0.1:" + webhook.getAddress().getPort() + "/",
             "alert.OutboxSlotInactive.for=1s",
             // Less than a sample takes, as while Kafka or the database is slow.

@@ -38,7 +38,18 @@ class OneServiceIT extends WatchedRecovery {
                     Connection connection = stack.postgres().connect()) {
                 eventually(() -> assertThat(superuser.alerts()).contains("OutboxSlotMissing"));
                 superuser.awaitSamples(5);
-                assertThat(AdvisoryLock.recoveryService(NAME).isHeld(connection)).isFalse();
+                assertThat(AdvisoryLock.recoveryService(NAME).isHeld(connection))
+                        .isFalse();
+                assertThat(recoveries()).isZero();
+                assertThat(superuser.idleJobs()).contains("database.main.recovery.user", "database.main.upkeep.user");
+            }
+
+            try (DiscoveredPipelines weak = DiscoveredPipelines.start(
+                    folder.resolve("weak"),
+                    logins,
+                    "database.main.recovery.user=outbox_maintenance",
+                    "database.main.recovery.password=${env:OUTBOX_MAINTENANCE_PASSWORD}")) {
+                eventually(() -> assertThat(weak.idleJobs()).contains("REPLICATION"));
                 assertThat(recoveries()).isZero();
             }
 
@@ -52,6 +63,7 @@ class OneServiceIT extends WatchedRecovery {
                 events.assertAllArriveOnce();
                 assertThat(recoveries()).isEqualTo(2);
                 assertThat(service.connectors()).containsEntry(NAME, NAME);
+                eventually(() -> assertThat(service.idleJobs()).isEqualTo("[]"));
             }
         }
     }

@@ -73,12 +73,11 @@ class KubernetesApiIT {
         // The second block needs running pods. StrimziPipelineIT runs its check.
         assertThat(cluster.run(0, apply.get(0) + apply.get(2))).doesNotContain("Warning");
 
-        JsonNode workloads =
-                get("kafkaconnect/billing-outbox deploy/billing-slot-monitor deploy/billing-slot-recovery");
+        JsonNode workloads = get("kafkaconnect/billing-outbox deploy/billing-slot-monitor");
         List<JsonNode> required = workloads.findValues("secretKeyRef").stream()
                 .filter(reference -> !reference.path("optional").asBoolean())
                 .toList();
-        assertThat(required).hasSize(8);
+        assertThat(required).hasSize(9);
         for (JsonNode reference : required) {
             assertThat(get("secret/" + reference.path("name").asText())
                             .path("data")

@@ -95,9 +95,9 @@ public record Configuration(
         return databases.stream().filter(each -> each.name().equals(name)).findFirst();
     }
 
-    /** A copy with only this database and this cluster. */
-    public Configuration watching(DatabaseTarget database, ConnectTarget cluster) {
-        return with(httpPort, List.of(database), List.of(cluster));
+    /** A copy with these databases, and only this cluster. */
+    public Configuration watching(List<DatabaseTarget> watched, ConnectTarget cluster) {
+        return with(httpPort, watched, List.of(cluster));
     }
 
     public Configuration onPort(int port) {

@@ -59,18 +59,6 @@ public final class ConfigurationReader {
         return configuration;
     }
 
-    /** Whether the user has listed slots. Call it before {@link #read}, which adds the default slot to the file. */
-    public static boolean namesSlots(ConfigurationFile file) {
-        return file.entries().keySet().stream()
-                .anyMatch(key -> Option.DATABASE_SLOTS.matches(key)
-                        && !file.entries().getOrDefault(key, "").strip().equals("*"));
-    }
-
-    /** Whether the user has named a slot's connector. Call it before {@link #read}, which adds the default connector. */
-    public static boolean namesConnector(ConfigurationFile file) {
-        return file.entries().keySet().stream().anyMatch(Option.SLOT_CONNECTOR::matches);
-    }
-
     private Configuration configuration() {
         List<Entries> databases = entries.each(Option.DATABASES);
         List<Entries> clusters = entries.each(Option.CLUSTERS);

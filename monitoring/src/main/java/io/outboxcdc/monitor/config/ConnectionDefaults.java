@@ -25,9 +25,16 @@ final class ConnectionDefaults {
         if (implicit) {
             file.set(Option.DATABASES.key(), NAME);
         }
+        // Adding a second database to a monitor that was started from variables must not cost it its connectors.
+        boolean findsConnectors = implicit
+                || (Values.names(file.entries().getOrDefault(Option.DATABASES.key(), ""))
+                                        .size()
+                                > 1
+                        && NamedInFile.of(file).slots().isEmpty());
         if (!file.has(Option.CLUSTERS.key())
                 && (Endpoint.CONNECT_URL.isOverridden(environment)
-                        || (implicit && Endpoint.CONNECT_URL.value(environment).isPresent()))) {
+                        || (findsConnectors
+                                && Endpoint.CONNECT_URL.value(environment).isPresent()))) {
             file.set(Option.CLUSTERS.key(), NAME);
         }
         List<String> databases = names(file, Option.DATABASES, Endpoint.JDBC_URL);

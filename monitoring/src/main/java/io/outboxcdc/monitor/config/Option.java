@@ -60,8 +60,7 @@ enum Option {
             "database.<database>.upkeep.user",
             Kind.TEXT,
             "",
-            "Enables maintenance, run as this user. It must be a member of outbox_owner, and of inbox_consumer for"
-                    + " inbox retention."),
+            "Runs maintenance; a member of outbox_owner, and of inbox_consumer for inbox retention. See [logins](#logins)."),
     UPKEEP_PASSWORD("database.<database>.upkeep.password", Kind.SECRET, "", "Password of the maintenance user."),
     UPKEEP_INTERVAL("database.<database>.upkeep.interval", Kind.DURATION, "1min", "Delay between maintenance runs."),
     UPKEEP_TABLES(
@@ -86,7 +85,7 @@ enum Option {
             "database.<database>.recovery.user",
             Kind.TEXT,
             "",
-            "Enables the recovery of lost slots, run as this user. It must be a member of outbox_owner, with REPLICATION."),
+            "Recovers lost slots; a member of outbox_owner with REPLICATION. See [logins](#logins)."),
     RECOVERY_PASSWORD("database.<database>.recovery.password", Kind.SECRET, "", "Password of the recovery user."),
     SLOT_PUBLICATION(
             "database.<database>.slot.<slot>.publication",
@@ -160,7 +159,7 @@ enum Option {
     ALERT_INCIDENTS(
             "alert.incidents",
             Kind.SWITCH,
-            "off",
+            "on",
             "Send [incidents](#incidents) to the webhook and Alertmanager, instead of each alert."),
     ALERT_RUNBOOKS(
             "alert.runbook.url",

@@ -35,7 +35,10 @@ public final class OptionFlags {
                     "A webhook that receives alerts as JSON. OUTBOX_WEBHOOK_URL keeps it out of the process list.")
     private @Nullable String webhookUrl;
 
-    @CommandLine.Option(names = "--incidents", arity = "0", description = "Notifies per incident instead of per alert.")
+    @CommandLine.Option(
+            names = "--incidents",
+            arity = "0",
+            description = "Notifies per incident, even if the file turns that off.")
     private boolean incidents;
 
     /** Throws {@link IllegalArgumentException} with the name of an invalid flag. */

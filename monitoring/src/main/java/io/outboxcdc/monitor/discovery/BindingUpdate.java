@@ -124,7 +124,7 @@ record BindingUpdate(
         return doubted;
     }
 
-    private List<String> notices(boolean nothingWatched) {
+    private List<Notice> notices(boolean nothingWatched) {
         return claims.stream()
                 .filter(claim -> switch (claim.standing()) {
                     case OFFSET_MISMATCH, AMBIGUOUS -> true;
@@ -132,10 +132,8 @@ record BindingUpdate(
                         isNamed(claim) || (nothingWatched && claim.name().equals(ConnectorSearch.DEFAULT));
                     case CONFIRMED, PROVISIONAL, NAMES_ABSENT -> false;
                 })
-                .map(claim -> claim.describe() + " It is not watched."
-                        + (isNamed(claim)
-                                ? " Check the connector's name and the database's URL."
-                                : " If it is yours, start the monitor with OUTBOX_CONNECTOR=" + claim.pipeline() + "."))
+                .map(claim ->
+                        new Notice(claim.name(), claim.pipeline(), claim.slot(), claim.describe(), isNamed(claim)))
                 .toList();
     }
 

@@ -13,7 +13,7 @@ import java.util.Set;
  * @param unchecked the provisional connectors that had no offset. Their first one may still show that they read another server
  * @param notices about the connectors that are not watched, but might be ours
  */
-record Discovered(Bindings bindings, Map<String, Pipeline> pipelines, Set<String> unchecked, List<String> notices) {
+record Discovered(Bindings bindings, Map<String, Pipeline> pipelines, Set<String> unchecked, List<Notice> notices) {
 
     static Discovered remembered(Bindings bindings) {
         return new Discovered(bindings, Map.of(), Set.of(), List.of());

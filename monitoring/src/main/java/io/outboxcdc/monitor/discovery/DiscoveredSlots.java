@@ -45,7 +45,7 @@ record DiscoveredSlots(ExpectedSlot assumed, boolean namesConnector, String clus
     /** What a monitor must be restarted for if it changes. Its samples follow all other changes. */
     static List<List<Object>> essentials(List<ExpectedSlot> slots) {
         return slots.stream()
-                .map(slot -> List.<Object>of(slot.slot(), slot.connector(), slot.servesOutbox()))
+                .map(slot -> List.<Object>of(slot.key(), slot.connector(), slot.servesOutbox()))
                 .toList();
     }
 

@@ -1,6 +1,9 @@
 package io.outboxcdc.monitor.recovery;
 
 import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.sample.SlotStatus;
+import io.outboxcdc.health.state.Observation;
+import io.outboxcdc.health.state.SlotState;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.inspect.EventIdFilter;
 import io.outboxcdc.operations.recovery.RecoveryOptions;
@@ -13,8 +16,10 @@ import io.outboxcdc.operations.recovery.SlotWatcher.Update;
 import io.outboxcdc.operations.recovery.UnattendedChoice;
 import io.outboxcdc.pipeline.binding.PipelineChoice;
 import io.outboxcdc.pipeline.binding.PipelineFinder;
+import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.connect.reader.Admission;
 import io.outboxcdc.pipeline.connect.reader.ConnectTarget;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.pipeline.operation.ProgressLog;
@@ -42,7 +47,13 @@ final class RecoveryLoop {
     /** A slow source must not be taken for an unavailable one. */
     private static final Duration EVIDENCE_TIMEOUT = Duration.ofSeconds(15);
 
+    /** On a first start, the monitor is usually up before its connector, which is no reason to warn. */
+    private static final Duration STARTUP = Duration.ofMinutes(10);
+
     private static final Duration MAX_WRITE_PAUSE = Duration.ofSeconds(10);
+
+    /** Begins what an intact slot's report says about the recoveries that could not be unattended. */
+    private static final String NEEDS_OPERATOR = "[RECOVERY_NEEDS_OPERATOR]";
 
     private final DatabaseAddress address;
     private final ConnectTarget cluster;
@@ -56,11 +67,17 @@ final class RecoveryLoop {
     /** The sentences for the status page, by connector. */
     private final Map<String, String> obstacles = new ConcurrentSkipListMap<>();
 
+    private final long started = System.nanoTime();
+    private boolean starting = true;
+
     /** A library can swallow an interrupt. */
     private volatile boolean stopped;
 
     RecoveryLoop(
-            Configuration configuration, List<ExpectedSlot> shards, boolean named, Supplier<HealthSample> healthSample) {
+            Configuration configuration,
+            List<ExpectedSlot> shards,
+            boolean named,
+            Supplier<HealthSample> healthSample) {
         ExpectedSlot first = shards.get(0);
         this.address = Objects.requireNonNull(configuration.recoveries().get(first.database()));
         // The recovery gathers its own evidence, for which it must see every connector.
@@ -76,7 +93,8 @@ final class RecoveryLoop {
     void run() {
         try (RecoveryService service = service()) {
             // Otherwise a Connect outage at the start would look as if the service had gone.
-            shards.forEach(shard -> service.announce(address, shard.connector().orElseThrow().name(), shard.slot()));
+            shards.forEach(shard ->
+                    service.announce(address, shard.connector().orElseThrow().name(), shard.slot()));
             while (!stopped) {
                 // The monitor records a lost slot before a recovery replaces it.
                 if (!healthSample.get().databases().isEmpty()) {
@@ -99,11 +117,35 @@ final class RecoveryLoop {
 
     private void check(RecoveryService service) throws InterruptedException {
         try {
-            service.checkAll();
+            starting = starting && System.nanoTime() - started < STARTUP.toNanos() && awaitsConnector();
+            if (!starting) {
+                service.checkAll();
+            }
         } catch (RuntimeException | Error e) {
             // Otherwise the thread would end, and the monitor would run on without its recovery.
             LOG.error("A check of connector {} failed.", pipeline, e);
         }
+    }
+
+    /** Whether every slot is intact, and its connector is not yet deployed or reading. */
+    private boolean awaitsConnector() {
+        return shards.stream()
+                .allMatch(shard -> healthSample
+                        .get()
+                        .slot(shard.database(), shard.slot())
+                        .filter(RecoveryLoop::awaitsConnector)
+                        .isPresent());
+    }
+
+    private static boolean awaitsConnector(SlotStatus slot) {
+        Observation seen = slot.observation();
+        return seen.slot().isPresent()
+                && slot.finding().state().impact() != SlotState.Impact.SKIPS_EVENTS
+                && seen.connectorFacts()
+                        .map(ConnectorFacts::reported)
+                        .filter(state ->
+                                state.isHalted() || state.hasFailed() || (state.taskRuns() && seen.isSlotActive()))
+                        .isEmpty();
     }
 
     private RecoveryService service() {
@@ -138,7 +180,8 @@ final class RecoveryLoop {
     private RecoveryTarget target(SlotConnector chosen, String shard) {
         Properties kafka = new Properties();
         kafka.putAll(cluster.kafka());
-        return RecoveryTarget.of(SlotConnector.of(cluster, shard, chosen.demand(), chosen.confirmation()), address, kafka);
+        return RecoveryTarget.of(
+                SlotConnector.of(cluster, shard, chosen.demand(), chosen.confirmation()), address, kafka);
     }
 
     private void report(String connector, Update update) {
@@ -158,9 +201,19 @@ final class RecoveryLoop {
         obstacles.remove(pipeline);
         obstacles.remove(connector);
         if (update.state() == State.WAITING || update.state() == State.RETRYING) {
-            // The page needs no token.
-            String reason = EventIdFilter.namesEvent(message) ? "The monitor's log has the reason." : message;
-            obstacles.put(connector, "The recovery of connector " + connector + " is waiting. " + reason);
+            obstacles.put(connector, "The recovery of connector " + connector + " is waiting. " + withoutIds(message));
+        } else if (update.state() == State.STREAMING && message.contains(NEEDS_OPERATOR)) {
+            obstacles.put(
+                    connector, "Connector " + connector + ": " + message.substring(message.indexOf(NEEDS_OPERATOR)));
         }
+    }
+
+    /** The page needs no token. A report can quote a task's failure. */
+    private String withoutIds(String message) {
+        boolean mayQuoteEvent = shards.stream()
+                .flatMap(shard -> healthSample.get().slot(shard.database(), shard.slot()).stream())
+                .flatMap(slot -> slot.observation().failure().stream())
+                .anyMatch(TaskFailure::mayNameEvent);
+        return mayQuoteEvent || EventIdFilter.namesEvent(message) ? "The monitor's log has the reason." : message;
     }
 }

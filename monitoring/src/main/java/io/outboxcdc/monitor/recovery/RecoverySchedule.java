@@ -11,6 +11,7 @@ import io.outboxcdc.service.Daemons;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -19,14 +20,16 @@ import java.util.stream.Collectors;
 /** Gives each pipeline that has a recovery login and a known Kafka cluster a thread of its own, so that a recovery delays no sample. */
 public final class RecoverySchedule implements AutoCloseable {
 
+    private final Set<String> databasesWithLogin;
     private final List<RecoveryLoop> loops = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
 
     /** @param named whether the user has named a slot's connector. Any other must be confirmed before each change */
     public RecoverySchedule(
             Configuration configuration, Predicate<ExpectedSlot> named, Supplier<HealthSample> healthSample) {
+        this.databasesWithLogin = Set.copyOf(configuration.recoveries().keySet());
         for (DatabaseTarget database : configuration.databases()) {
-            if (!configuration.recoveries().containsKey(database.name())) {
+            if (!hasLogin(database.name())) {
                 continue;
             }
             pipelines(configuration, database).forEach((name, shards) -> {
@@ -53,6 +56,10 @@ public final class RecoverySchedule implements AutoCloseable {
 
     public void start() {
         threads.forEach(Thread::start);
+    }
+
+    public boolean hasLogin(String database) {
+        return databasesWithLogin.contains(database);
     }
 
     /** Why a recovery cannot run now, in sentences for the status page. */

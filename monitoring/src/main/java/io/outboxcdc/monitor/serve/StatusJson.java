@@ -136,6 +136,7 @@ final class StatusJson {
         });
         detail.put("token_configured", tokenConfigured);
         detail.set("notices", JSON.valueToTree(view.healthSample().notices()));
+        detail.set("idle_jobs", JSON.valueToTree(view.idleJobs()));
         detail.set("receiver_failures", JSON.valueToTree(view.receiverFailures()));
         new PipelineRows(view).addTo(detail.putArray("overview"));
         detail.set("wal", JSON.valueToTree(SlotSummary.all(view.healthSample())));

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * @param parkedInboxes the inboxes that have parked messages, by database
  * @param resolved the latest alerts that have ended since the monitor started, newest first
  * @param incidents the open ones
+ * @param idleJobs why an audit, retention or a recovery does not run
  */
 public record View(
         HealthSample healthSample,
@@ -29,7 +30,8 @@ public record View(
         Map<String, List<TableId>> parkedInboxes,
         List<Alert> resolved,
         List<Incident> incidents,
-        List<String> receiverFailures) {
+        List<String> receiverFailures,
+        List<String> idleJobs) {
     private static final int RESOLVED_KEPT = 200;
 
     /** Before the first sample. */
@@ -41,6 +43,7 @@ public record View(
             Histories.NONE,
             Readiness.NONE,
             Map.of(),
+            List.of(),
             List.of(),
             List.of(),
             List.of());
@@ -59,11 +62,37 @@ public record View(
                 parkedInboxes,
                 Stream.concat(ended, resolved.stream()).limit(RESOLVED_KEPT).toList(),
                 incidents,
-                receiverFailures);
+                receiverFailures,
+                idleJobs);
     }
 
     public View with(Map<String, List<TableId>> inboxes, List<Incident> open, List<String> failures) {
         return new View(
-                healthSample, measurements, alerts, health, histories, readiness, inboxes, resolved, open, failures);
+                healthSample,
+                measurements,
+                alerts,
+                health,
+                histories,
+                readiness,
+                inboxes,
+                resolved,
+                open,
+                failures,
+                idleJobs);
+    }
+
+    public View withIdleJobs(List<String> reasons) {
+        return new View(
+                healthSample,
+                measurements,
+                alerts,
+                health,
+                histories,
+                readiness,
+                parkedInboxes,
+                resolved,
+                incidents,
+                receiverFailures,
+                reasons);
     }
 }

@@ -284,6 +284,8 @@ function show(detail) {
   const notices = [...detail.receiver_failures.flatMap(text => advice(text, "bad")), ...detail.notices.flatMap(text => advice(text))];
   replaceChildren(byId("notices"), notices);
   byId("notices").hidden = notices.length === 0;
+  replaceChildren(byId("jobs"), detail.idle_jobs.flatMap(text => advice(text)));
+  byId("jobs-section").hidden = detail.idle_jobs.length === 0;
   const rows = selectable(detail);
   selected = rows.length === 1 ? rows[0] : rows.find(row => row.pipeline === place().get("pipeline"));
   const narrowed = Boolean(selected) && rows.length > 1;

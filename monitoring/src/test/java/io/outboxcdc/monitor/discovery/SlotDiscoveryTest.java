@@ -2,6 +2,7 @@ package io.outboxcdc.monitor.discovery;
 
 import io.outboxcdc.health.alert.AlertRule;
 import io.outboxcdc.monitor.config.ConfigurationReader;
+import io.outboxcdc.monitor.config.NamedInFile;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
@@ -50,7 +51,7 @@ class SlotDiscoveryTest {
         discovery.restoreDefault(Set.of("main/outbox"), Set.of("main/outbox"));
 
         assertThat(discovery.admits("outbox")).isTrue();
-        assertThat(discovery.bindings().bound(Map.of())).isEmpty();
+        assertThat(discovery.bindings().get(0).bound(Map.of())).isEmpty();
     }
 
     @ParameterizedTest
@@ -84,7 +85,7 @@ class SlotDiscoveryTest {
         Path file = Files.writeString(folder.resolve("monitor.properties"), option);
         return SlotDiscovery.of(
                         ConfigurationReader.read(file, ENVIRONMENT, AlertRule.names()),
-                        option.contains(".connector="),
+                        new NamedInFile(Set.of(), option.contains(".connector=") ? Set.of("main") : Set.of()),
                         ENVIRONMENT)
                 .orElseThrow();
     }

@@ -193,6 +193,7 @@ class AlertmanagerIT {
                         "database.shop.slots=outbox",
                         "database.stock.jdbc.url=" + url(stock),
                         "database.stock.slots=outbox",
+                        "alert.incidents=off",
                         "alert.alertmanager.url=" + url,
                         "alert.resolve.after=1s"));
     }

@@ -39,6 +39,7 @@ class ScheduledReaderIT extends WatchedDatabase {
                     "database.main.slot.batch.cadence=8s",
                     "database.main.slot.broken.cadence=8s",
                     "alert.OutboxSlotInactive.for=1s",
+                    "alert.incidents=off",
                     "alert.webhook.url=" + webhook.url());
             for (int run = 0; run < 4; run++) {
                 writeFor(Duration.ofSeconds(7));

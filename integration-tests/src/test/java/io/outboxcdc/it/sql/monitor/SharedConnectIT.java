@@ -83,7 +83,7 @@ class SharedConnectIT extends EachPostgresVersion {
         switchedPipeline();
         connect.put("shop", switched(), "RUNNING", offsetAt("debezium"));
         try (TestWebhook webhook = new TestWebhook()) {
-            String[] options = {"alert.webhook.url=" + webhook.url(), "alert.incidents=on", "alert.resolve.after=0s"};
+            String[] options = {"alert.webhook.url=" + webhook.url(), "alert.resolve.after=0s"};
             try (DiscoveredPipelines monitor = DiscoveredPipelines.start(folder, environment(), options)) {
                 monitor.awaitConnectors(Map.of("debezium", "shop"));
                 database.run("SELECT pg_drop_replication_slot('debezium')");
