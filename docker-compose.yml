@@ -158,7 +158,7 @@ services:
       BOOTSTRAP_SERVERS: kafka:9092
       # Safe on this stack's broker. For others, see docs/how-to/enable-exactly-once.md.
       CONNECT_EXACTLY_ONCE_SOURCE_SUPPORT: enabled
-      # The values of the ${env:...} references in connector-configs/outbox-connector.json.
+      # The values of the ${env:...} references that the service "connector" sets.
       OUTBOX_DB_HOST: postgres
       OUTBOX_DB_PORT: 5432
       OUTBOX_DB_NAME: shop
@@ -192,10 +192,18 @@ services:
     volumes: ["./connector-configs:/connector-configs:ro,z"]
     user: root
     cap_add: [DAC_OVERRIDE]
-    command:
+    entrypoint:
       - outboxctl
       - deploy
       - /connector-configs/outbox-connector.json
+      - --set=database.hostname=$${env:OUTBOX_DB_HOST}
+      - --set=database.port=$${env:OUTBOX_DB_PORT}
+      - --set=database.dbname=$${env:OUTBOX_DB_NAME}
+      - --set=database.password=$${env:OUTBOX_DB_PASSWORD}
+      - --set=database.sslmode=disable
+      - --set=exactly.once.support=required
+      - --set=producer.override.transaction.timeout.ms=15000
+    command:
       # Waits for Connect and PostgreSQL, because "docker compose restart" does not wait for health checks.
       - --wait=300
       # Keeps a connector that you have changed or paused.

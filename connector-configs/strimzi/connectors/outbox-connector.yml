@@ -7,56 +7,17 @@ metadata:
     strimzi.io/cluster: outbox
 spec:
   class: io.outboxcdc.router.OutboxConnector
-  tasksMax: 1
   config:
-    database.hostname: "${env:OUTBOX_DB_HOST}"
-    database.port: "${env:OUTBOX_DB_PORT}"
     database.dbname: "${env:OUTBOX_DB_NAME}"
-    database.user: "${env:OUTBOX_DB_USER}"
+    database.hostname: "${env:OUTBOX_DB_HOST}"
     database.password: "${env:OUTBOX_DB_PASSWORD}"
-    topic.prefix: outbox
-    plugin.name: pgoutput
-    slot.name: outbox
-    slot.failover: "true"
-    slot.drop.on.stop: "false"
-    publication.name: outbox
-    table.include.list: public.outbox
-    snapshot.mode: no_data
-    lsn.flush.mode: connector
-    skipped.operations: "u,d,t"
-    tombstones.on.delete: "false"
-    provide.transaction.metadata: "false"
-    extended.headers.enabled: "false"
-    binary.handling.mode: bytes
-    decimal.handling.mode: string
-    event.processing.failure.handling.mode: fail
-    heartbeat.interval.ms: 1000
-    max.batch.size: 16384
-    max.queue.size: 32768
-    max.queue.size.in.bytes: 8388608
-    errors.max.retries: -1
-    retriable.restart.connector.wait.ms: 2000
-    slot.max.retries: 60
-    slot.retry.delay.ms: 2000
-    exactly.once.support: required
-    transaction.boundary: poll
-    errors.tolerance: none
+    database.port: "${env:OUTBOX_DB_PORT}"
+    database.sslmode: prefer
     key.converter: io.outboxcdc.router.OutboxConverter
-    value.converter: io.outboxcdc.router.OutboxConverter
-    header.converter: org.apache.kafka.connect.storage.StringConverter
-    producer.override.interceptor.classes: ""
-    producer.override.compression.type: lz4
-    producer.override.linger.ms: 50
-    producer.override.batch.size: 262144
-    producer.override.buffer.memory: 134217728
-    producer.override.max.request.size: 1048576
-    producer.override.transaction.timeout.ms: 15000
+    outbox.name: outbox
     transforms: outbox
-    transforms.outbox.type: io.outboxcdc.router.OutboxRouter
-    transforms.outbox.table.include.list: public.outbox
-    transforms.outbox.table.field.event.headers: headers
     transforms.outbox.event.type.header: eventType
-    transforms.outbox.dead.letter.topic: outbox.dead-letter
-    transforms.outbox.route.topic.max.count: 100
-    transforms.outbox.max.record.bytes: 1000000
-    transforms.outbox.snapshot.events: drop
+    transforms.outbox.table.field.event.headers: headers
+    transforms.outbox.type: io.outboxcdc.router.OutboxRouter
+    value.converter: io.outboxcdc.router.OutboxConverter
+    producer.override.interceptor.classes: ""

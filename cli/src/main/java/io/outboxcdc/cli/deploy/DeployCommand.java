@@ -26,10 +26,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Deploys connectors to a Connect cluster. */
@@ -62,6 +64,12 @@ public final class DeployCommand extends PipelineCommand {
             paramLabel = "NAME",
             description = "The connector's name (default: the one in the file, else OUTBOX_CONNECTOR or outbox).")
     private @Nullable String connector;
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "Add or replace a setting of the file. Repeatable.")
+    private Map<String, String> overrides = new TreeMap<>();
 
     @Mixin
     private FailoverArguments failover = new FailoverArguments();
@@ -129,13 +137,15 @@ public final class DeployCommand extends PipelineCommand {
     }
 
     private DeploymentRequest request(ConnectorFile read) {
+        Map<String, String> settings = new LinkedHashMap<>(read.settings());
+        settings.putAll(overrides);
         return new DeploymentRequest(
                 Optional.ofNullable(connector)
                         .or(read::name)
                         .or(connect::configuredConnector)
                         .orElse(ConnectorSearch.DEFAULT),
-                read.settings(),
-                database.isGiven() && !Pipeline.of(read.settings()).readsBinlog()
+                settings,
+                database.isGiven() && !Pipeline.of(settings).readsBinlog()
                         ? Optional.of(database.address())
                         : Optional.empty(),
                 kafka.optional(),

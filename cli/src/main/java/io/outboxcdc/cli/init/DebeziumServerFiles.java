@@ -1,7 +1,7 @@
 package io.outboxcdc.cli.init;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.operations.schema.Logins;
+import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.sql.PipelineNames;
 
 import java.nio.file.Path;
@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 record DebeziumServerFiles(PipelineNames names, Broker broker) {
 
     private static final String KAFKA_ONLY =
-            "name|errors\\.tolerance|producer\\..*|\\w+\\.converter|.*\\.route\\.topic\\.max\\.count";
+            "name|outbox\\.name|producer\\..*|\\w+\\.converter|.*\\.route\\.topic\\.max\\.count";
 
     private static final String RABBITMQ = """
             debezium.sink.type=rabbitmq
@@ -36,7 +36,7 @@ record DebeziumServerFiles(PipelineNames names, Broker broker) {
             """;
 
     /** Generates the files. {@code connector} is the pipeline's at-least-once configuration for Kafka Connect. */
-    Map<String, String> render(ObjectNode connector) {
+    Map<String, String> render(Pipeline connector) {
         BrokerTopology topology = new BrokerTopology(names);
         Map<String, String> files = new TreeMap<>(broker == Broker.NATS ? topology.nats() : topology.rabbitmq());
         files.put("application.properties", """
@@ -112,21 +112,19 @@ record DebeziumServerFiles(PipelineNames names, Broker broker) {
                                 : "");
     }
 
-    private String source(ObjectNode connector) {
-        return connector
-                .deepCopy()
-                // Keep batches small, because Debezium Server stores an offset only between them.
-                .put("max.batch.size", "2048")
-                .put("transforms.outbox.broker", broker.toString())
-                // Neither sink sends the key.
-                .put("transforms.outbox.table.fields.additional.placement", "aggregate_id:header:aggregateId")
-                // Refer to the regex group by number. Quarkus would expand a named reference as a variable.
-                .put("transforms.outbox.route.topic.replacement", names.eventTopicPrefix() + "$1")
-                .properties()
-                .stream()
+    private String source(Pipeline connector) {
+        // The settings that follow from outbox.name are spelled out, because it needs Kafka Connect.
+        Map<String, String> settings = new TreeMap<>(connector.settings().raw());
+        settings.put("max.queue.size.in.bytes", "4194304");
+        settings.put("transforms.outbox.broker", broker.toString());
+        // Neither sink sends the key.
+        settings.put("transforms.outbox.table.fields.additional.placement", "aggregate_id:header:aggregateId");
+        // Refer to the regex group by number. Quarkus would expand a named reference as a variable.
+        settings.put("transforms.outbox.route.topic.replacement", names.eventTopicPrefix() + "$1");
+        return settings.entrySet().stream()
                 .filter(setting -> !setting.getKey().matches(KAFKA_ONLY))
                 .map(setting -> "debezium.source." + setting.getKey() + "="
-                        + setting.getValue().asText().replace("\\", "\\\\").replace("${env:", "${"))
+                        + setting.getValue().replace("\\", "\\\\").replace("${env:", "${"))
                 .collect(Collectors.joining("\n"));
     }
 }

@@ -95,6 +95,8 @@ record KubernetesFiles(PipelineFiles pipeline, Addresses addresses, Path home, P
     private String connector(ConnectorFile connector) throws IOException {
         ObjectNode config = YAML.valueToTree(connector.settings());
         config.remove("name");
+        // The interceptor of Strimzi's spec.tracing would replace the writer's trace.
+        config.put("producer.override.interceptor.classes", "");
         ObjectNode resource =
                 YAML.createObjectNode().put("apiVersion", "kafka.strimzi.io/v1").put("kind", "KafkaConnector");
         resource.putObject("metadata")
@@ -103,7 +105,6 @@ record KubernetesFiles(PipelineFiles pipeline, Addresses addresses, Path home, P
                 .put("strimzi.io/cluster", resourcePrefix() + "outbox");
         resource.putObject("spec")
                 .put("class", config.remove("connector.class").asText())
-                .put("tasksMax", config.remove("tasks.max").asInt())
                 .set("config", config);
         return YAML.writeValueAsString(resource);
     }

@@ -79,20 +79,16 @@ record NextSteps(
         return """
                 4. Deploy the connector:
                      outboxctl deploy %1$s
-                5. Start the monitor, which also runs retention. SIZE is the space that WAL can use, such as 50GB.
+                5. Start the monitor, which also runs retention and slot recovery. SIZE is the space that WAL can use, such as 50GB.
                      slot-monitor %2$s --wal-volume SIZE
                 6. Check the pipeline:
                      outboxctl doctor --connector %3$s
-                7. Start unattended recovery:
-                     PGUSER=%4$s PGPASSWORD=$%5$sRECOVERY_PASSWORD outboxctl slot recover --watch --connector %3$s
 
                 A connector's role can replicate every database that it can connect to. To isolate services on a shared server,
                 see docs/how-to/your-own-names.md#several-services.
                 """.formatted(
                         folder.resolve(pipeline.connectorFiles()),
                         folder.resolve(PipelineFiles.MONITOR),
-                        pipeline.names().name(),
-                        pipeline.names().role("recovery"),
-                        pipeline.variablePrefix());
+                        pipeline.names().name());
     }
 }

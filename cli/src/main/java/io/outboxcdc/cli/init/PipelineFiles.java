@@ -5,10 +5,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.operations.schema.Logins;
 import io.outboxcdc.operations.schema.SchemaFile;
 import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.file.ShippedConnector;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.Shard;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.sql.internal.task.OutboxName;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,7 +21,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The files of one pipeline, derived from the shipped scripts and connector configurations. They contain no secrets. */
+/** The files of one pipeline, derived from the shipped scripts and connector file. They contain no secrets. */
 record PipelineFiles(
         PipelineNames names,
         Broker broker,
@@ -50,7 +52,7 @@ record PipelineFiles(
                         connector(home, shard).toPrettyString() + "\n");
             }
         } else {
-            files.putAll(new DebeziumServerFiles(names, broker).render(connector(home, shards().get(0))));
+            files.putAll(new DebeziumServerFiles(names, broker).render(unsharded(home)));
         }
         files.put(MONITOR, monitor());
         files.put(ServerFiles.DBA, ServerFiles.dba(names, broker));
@@ -91,22 +93,21 @@ record PipelineFiles(
     }
 
     private ObjectNode connector(Path home, Shard shard) throws IOException {
-        Path template = home.resolve("connector-configs")
-                .resolve(atLeastOnce ? "outbox-connector-at-least-once.json" : "outbox-connector.json");
         ObjectNode config = JSON.createObjectNode().put("name", shard.connector(names.name()));
-        JSON.readTree(template.toFile())
-                .properties()
-                .forEach(setting ->
-                        config.put(setting.getKey(), renamed(setting.getValue().asText())));
-        String table = names.outbox().schema() + "." + names.outbox().table();
-        config.put("database.user", names.role("cdc"))
-                .put("topic.prefix", shard.connector(names.name()))
-                .put("slot.name", shard.slot())
-                .put("publication.name", shard.slot())
-                .put("producer.override.compression.type", compression.toString())
-                .put("table.include.list", table)
-                .put(ROUTER + "table.include.list", table)
-                .put(ROUTER + "route.topic.replacement", names.eventTopicPrefix() + "${routedByValue}");
+        ShippedConnector.withVariables(home, variablePrefix()).forEach(config::put);
+        config.put(OutboxName.OPTION, names.name())
+                .put(
+                        "table.include.list",
+                        names.outbox().schema() + "." + names.outbox().table())
+                .put("producer.override.compression.type", compression.toString());
+        if (shard.isPartial()) {
+            config.put("topic.prefix", shard.connector(names.name()))
+                    .put("slot.name", shard.slot())
+                    .put("publication.name", shard.slot());
+        }
+        if (!atLeastOnce) {
+            new TreeMap<>(ShippedConnector.EXACTLY_ONCE).forEach(config::put);
+        }
         if (strictOrder) {
             config.put(ROUTER + "on.invalid.event", "hold");
         }
@@ -116,12 +117,6 @@ record PipelineFiles(
             config.put(ROUTER + "cloudevents.source", "/" + names.name());
         }
         return config;
-    }
-
-    /** Renames topics, topic patterns and environment variables. */
-    private String renamed(String value) {
-        return value.replaceFirst("^outbox(?=[-.\\\\])", names.name())
-                .replace("${env:OUTBOX_", "${env:" + variablePrefix());
     }
 
     private String monitor() {

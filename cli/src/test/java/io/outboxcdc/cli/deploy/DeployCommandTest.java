@@ -33,7 +33,7 @@ class DeployCommandTest {
 
         Path tolerant = Files.writeString(
                 folder.resolve("tolerant.json"),
-                Files.readString(SHIPPED).replace("\"errors.tolerance\": \"none\"", "\"errors.tolerance\": \"all\""));
+                Files.readString(SHIPPED).replace("\"config\": {", "\"config\": {\"errors.tolerance\": \"all\","));
         assertThat(deploy(tolerant, "--dry-run")).isEqualTo(1);
         assertThat(err.toString()).contains("[errors.tolerance] errors.tolerance=all: rows that fail are dropped");
 
@@ -43,15 +43,9 @@ class DeployCommandTest {
     }
 
     @Test
-    void valuesThatTheRouterWouldRefuseAreRefusedWithoutAWorkerToo() throws IOException {
-        Path wrong = Files.writeString(
-                folder.resolve("wrong.json"),
-                Files.readString(SHIPPED)
-                        .replace(
-                                "\"transforms.outbox.snapshot.events\": \"drop\"",
-                                "\"transforms.outbox.on.invalid.event\": \"skip\""));
-
-        assertThat(deploy(wrong, "--dry-run")).isEqualTo(1);
+    void valuesThatTheRouterWouldRefuseAreRefusedWithoutAWorkerToo() {
+        assertThat(deploy(SHIPPED, "--dry-run", "--set=transforms.outbox.on.invalid.event=skip"))
+                .isEqualTo(1);
 
         assertThat(err.toString())
                 .contains("[transforms.outbox] the router refuses its options", "on.invalid.event", "skip");

@@ -1,9 +1,10 @@
 package io.outboxcdc.stack;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.check.finding.Finding;
-import io.outboxcdc.pipeline.connect.file.ConnectorFile;
+import io.outboxcdc.pipeline.connect.file.ShippedConnector;
 import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
@@ -13,13 +14,11 @@ import io.outboxcdc.sql.SqlScriptException;
 import io.outboxcdc.sql.SqlScripts;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,8 +27,7 @@ import java.util.stream.Collectors;
 /**
  * A complete local pipeline: a stack with the outbox in its database and the shipped connector on its worker.
  *
- * <p>It uses the production files unchanged: the scripts of {@code sql/} and
- * {@code connector-configs/outbox-connector.json}.
+ * <p>It uses the production files: the scripts of {@code sql/}, and the {@link ShippedConnector} with exactly-once.
  *
  * <p>As thread-safe as {@link LocalStack}, but start and close it from one thread.
  */
@@ -47,7 +45,6 @@ public final class OutboxPipeline implements AutoCloseable {
     private static final String SLOT = "outbox";
     private static final Duration DEPLOYMENT = Duration.ofMinutes(3);
     private static final String SQL_FOLDER = "sql";
-    private static final String CONNECTOR_FILE = "connector-configs/outbox-connector.json";
 
     private final StackOptions options;
     private final StartupProgress progress;
@@ -104,10 +101,16 @@ public final class OutboxPipeline implements AutoCloseable {
      * @throws StackException if the task fails or times out; the message names the root cause
      */
     public void deployConnector() {
+        deployConnector(configuration(options.home()));
+    }
+
+    /** As {@link #deployConnector()}, with other settings. */
+    public void deployConnector(Map<String, String> settings) {
+        String json = new ObjectMapper().valueToTree(settings).toString();
         Instant begin = Instant.now();
         progress.starting("connector");
         new ConnectorStart(stack.connect(), CONNECTOR, DeliverySign.inSlot(stack.postgres(), SLOT))
-                .by(() -> stack.connect().put(CONNECTOR, configuration(options.home())), DEPLOYMENT);
+                .by(() -> stack.connect().put(CONNECTOR, json), DEPLOYMENT);
         progress.ready("connector", Duration.between(begin, Instant.now()));
     }
 
@@ -122,12 +125,19 @@ public final class OutboxPipeline implements AutoCloseable {
         stack.close();
     }
 
-    private static String configuration(Path home) {
-        Path file = home.resolve(CONNECTOR_FILE);
+    private static Map<String, String> configuration(Path home) {
         try {
-            return Files.readString(file);
-        } catch (IOException e) {
-            throw new StackException("The connector configuration " + file + " cannot be read: " + e.getMessage(), e);
+            Map<String, String> settings = ShippedConnector.withVariables(home, "OUTBOX_");
+            settings.putAll(ShippedConnector.EXACTLY_ONCE);
+            settings.put("database.user", "${env:OUTBOX_DB_USER}");
+            // The demo restarts PostgreSQL, and need not wait Debezium's ten seconds.
+            settings.put("retriable.restart.connector.wait.ms", "2000");
+            return settings;
+        } catch (IOException | IllegalArgumentException e) {
+            throw new StackException(
+                    "The connector configuration " + home.resolve(ShippedConnector.FILE) + " cannot be read: "
+                            + e.getMessage(),
+                    e);
         }
     }
 
@@ -165,8 +175,7 @@ public final class OutboxPipeline implements AutoCloseable {
     /** The findings for which {@code outboxctl deploy} would refuse the connector on this database. */
     private static List<Finding> obstacles(Connection connection, String connectorsRole, Path home)
             throws SQLException {
-        Map<String, String> settings =
-                new HashMap<>(ConnectorFile.parse(configuration(home)).settings());
+        Map<String, String> settings = configuration(home);
         settings.put("database.user", connectorsRole);
         Pipeline pipeline = Pipeline.of(settings);
         Catalog catalog = new CatalogReader(connection).read(pipeline, new TableId("public", "outbox"));

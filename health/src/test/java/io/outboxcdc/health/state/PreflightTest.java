@@ -1,10 +1,10 @@
 package io.outboxcdc.health.state;
 
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.check.Facts;
+import io.outboxcdc.pipeline.connect.file.ConnectorFile;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
+import io.outboxcdc.sql.internal.task.OutboxName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -146,7 +147,9 @@ class PreflightTest {
     }
 
     private static Map<String, String> shipped() throws IOException {
-        return new HashMap<>(
-                new ObjectMapper().readValue(SHIPPED.toFile(), new TypeReference<Map<String, String>>() {}));
+        Map<String, String> settings =
+                new HashMap<>(ConnectorFile.parse(Files.readString(SHIPPED)).settings());
+        settings.putAll(new OutboxName(settings.remove(OutboxName.OPTION)).connectorDefaults());
+        return settings;
     }
 }

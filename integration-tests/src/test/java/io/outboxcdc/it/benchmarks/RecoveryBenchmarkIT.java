@@ -59,7 +59,7 @@ class RecoveryBenchmarkIT {
         outbox = new OutboxTable(stack.postgres());
         TestKafka.of(stack)
                 .createTopics(List.of(new NewTopic(TOPIC, 3, (short) 1), new NewTopic("snapshot", 3, (short) 1)));
-        pipeline.deployConnector();
+        TestStacks.deployConnector(pipeline);
         if (Boolean.getBoolean("recovery.profile")) {
             outbox.execute("ALTER SYSTEM SET log_min_duration_statement = 150");
             outbox.execute("SELECT pg_reload_conf()");

@@ -46,7 +46,7 @@ class DelayedAssignmentIT {
                             .filter(status -> !status.tasks().isEmpty())
                             .isPresent());
             follower.process().start();
-            pipeline.deployConnector();
+            TestStacks.deployConnector(pipeline);
             assertThat(stack.connect().status("outbox").orElseThrow()).matches(follower::runsTaskOf);
 
             follower.process().stop();

@@ -83,13 +83,7 @@ class FollowedDeployAdviceIT extends OperatedPipeline {
                 Stream.concat(unsafe.keySet().stream(), omitted.stream()).toList();
         List<PrintedAdvice> findings = doctor(name);
 
-        unsafe.keySet()
-                .forEach(
-                        code -> settings.putAll(PrintedAdvice.of(code, findings).settings()));
-        for (String code : omitted) {
-            String file = PrintedAdvice.of(code, findings).first("Copy the setting from connector-configs/(.*json)");
-            settings.put(code, ConnectorVariant.shipped(file).get(code));
-        }
+        codes.forEach(code -> settings.putAll(PrintedAdvice.of(code, findings).settings()));
         settings.remove("accept.unsafe.settings");
         if (name.endsWith("debezium")) {
             String messages = "message.prefix.include.list";

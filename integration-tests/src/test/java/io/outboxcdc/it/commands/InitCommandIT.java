@@ -3,6 +3,7 @@ package io.outboxcdc.it.commands;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.pipeline.connect.file.ConnectorFile;
+import io.outboxcdc.pipeline.model.Pipeline;
 import io.outboxcdc.sql.SqlScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,7 +44,7 @@ public class InitCommandIT {
         assertThat(connector.settings())
                 .containsEntry("table.include.list", "shop.Events")
                 .doesNotContainKey("exactly.once.support");
-        assertThat(connector.settings().entrySet())
+        assertThat(Pipeline.of(connector.settings()).settings().raw().entrySet())
                 .filteredOn(setting -> !setting.getKey().equals("transforms"))
                 .noneMatch(setting -> setting.getValue().matches(".*\\b(outbox\\b|OUTBOX_DB).*"));
     }
@@ -124,7 +125,7 @@ public class InitCommandIT {
         assertThat(init(folder, "--name=billing")).isOne();
         assertThat(edited).hasContent("{}");
         assertThat(init(folder, "--name=billing", "--force")).isZero();
-        assertThat(edited).content().contains("billing_outbox");
+        assertThat(edited).content().contains("billing");
     }
 
     @Test

@@ -2,12 +2,14 @@ package io.outboxcdc.it.commands;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OperatedPipeline;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.sql.SqlScripts;
+import io.outboxcdc.sql.internal.task.OutboxName;
 import io.outboxcdc.stack.LocalStack;
 import io.outboxcdc.stack.PostgresAddress;
 
@@ -81,11 +83,24 @@ record InstalledCase(PipelineCase spec, LocalStack stack, Path folder) {
                     .toList()) {
                 ObjectNode config = (ObjectNode)
                         OperatedPipeline.JSON.readTree(Files.readString(file).replace(variablePrefix(), "OUTBOX_"));
+                spellOutNames(config);
                 spec.configure(config.put("database.dbname", spec.name()));
                 connectors.add(Files.writeString(file, config.toString()).toString());
             }
         }
         return connectors;
+    }
+
+    /** So that a case can remove a setting, or use Debezium's classes. */
+    private static void spellOutNames(ObjectNode config) {
+        OutboxName name = new OutboxName(config.remove(OutboxName.OPTION).asText());
+        Map<String, String> settings = ConnectorVariant.shipped("outbox-connector-at-least-once.json");
+        settings.putAll(name.connectorDefaults());
+        name.routerDefaults().forEach((key, value) -> settings.put(ConnectorVariant.ROUTER + key, value));
+        settings.put(
+                ConnectorVariant.ROUTER + "table.include.list",
+                config.path("table.include.list").asText());
+        settings.forEach((key, value) -> config.putIfAbsent(key, config.textNode(value)));
     }
 
     private Map<String, String> environment() {

@@ -95,7 +95,6 @@ class NeighbourFilesIT {
                         shipped("monitoring/slot-monitor.properties"),
                         shipped("monitoring/kubernetes/slot-monitor.yml")))
                 .allSatisfy(file -> assertThat(file).containsPattern("(?m)\\.slots=[\\w,]+,\\*$"));
-        assertThat(shipped("connector-configs/minimal/slot-monitor.properties")).doesNotContain(".slots");
     }
 
     @Test

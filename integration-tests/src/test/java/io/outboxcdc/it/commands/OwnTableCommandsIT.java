@@ -1,9 +1,8 @@
 package io.outboxcdc.it.commands;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OperatedPipeline;
-import io.outboxcdc.it.fixture.TestHome;
-import io.outboxcdc.pipeline.connect.ConnectClient;
 import io.outboxcdc.sql.PipelineNames;
 import io.outboxcdc.sql.SqlScripts;
 import io.outboxcdc.sql.TableName;
@@ -191,9 +190,7 @@ public class OwnTableCommandsIT extends OperatedPipeline {
 
     public static Map<String, String> start(String name, String includeList, Map<String, String> settings)
             throws Exception {
-        Map<String, String> config = ConnectClient.settings(JSON.readTree(TestHome.path()
-                .resolve("connector-configs/outbox-connector.json")
-                .toFile()));
+        Map<String, String> config = ConnectorVariant.shipped("outbox-connector.json");
         config.keySet().removeIf(key -> key.startsWith(ROUTER) && !key.equals(ROUTER + "type"));
         PostgresAddress database = pipeline.stack().postgres();
         config.putAll(Map.of(

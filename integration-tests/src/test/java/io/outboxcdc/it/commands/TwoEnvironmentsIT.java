@@ -186,8 +186,7 @@ class TwoEnvironmentsIT {
     void deployDoesNotPointStagingsConnectorAtProduction() throws Exception {
         String reader = staging.reader();
 
-        for (Path file :
-                List.of(productionsFile(), TestHome.path().resolve("connector-configs/outbox-connector.json"))) {
+        for (Path file : List.of(productionsFile(), ConnectorVariant.file("outbox-connector.json"))) {
             assertThat(run(mixed(CONNECT), "deploy " + file).expect(1).text())
                     .contains("DATABASE_MISMATCH", staging.address(CONNECT));
         }

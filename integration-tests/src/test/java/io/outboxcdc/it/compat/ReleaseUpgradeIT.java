@@ -2,6 +2,7 @@ package io.outboxcdc.it.compat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.MonitorProcess;
 import io.outboxcdc.it.fixture.NumberedLoad;
 import io.outboxcdc.it.fixture.OutboxRow;
@@ -147,8 +148,7 @@ class ReleaseUpgradeIT {
     @Test
     @Order(3)
     void theReleasedPluginTakesTheTaskBack() throws Exception {
-        pipeline.run("deploy " + CURRENT.resolve("connector-configs/outbox-connector.json"))
-                .expect(0);
+        pipeline.run("deploy " + ConnectorVariant.file("outbox-connector.json")).expect(0);
         pipeline.assertDelivers();
         Path log = pipeline.stack.connectProcess().log();
         int logged = Files.readString(log).length();

@@ -46,7 +46,8 @@ class DefectiveBrokerIT {
             LocalStack stack = pipeline.stack();
             StackProcess worker = stack.connectProcess();
             OutboxTable outbox = new OutboxTable(stack.postgres());
-            String atLeastOnce = home + "/connector-configs/outbox-connector-at-least-once.json";
+            String atLeastOnce =
+                    ConnectorVariant.file("outbox-connector-at-least-once.json").toString();
             write(outbox, 1, 50);
 
             // The worker decides, so the connector's configuration alone changes nothing.

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.it.faults.WorkerInstallation.Software;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.stack.ConnectorPlugin;
@@ -69,7 +70,8 @@ class ConnectorUpgradeIT {
         String command = DocumentedBlocks.in(PAGE, "Plugin, Debezium and Kafka Connect", "sh")
                 .get(0)
                 .strip()
-                .replace(Profile.EXACTLY_ONCE.file(), profile.file());
+                .replace(
+                        "$CONNECTOR_FILE", ConnectorVariant.file(profile.file()).toString());
         String output = Shell.run(
                 command,
                 Map.of(

@@ -3,6 +3,7 @@ package io.outboxcdc.it.faults;
 import io.outboxcdc.health.read.PostgresReader;
 import io.outboxcdc.health.state.Failover;
 import io.outboxcdc.health.state.ServerFacts;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.ReservedPorts;
 import io.outboxcdc.it.fixture.TestHome;
@@ -151,7 +152,7 @@ class FailoverFindingsIT {
         String output = FailoverRun.outboxctl(
                 cluster,
                 Map.of(),
-                ("doctor --connector-config ../connector-configs/outbox-connector.json " + options)
+                ("doctor --connector-config " + ConnectorVariant.file("outbox-connector.json") + " " + options)
                         .strip()
                         .split(" ", -1));
         assertThat(output).contains("Warnings: ");

@@ -1,6 +1,7 @@
 package io.outboxcdc.it.faults;
 
 import io.outboxcdc.it.fixture.BackgroundAudit;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +37,10 @@ class LaggingStandbyIT {
                 BackgroundAudit audit = new BackgroundAudit(run.stack().stack(), cluster.address())) {
             List<UUID> expired = run.deliver(20);
             cluster.prepareStandby();
-            assertThat(run.outboxctl("deploy", "--dry-run", "../connector-configs/" + profile.file()))
+            assertThat(run.outboxctl(
+                            "deploy",
+                            "--dry-run",
+                            ConnectorVariant.file(profile.file()).toString()))
                     .contains("[REPLICATION_ASYNCHRONOUS]");
 
             run.failOverToALaggingStandby();

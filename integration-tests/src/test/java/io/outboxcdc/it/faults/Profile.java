@@ -18,7 +18,7 @@ enum Profile {
         this.file = file;
     }
 
-    /** Its name in {@code connector-configs}. */
+    /** Its name for {@link ConnectorVariant#shipped}. */
     String file() {
         return file;
     }

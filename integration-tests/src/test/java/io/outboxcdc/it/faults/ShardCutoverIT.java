@@ -1,5 +1,6 @@
 package io.outboxcdc.it.faults;
 
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.PrintedAdvice;
 import io.outboxcdc.it.fixture.TestHome;
@@ -107,7 +108,7 @@ class ShardCutoverIT extends PipelineTrials {
         run(recreate + " --accept-loss --confirm outbox " + server);
         stack.execute("DELETE FROM outbox_slot WHERE slot_name <> 'outbox'");
         migrate("reshard_2_retire");
-        run("deploy " + TestHome.path().resolve("connector-configs").resolve(profile.file()));
+        run("deploy " + ConnectorVariant.file(profile.file()));
     }
 
     private String run(String line) {

@@ -86,7 +86,8 @@ class MinimalConnectorIT {
 
     /** The README's connector, with the stack's database. */
     static String readmeJson(LocalStack stack) throws IOException {
-        Map<String, String> settings = ConnectorVariant.settings(ReadmeIT.block("{"));
+        Map<String, String> settings = ConnectorVariant.theFile();
+        settings.put("database.sslmode", "disable");
         settings.put("database.port", String.valueOf(stack.postgres().port()));
         settings.put("database.dbname", stack.postgres().database());
         settings.put("database.password", stack.cdcPassword());
@@ -97,7 +98,7 @@ class MinimalConnectorIT {
     private UUID deployAndTail(LocalStack stack, OutboxTable outbox) throws Exception {
         stack.connect().put("outbox", readmeJson(stack));
         Files.createSymbolicLink(folder.resolve("outboxctl"), TestHome.path().resolve("outboxctl"));
-        String script = ReadmeIT.block("./outboxctl tail");
+        String script = "./outboxctl tail --from-beginning --events 1 --payload --headers";
 
         try (LoggedProcess shell = LoggedProcess.start(folder, TestStacks.environment(stack), "bash", "-euc", script)) {
             shell.awaitOutput("Reading events");

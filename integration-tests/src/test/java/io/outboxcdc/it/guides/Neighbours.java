@@ -14,7 +14,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 /** Another team's two stock Debezium connectors on the reader's worker. One has its password in a file, and one in a variable. */
 record Neighbours(SharedServers site) {
 
-    static final String PROVIDERS = "config.providers=file,env";
+    static final String PROVIDERS = "config.providers=vault,env";
 
     private static final String CONNECTOR = """
             {
@@ -38,7 +38,7 @@ record Neighbours(SharedServers site) {
         Path secret = Files.writeString(site.folder.resolve("crm.properties"), "password=crm");
         site.terminal.configureWorker(PROVIDERS + """
 
-                config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider
+                config.providers.vault.class=org.apache.kafka.common.config.provider.FileConfigProvider
                 config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider""");
         site.terminal.type("export CRM_PASSWORD=crm");
         site.server.execute("CREATE ROLE crm LOGIN REPLICATION PASSWORD 'crm'");
@@ -46,7 +46,7 @@ record Neighbours(SharedServers site) {
         site.restartWorker();
 
         Map<String, String> passwords =
-                Map.of("crm_file", "${file:" + secret + ":password}", "crm_env", "${env:CRM_PASSWORD}");
+                Map.of("crm_file", "${vault:" + secret + ":password}", "crm_env", "${env:CRM_PASSWORD}");
         for (Map.Entry<String, String> each : passwords.entrySet()) {
             site.server.execute("SELECT pg_create_logical_replication_slot('" + each.getKey() + "', 'pgoutput')");
             Files.writeString(

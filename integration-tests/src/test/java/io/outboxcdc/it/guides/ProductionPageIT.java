@@ -92,15 +92,10 @@ class ProductionPageIT {
 
                     assertThat(runNext("outboxctl doctor"))
                             .doesNotContain("SCHEMA_VERSION", "NOT_CHECKED", "KAFKA_ACL", "RECOVERY_");
-                    String watch = steps.next("slot recover --watch");
                     steps.assertFinished();
                     assertThat(shell("outboxctl status").awaitExit(0)).containsPattern("Audit +HEALTHY");
                     lifecycle.rotatePasswords();
-                    recover(
-                            stack,
-                            3,
-                            () -> shell("outboxctl slot recover --yes").awaitExit(0));
-                    recover(stack, 4, () -> recoverUnattended(watch));
+                    recover(stack, 3, () -> recoverUnattended(monitor));
                     upgrade(stack);
                 }
                 lifecycle.removePipeline();
@@ -111,17 +106,11 @@ class ProductionPageIT {
 
     private void followTheLinksOfTheIntroduction() throws Exception {
         terminal.type(ReadmeIT.block("export JDBC_URL")
-                .replaceFirst("\\./outboxctl .*", "")
                 .replace("PGUSER=postgres", "PGUSER=shop_admin")
-                .replaceAll("change-me(-\\d)?|\\.\\.\\.", "secret"));
+                .replace("$(openssl rand -hex 16)", "secret")
+                .replace("...", "secret"));
         terminal.type("export PATH=\"$PWD/bin:$PATH\"; sh plugin/install-plugin.sh /opt/kafka/plugins");
-        PageSteps production = new PageSteps("docs/how-to/go-to-production.md");
-        terminal.type(production.next("database.password"));
-        production.next("deploy");
-        terminal.type(production
-                .next("export OUTBOX_MONITOR_PASSWORD")
-                .replaceFirst("\\./outboxctl .*", "")
-                .replaceAll("change-me-\\d", "secret"));
+        terminal.type(ReadmeIT.block("(umask"));
     }
 
     /** The DBA's script, the owner's installation and the Kafka administrator's script. */
@@ -149,12 +138,10 @@ class ProductionPageIT {
                 .contains("NOT_CHECKED");
     }
 
-    private void recoverUnattended(String command) throws Exception {
+    private void recoverUnattended(LoggedProcess monitor) {
         // The task starts without its slot, and fails.
         new ConnectClient(terminal.connect(), Optional.empty(), Optional.empty(), TIMEOUT).resume("outbox");
-        try (LoggedProcess service = terminal.service(command)) {
-            service.awaitOutput(" RECOVERED ");
-        }
+        monitor.awaitOutput(" RECOVERED ");
     }
 
     private void recover(LocalStack stack, int records, ThrowingCallable recovery) throws Exception {

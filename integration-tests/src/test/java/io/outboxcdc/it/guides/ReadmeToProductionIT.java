@@ -1,19 +1,26 @@
 package io.outboxcdc.it.guides;
 
-import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.DocumentedBlocks;
 import io.outboxcdc.it.fixture.LoggedProcess;
 import io.outboxcdc.it.fixture.OutboxRow;
+import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.RequiresProgram;
+import io.outboxcdc.it.fixture.ReservedPorts;
+import io.outboxcdc.it.fixture.SecuredPipeline;
+import io.outboxcdc.it.fixture.ServerCertificate;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.WalLimit;
 import io.outboxcdc.pipeline.connect.ConnectClient;
+import io.outboxcdc.pipeline.connect.file.ShippedConnector;
+import io.outboxcdc.stack.PostgresAddress;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,102 +30,201 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Types the README, the production page and the exactly-once page in order, while the application and two neighbours work. */
+/**
+ * Two teams with their own databases on one server type the README, beside two stock Debezium connectors. The first then types the
+ * production page and the exactly-once page.
+ */
 @Tag("ci")
-@RequiresProgram({"curl", "tar", "psql"})
+@RequiresProgram({"curl", "tar", "psql", "openssl"})
 class ReadmeToProductionIT extends SharedServers {
 
     private static final String PRODUCTION = "docs/how-to/go-to-production.md";
     private static final String EXACTLY_ONCE = "docs/how-to/enable-exactly-once.md";
     private static final String INVOICES = "outbox.event.invoice";
     private static final String WAL_LIMIT = "max_slot_wal_keep_size";
+    private static final String CLEAN = "Errors: 0. Warnings: 0.";
+    private static final String PASSWORDS = "env | sed -n 's/^OUTBOX_.*_PASSWORD=//p'";
 
-    private Map<String, String> connector;
+    /** The README's commands from its second step on. */
+    private record Steps(
+            String export,
+            String passwordFile,
+            String schema,
+            String deploy,
+            String post,
+            String monitor,
+            String doctor) {}
+
+    private final List<String> passwords = new ArrayList<>();
     private Neighbours neighbours;
-    private LoggedProcess recovery;
+    private String file;
+    private OutboxTable shop;
+    private OutboxTable billing;
 
     @Test
-    void oneInstallationGrowsIntoProductionAndHarmsNoNeighbour() throws Exception {
+    void twoTeamsInstallTheSameWayAndHarmNoNeighbour() throws Exception {
         // These are Kafka's defaults, which one broker cannot satisfy.
         startServers(Map.of("transaction.state.log.replication.factor", "3", "transaction.state.log.min.isr", "2"));
-        use(TestHome.path());
-        neighbours = Neighbours.start(this);
+        prepareTheSite();
 
-        followTheReadme();
+        Steps steps = installThePlugin();
+        installTheFirstService(steps);
         String slotHistory = "SELECT count(*) FROM outbox_slot_log";
-        long entries = owner.number(slotHistory);
+        long entries = shop.number(slotHistory);
+        installTheSecondService(steps);
+        assertTheServicesShareNothing();
         followTheProductionPage();
         followTheExactlyOncePage();
 
         assertEveryEventArrivesInOrder();
-        assertThat(owner.number(slotHistory)).as("recoveries of the slot").isEqualTo(entries);
-        assertThat(topics.names()).filteredOn(name -> name.contains(".event.")).containsOnly(ORDERS, INVOICES);
+        assertThat(shop.number(slotHistory)).as("recoveries of the slot").isEqualTo(entries);
+        assertThat(topics.names())
+                .filteredOn(name -> name.contains(".event."))
+                .containsOnly(ORDERS, INVOICES, "billing.event.invoice");
         awaitAlert("OutboxSlotInactive", IDLE_SLOT);
 
         assertLostSlotsAreReportedAndOursIsRecovered();
         assertThat(server.text("SELECT string_agg(slot_name, ',' ORDER BY slot_name) FROM pg_replication_slots"))
-                .isEqualTo("crm_env,crm_file,etl,outbox");
+                .isEqualTo("billing_outbox,crm_env,crm_file,etl,outbox");
     }
 
-    private void followTheReadme() throws Exception {
-        PageSteps steps = new PageSteps("README.md");
+    private void prepareTheSite() throws Exception {
+        PostgresAddress superuser = stack.postgres();
+        SecuredPipeline.enableTls(superuser, ServerCertificate.make(Files.createDirectory(folder.resolve("tls"))));
+        server.execute("CREATE DATABASE billing");
+        server.execute("CREATE ROLE billing_app LOGIN PASSWORD 'app'");
+        shop = login("shop", superuser.user(), superuser.password());
+        billing = login("billing", superuser.user(), superuser.password());
+        terminal.replace(
+                "PGUSER=postgres PGPASSWORD=...", "PGUSER=" + superuser.user() + " PGPASSWORD=" + superuser.password());
+        file = Files.readString(TestHome.path().resolve(ShippedConnector.FILE))
+                .replace("5432", String.valueOf(superuser.port()));
+        use(TestHome.path());
+        neighbours = Neighbours.start(this);
+    }
+
+    private Steps installThePlugin() throws Exception {
+        PageSteps page = new PageSteps("README.md");
         // ReadmeIT and ComposeIT run these, and the build has run Maven.
-        List.of("demo", "docker compose up", "docker compose exec").forEach(steps::next);
-        step(steps.next("install-plugin.sh").replaceFirst("mvn .*", ""));
-        restartWorker();
-
-        step(steps.next("schema apply"));
-        startWriting();
-        connector = ConnectorVariant.settings(ReadmeIT.block("{"));
-        edit("\"database.port\": \"" + stack.postgres().port() + "\"");
-        String deployed = step(steps.next("curl -X PUT"));
-        assertThat(deployed).endsWith(DELIVERS);
-        assertThat(warnings(deployed)).containsOnly("database.password", WAL_LIMIT);
-
-        application.execute(ReadmeIT.block("INSERT INTO outbox"));
-        assertThat(step(steps.next("tail"))).contains("eventType");
-        assertThat(ReadmeIT.asTheReadmeShows(topics.await(INVOICES, ReadmeIT.EVENT, SOON)))
-                .isEqualTo(ReadmeIT.block("topic "));
-        // The idle slot makes the verdict DEGRADED.
-        assertThat(terminal.start(steps.next("./slot-monitor --once")).awaitExit(3))
-                .containsPattern("(?m)^" + IDLE_SLOT + " +logical +INACTIVE")
-                .containsPattern("(?m)^outbox +logical +OK");
-        steps.assertFinished();
+        List.of("demo", "docker compose up", "docker compose exec").forEach(page::next);
+        step(page.next("install-plugin.sh").replaceFirst("mvn .*", ""));
+        Steps steps = new Steps(
+                page.next("export"),
+                page.next("database.password"),
+                page.next("schema apply"),
+                page.next("deploy"),
+                page.next("curl"),
+                page.next("./slot-monitor").replace(" >> monitor.log 2>&1", ""),
+                page.next("doctor"));
+        page.assertFinished();
+        return steps;
     }
 
-    private void followTheProductionPage() throws Exception {
-        PageSteps steps = new PageSteps(PRODUCTION);
-        step(steps.next("database.password"));
-        // This worker could use its own provider. Adding ours is the step that could restrict it.
-        terminal.configureWorker(DocumentedBlocks.of(PRODUCTION, "properties")
+    private void installTheFirstService(Steps steps) throws Exception {
+        quietly(terminal, steps.export + steps.passwordFile);
+        passwords.addAll(terminal.type(PASSWORDS).lines().toList());
+        terminal.configureWorker(DocumentedBlocks.of("README.md", "properties")
                 .get(0)
                 .replace("config.providers=", Neighbours.PROVIDERS + ","));
         restartWorker();
 
-        for (String lines : DocumentedBlocks.of(PRODUCTION, "json")) {
-            edit(lines);
-        }
-        String deployed = step(steps.next("deploy"));
-        assertThat(deployed).endsWith(DELIVERS);
-        assertThat(warnings(deployed)).containsOnly(WAL_LIMIT);
-
-        step(steps.next("schema apply --set-passwords"));
-        String[] services = steps.next("./slot-monitor").split(" > \\w+\\.log 2>&1 &\n", -1);
-        recovery = keep(terminal.service(services[1]));
-        restartMonitor(services[0]);
-        recovery.awaitOutput("outbox STREAMING");
+        assertThat(terminal.start("OUTBOX_DB_PASSWORD=change-me " + steps.schema)
+                        .awaitExit(1))
+                .contains("OUTBOX_DB_PASSWORD");
+        quietly(terminal, steps.schema);
+        startWriting();
+        save(file);
+        assertThat(quietly(terminal, steps.deploy)).endsWith(DELIVERS);
+        restartMonitor(steps.monitor);
+        monitor.awaitOutput("outbox: STREAMING");
         awaitMetric("outbox_slot_upkeep_rounds_total.*outcome=\"done\".*} [1-9].*");
-        monitor.awaitUntil(() -> owner.number("SELECT count(*) FROM outbox_audit_mark") > 0);
+        monitor.awaitUntil(() -> shop.number("SELECT count(*) FROM outbox_audit_mark") > 0);
+        assertThat(quietly(terminal, steps.doctor)).contains(CLEAN);
 
-        step("PGUSER=%s PGPASSWORD='%s' %s"
-                .formatted(stack.postgres().user(), stack.postgres().password(), steps.next(WAL_LIMIT)));
+        application.execute(ReadmeIT.block("INSERT INTO outbox"));
+        assertThat(ReadmeIT.asTheReadmeShows(topics.await(INVOICES, ReadmeIT.EVENT, SOON)))
+                .isEqualTo(ReadmeIT.block("topic "));
+    }
+
+    private void installTheSecondService(Steps steps) throws Exception {
+        Terminal second = new Terminal(terminal);
+        second.replace("/shop ", "/billing ");
+        second.replace("shop_app", "billing_app");
+        second.replace("--wal-volume", "--port " + ReservedPorts.next() + " --wal-volume");
+        String ownDatabase = file.replace("\"shop\"", "\"billing\"");
+        assertNothingIsReplacedWithoutAnotherName(second, steps, ownDatabase);
+
+        for (String command : List.of(steps.export, steps.passwordFile, steps.schema)) {
+            quietly(second, asBilling(command));
+        }
+        passwords.addAll(second.type(PASSWORDS).lines().toList());
+        save(asBilling(ownDatabase));
+        quietly(second, steps.post);
+        UUID event = login("billing", "billing_app", "app").insert(OutboxRow.of("invoice"));
+        topics.await("billing.event.invoice", event, SOON);
+        try (LoggedProcess ownMonitor = second.service(asBilling(steps.monitor))) {
+            ownMonitor.awaitOutput("billing: STREAMING");
+            ownMonitor.awaitUntil(() -> billing.number("SELECT count(*) FROM outbox_audit_mark") > 0);
+            assertThat(quietly(second, steps.doctor)).contains("billing", CLEAN);
+        }
+        assertThat(alerts()).isEmpty();
+    }
+
+    private void assertNothingIsReplacedWithoutAnotherName(Terminal second, Steps steps, String ownDatabase)
+            throws Exception {
+        String read = "cat /opt/kafka/secrets/database.password; curl -fsS $CONNECT_URL/connectors/outbox/config";
+        String before = terminal.type(read);
+        save(ownDatabase);
+
+        second.start(steps.export + steps.passwordFile).awaitExit(1);
+        assertThat(second.start(steps.export + steps.schema).awaitExit(1)).contains("--name");
+        assertThat(second.start(steps.export + steps.post).awaitExit(22)).contains("409");
+        assertThat(second.start(steps.export + steps.deploy).awaitExit(1)).contains("[CONNECTOR_NAME_TAKEN]");
+
+        assertThat(terminal.type(read)).isEqualTo(before);
+    }
+
+    /** The README's table. */
+    private static String asBilling(String text) {
+        return text.replace("--name outbox", "--name billing")
+                .replace("name\": \"outbox\"", "name\": \"billing\"")
+                .replace("OUTBOX_", "OUTBOX_BILLING_")
+                .replace("secrets/database.password", "secrets/billing.password")
+                .replace("outbox_monitor", "billing_outbox_monitor");
+    }
+
+    private void assertTheServicesShareNothing() throws Exception {
+        for (OutboxTable stranger : List.of(login("shop", "billing_app", "app"), login("billing", "shop_app", "app"))) {
+            for (String statement : List.of("SELECT FROM outbox", ReadmeIT.block("INSERT INTO outbox"))) {
+                assertThatExceptionOfType(SQLException.class)
+                        .isThrownBy(() -> stranger.execute(statement))
+                        .extracting(SQLException::getSQLState)
+                        .isEqualTo("42501");
+            }
+        }
+        topics.await("billing.dead-letter", billing.insertUnchecked(OutboxRow.of("not/a/topic")), SOON);
+        assertThat(topics.records("outbox.dead-letter")).isEmpty();
+
+        StringBuilder published = new StringBuilder(terminal.type(
+                "curl -fsS \"$CONNECT_URL\"/connectors{'?expand=info&expand=status',/outbox/tasks,/billing/tasks}"));
+        for (String topic : topics.names()) {
+            topics.records(topic).stream()
+                    .filter(record -> record.value() != null)
+                    .forEach(record -> published.append(new String(record.value(), UTF_8)));
+        }
+        assertThat(passwords).hasSize(8).doesNotHaveDuplicates();
+        assertThat(published).contains("billing.password").doesNotContain(passwords);
+    }
+
+    private void followTheProductionPage() throws Exception {
+        addIdleSlot();
+        PageSteps steps = new PageSteps(PRODUCTION);
+        step(steps.next(WAL_LIMIT));
         assertThat(server.text("SHOW " + WAL_LIMIT)).isEqualTo("10GB");
-        String checked = step(steps.next("doctor"));
-        assertThat(checked).contains("Errors: 0.");
-        assertThat(warnings(checked)).isSubsetOf("SLOT_UNUSED");
-        assertThat(alerts()).allMatch(alert -> alert.endsWith(" " + IDLE_SLOT));
         steps.assertFinished();
     }
 
@@ -140,7 +246,9 @@ class ReadmeToProductionIT extends SharedServers {
         restartWorker();
         neighbours.assertDelivering();
 
-        edit(DocumentedBlocks.of(EXACTLY_ONCE, "json").get(0));
+        save(file.replace(
+                ":password}\",\n",
+                ":password}\",\n" + DocumentedBlocks.of(EXACTLY_ONCE, "json").get(0)));
         String deployed = step(steps.next("deploy"));
         assertThat(deployed).contains("exactly.once.support").endsWith(DELIVERS);
         assertThat(warnings(deployed)).isSubsetOf("OFFSETS_TOPIC_SEGMENTS");
@@ -176,8 +284,8 @@ class ReadmeToProductionIT extends SharedServers {
             awaitAlert("OutboxSlotLost", IDLE_SLOT);
             connect.resume("outbox");
 
-            recovery.awaitOutput(" RECOVERED ");
-            recovery.awaitUntil(() -> topics.idsOf(INVOICES).containsAll(written));
+            monitor.awaitOutput(" RECOVERED ");
+            monitor.awaitUntil(() -> topics.idsOf(INVOICES).containsAll(written));
             assertThat(topics.idsOf(INVOICES)).isEqualTo(written);
         }
     }
@@ -189,11 +297,21 @@ class ReadmeToProductionIT extends SharedServers {
         return output;
     }
 
-    /** Puts lines of JSON into the connector's file. */
-    private void edit(String lines) throws IOException {
-        connector.putAll(
-                ConnectorVariant.settings("{" + terminal.asTyped(lines).strip().replaceFirst(",$", "") + "}"));
-        Files.writeString(folder.resolve(CONNECTOR_FILE), ConnectorVariant.json(connector));
+    private String quietly(Terminal shell, String commands) throws Exception {
+        String output = shell.type(commands);
+        assertThat(output).doesNotContainPattern("(?i)\\bwarn(ing)?\\b");
+        neighbours.assertDelivering();
+        return output;
+    }
+
+    private void save(String connector) throws IOException {
+        Path path = folder.resolve(ShippedConnector.FILE);
+        Files.createDirectories(path.getParent());
+        Files.writeString(path, terminal.asTyped(connector));
+    }
+
+    private OutboxTable login(String database, String user, String password) {
+        return new OutboxTable(new PostgresAddress("localhost", stack.postgres().port(), database, user, password));
     }
 
     private void awaitAlert(String name, String slot) {

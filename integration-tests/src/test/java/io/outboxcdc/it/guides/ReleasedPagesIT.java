@@ -23,6 +23,7 @@ class ReleasedPagesIT extends SharedServers {
 
     private static final String README = "README.md";
     private static final String PRODUCTION = "docs/how-to/go-to-production.md";
+    private static final String CONNECTOR_FILE = "connector-configs/minimal/outbox-connector.json";
     private static final String MONITOR_FILE = "connector-configs/minimal/slot-monitor.properties";
 
     private Path release;
@@ -31,6 +32,7 @@ class ReleasedPagesIT extends SharedServers {
     void theReleasesFilesAndCommandsWorkWithTheCurrentPrograms() throws Exception {
         release = ReleasedBuild.V0_11_0.home();
         startServers(Map.of());
+        addIdleSlot();
         String installPlugin = block(README, "install-plugin.sh").replaceFirst("mvn .*", "");
         String deploy = block(PRODUCTION, "outboxctl deploy");
         String[] services = block(PRODUCTION, "./slot-monitor").split(" > \\w+\\.log 2>&1 &\n", -1);
@@ -43,8 +45,6 @@ class ReleasedPagesIT extends SharedServers {
         restartWorker();
 
         assertThat(terminal.type(deploy)).endsWith(DELIVERS);
-        Files.delete(folder.resolve(MONITOR_FILE));
-        Files.copy(release.resolve(MONITOR_FILE), folder.resolve(MONITOR_FILE));
         restartMonitor(services[0]);
         keep(terminal.service(services[1])).awaitOutput("outbox STREAMING");
         awaitMetric("outbox_slot_upkeep_rounds_total.*outcome=\"done\".*} [1-9].*");
@@ -57,6 +57,8 @@ class ReleasedPagesIT extends SharedServers {
     /** The worker and the connector get the settings of both pages at once, which saves a restart. */
     private void installTheRelease(String installPlugin, String deploy) throws Exception {
         use(release);
+        Files.createDirectories(folder.resolve(MONITOR_FILE).getParent());
+        Files.copy(release.resolve(MONITOR_FILE), folder.resolve(MONITOR_FILE));
         terminal.type(installPlugin);
         terminal.type(block(README, "schema apply"));
         startWriting();

@@ -33,11 +33,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * What a reader of the README has: a database with its owner, who is no superuser, and its application; a broker that creates no
- * topics; a worker; and another team's idle slot. Only addresses, paths and the administrator's login are replaced in commands.
+ * topics; and a worker. Only addresses, paths and the administrator's login are replaced in commands.
  */
 abstract class SharedServers {
 
-    static final String CONNECTOR_FILE = "connector-configs/minimal/outbox-connector.json";
     static final String DELIVERS = "Connector outbox delivers.\n";
     static final String ORDERS = "outbox.event.order";
     static final String IDLE_SLOT = "etl";
@@ -50,7 +49,6 @@ abstract class SharedServers {
     Topics topics;
     TestWebhook webhook;
     OutboxTable server;
-    OutboxTable owner;
     OutboxTable application;
     LoggedProcess worker;
     LoggedProcess monitor;
@@ -68,18 +66,16 @@ abstract class SharedServers {
         topics = keep(new Topics(stack.bootstrapServers()));
         webhook = keep(new TestWebhook());
         server = new OutboxTable(stack.postgres());
-        server.execute("SELECT pg_create_logical_replication_slot('" + IDLE_SLOT + "', 'pgoutput')");
         server.execute("CREATE ROLE admin LOGIN CREATEROLE REPLICATION PASSWORD 'admin'");
         server.execute("GRANT pg_monitor TO admin WITH ADMIN OPTION");
         server.execute("CREATE DATABASE shop OWNER admin");
         server.execute("CREATE ROLE shop_app LOGIN PASSWORD 'app'");
         int port = stack.postgres().port();
-        owner = new OutboxTable(new PostgresAddress("localhost", port, "shop", "admin", "admin"));
         application = new OutboxTable(new PostgresAddress("localhost", port, "shop", "shop_app", "app"));
 
-        Files.createDirectories(folder.resolve(CONNECTOR_FILE).getParent());
         terminal = new Terminal(folder, stack);
         terminal.replace("PGUSER=postgres PGPASSWORD=...", "PGUSER=admin PGPASSWORD=admin");
+        terminal.replace("--port 8090 ", "");
         terminal.replace("--wal-volume", "--port " + monitorPort + " --webhook-url " + webhook.url() + " --wal-volume");
         if (!Boolean.getBoolean("it.real.timers")) {
             terminal.configureWorker("offset.flush.interval.ms=2000\nplugin.discovery=service_load");
@@ -95,14 +91,14 @@ abstract class SharedServers {
 
     /** Links a built checkout into the folder, which keeps the edited files and the monitor's state out of it. */
     final void use(Path home) throws IOException {
-        for (String name : List.of(
-                "outboxctl",
-                "slot-monitor",
-                "smt-outbox-router",
-                "connector-configs/minimal/slot-monitor.properties")) {
+        for (String name : List.of("outboxctl", "slot-monitor", "smt-outbox-router")) {
             Files.deleteIfExists(folder.resolve(name));
             Files.createSymbolicLink(folder.resolve(name), home.resolve(name));
         }
+    }
+
+    final void addIdleSlot() throws SQLException {
+        server.execute("SELECT pg_create_logical_replication_slot('" + IDLE_SLOT + "', 'pgoutput')");
     }
 
     final void startWriting() {

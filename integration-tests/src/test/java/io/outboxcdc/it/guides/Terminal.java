@@ -22,13 +22,14 @@ final class Terminal {
     private final LocalStack stack;
     private final Path exports;
     private final Path workerConfig;
-    private final URI connect = URI.create("http://127.0.0.1:" + ReservedPorts.next());
+    private final URI connect;
     private final Map<String, String> replacements = new LinkedHashMap<>();
 
     /** The worker has no plugin yet, and only the settings without a usable default. */
     Terminal(Path folder, LocalStack stack) throws IOException {
         this.folder = folder;
         this.stack = stack;
+        connect = URI.create("http://127.0.0.1:" + ReservedPorts.next());
         Path plugins = Files.createDirectory(folder.resolve("worker-plugins"));
         exports = Files.createFile(folder.resolve("exports"));
         workerConfig = Files.writeString(
@@ -53,6 +54,16 @@ final class Terminal {
         replace("localhost:9092", stack.bootstrapServers());
         replace("localhost:5432/", stack.postgres().host() + ":" + port + "/");
         replace("localhost OUTBOX_DB_PORT=5432", stack.postgres().host() + " OUTBOX_DB_PORT=" + port);
+    }
+
+    /** Another shell on the same machine, with its own variables. */
+    Terminal(Terminal first) throws IOException {
+        folder = first.folder;
+        stack = first.stack;
+        exports = Files.createTempFile(folder, "exports", "");
+        workerConfig = first.workerConfig;
+        replacements.putAll(first.replacements);
+        connect = first.connect;
     }
 
     void replace(String shown, String typed) {

@@ -34,8 +34,11 @@ class InitKubernetesIT {
         assertThat(ConnectorFile.parseAll(text("kubernetes/connectors/connector.yml"))
                         .connectors())
                 .containsExactly(
-                        ConnectorFile.parse(text("connector-1-of-2.json")),
-                        ConnectorFile.parse(text("connector-2-of-2.json")));
+                        withoutInterceptors("connector-1-of-2.json"), withoutInterceptors("connector-2-of-2.json"));
+    }
+
+    private ConnectorFile withoutInterceptors(String file) throws Exception {
+        return ConnectorFile.parse(text(file).replaceFirst("\\{", "{\"producer.override.interceptor.classes\": \"\","));
     }
 
     @ParameterizedTest

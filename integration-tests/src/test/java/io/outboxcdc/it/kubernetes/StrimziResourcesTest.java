@@ -4,9 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.outboxcdc.pipeline.connect.file.ShippedConnector;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 import java.io.IOException;
 import java.io.Reader;
@@ -16,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,34 +30,21 @@ class StrimziResourcesTest {
             .enable(YAMLGenerator.Feature.LITERAL_BLOCK_STYLE)
             .build();
 
-    static Stream<Path> connectors() throws IOException {
-        try (Stream<Path> files = Files.list(CONFIGS)) {
-            return files.filter(file -> file.toString().endsWith(".json")).sorted().toList().stream();
-        }
-    }
-
-    @ParameterizedTest
-    @MethodSource("connectors")
-    void eachConnectorResourceMatchesItsJson(Path json) throws IOException {
-        ObjectNode config = (ObjectNode) Resources.YAML.readTree(json.toFile());
-        ObjectNode resource = resource(
-                "kafka.strimzi.io/v1",
-                "KafkaConnector",
-                config.path("topic.prefix").asText());
+    /** The interceptor of Strimzi's {@code spec.tracing} would replace the writer's trace. */
+    @Test
+    void theConnectorIsTheShippedFileWithoutTheWorkersInterceptors() throws IOException {
+        ObjectNode config = WRITER.valueToTree(ShippedConnector.withVariables(Resources.HOME, "OUTBOX_"));
+        config.put("producer.override.interceptor.classes", "");
+        ObjectNode resource = resource("kafka.strimzi.io/v1", "KafkaConnector", "outbox");
         resource.withObject("/metadata/labels").put("strimzi.io/cluster", "outbox");
         resource.putObject("spec")
                 .put("class", config.remove("connector.class").asText())
-                .put("tasksMax", config.remove("tasks.max").asInt())
                 .set("config", config);
 
-        check(FOLDER.resolve("connectors/" + json.getFileName().toString().replace(".json", ".yml")), json, resource);
-    }
-
-    @ParameterizedTest
-    @MethodSource("connectors")
-    void aConnectorTurnsOffTheInterceptorsOfItsWorker(Path json) throws IOException {
-        assertThat(Resources.YAML.readTree(json.toFile()).findValuesAsText("producer.override.interceptor.classes"))
-                .containsExactly("");
+        check(
+                FOLDER.resolve("connectors/outbox-connector.yml"),
+                Resources.HOME.resolve(ShippedConnector.FILE),
+                resource);
     }
 
     @Test
@@ -81,7 +66,7 @@ class StrimziResourcesTest {
                 .isEmpty();
         assertThat(resources)
                 .filteredOn(resource -> resource.path("kind").asText().equals("KafkaConnector"))
-                .hasSameSizeAs(connectors().toList())
+                .hasSize(1)
                 .allSatisfy(connector ->
                         assertThat(ofConnectors.problems(connector)).isEmpty());
     }

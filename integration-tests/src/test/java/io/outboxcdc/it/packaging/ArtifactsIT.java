@@ -78,7 +78,7 @@ class ArtifactsIT {
         List<String> shown = DocumentedBlocks.of("smt-outbox-router/README.md", "sh").stream()
                 .map(ArtifactsIT::runOnWorker)
                 .toList();
-        pipeline.deployConnector();
+        TestStacks.deployConnector(pipeline);
         UUID event = new OutboxTable(pipeline.stack().postgres()).insert(OutboxRow.of("installed"));
 
         assertThat(shown).hasSize(2);

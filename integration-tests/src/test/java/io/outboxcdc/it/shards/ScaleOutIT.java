@@ -33,7 +33,7 @@ class ScaleOutIT {
         try (OutboxPipeline pipeline =
                         TestStacks.startWithoutConnector(TestHome.options().withSize(new StackSize(1, 2)));
                 Topics topics = new Topics(pipeline.stack().bootstrapServers())) {
-            pipeline.deployConnector();
+            TestStacks.deployConnector(pipeline);
             ShardedStack sharded = new ShardedStack(pipeline.stack(), folder, 4);
             try (NumberedLoad load = new NumberedLoad(pipeline.stack().postgres(), "scaled");
                     BackgroundAudit audit = new BackgroundAudit(

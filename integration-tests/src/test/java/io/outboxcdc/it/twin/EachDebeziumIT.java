@@ -1,5 +1,6 @@
 package io.outboxcdc.it.twin;
 
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.Releases;
 import io.outboxcdc.it.fixture.RequiresProgram;
@@ -27,8 +28,8 @@ class EachDebeziumIT {
         try (ReadmePipeline pipeline = new ReadmePipeline(home, ReadmePipeline.OLDEST_DEBEZIUM, false);
                 SequencedEvents events =
                         new SequencedEvents(pipeline.stack, pipeline.stack.postgres(), ReadmePipeline.TOPIC, 10, 100)) {
-            String fullFile = home.resolve("connector-configs/outbox-connector-at-least-once.json")
-                    .toString();
+            String fullFile =
+                    ConnectorVariant.file("outbox-connector-at-least-once.json").toString();
             Outboxctl.startWith(TestStacks.environment(pipeline.stack), "deploy", fullFile, "--dry-run")
                     .expect(0, SOON);
             pipeline.deploy(Map.of());

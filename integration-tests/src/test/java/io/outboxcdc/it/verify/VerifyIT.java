@@ -8,6 +8,7 @@ import io.outboxcdc.demo.run.DemoSchema;
 import io.outboxcdc.demo.run.OrderWriters;
 import io.outboxcdc.demo.run.OutagePolicy;
 import io.outboxcdc.it.fixture.CommandResult;
+import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestHome;
@@ -389,9 +390,7 @@ class VerifyIT extends VerifiedPipeline {
 
     private static void deploy(Map<String, String> changes) throws IOException {
         ObjectNode config = (ObjectNode) new ObjectMapper()
-                .readTree(TestHome.path()
-                        .resolve("connector-configs/outbox-connector.json")
-                        .toFile());
+                .readTree(ConnectorVariant.file("outbox-connector.json").toFile());
         changes.forEach(config::put);
         pipeline.stack().connect().put(OutboxPipeline.CONNECTOR, config.toString());
         pipeline.stack().connect().awaitRunning(OutboxPipeline.CONNECTOR, SOON);

@@ -15,12 +15,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** The steps after the scripts: passwords for the pipeline's logins, and write access for applications. */
 public final class Logins {
 
     private static final String REPLICATES =
             "SELECT rolreplication OR pg_has_role(oid, to_regrole('rds_replication'), 'MEMBER') FROM pg_roles WHERE rolname = ?";
+
+    /** The passwords of the manual's examples, and of Compose's {@code .env}. */
+    private static final Pattern EXAMPLE = Pattern.compile("change-me.*|\\.\\.\\.|cdc|monitor|upkeep");
 
     private final PipelineNames names;
     private final List<String> writers;
@@ -51,6 +55,10 @@ public final class Logins {
             String password = environment.getOrDefault(variable, "");
             if (password.isEmpty()) {
                 missing.add(variable);
+            } else if (EXAMPLE.matcher(password).matches()) {
+                throw new OperationException(
+                        variable + " has a password from the manual or the demo, which anyone can read."
+                                + " Choose another, as with: openssl rand -hex 16. Nothing was changed.");
             } else {
                 passwords.put(names.role(kind), password);
             }

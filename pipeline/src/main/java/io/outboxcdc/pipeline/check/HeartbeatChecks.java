@@ -20,7 +20,7 @@ final class HeartbeatChecks {
             out.warn(QUERY, "no " + QUERY + ": " + EFFECT, fix(false));
         } else if (!pipeline.sendsHeartbeats()
                 && pipeline.chain().heartbeatFilter().isEmpty()) {
-            out.warn(INTERVAL, "no " + INTERVAL + ": " + EFFECT, SettingChecks.COPY);
+            out.warn(INTERVAL, "no " + INTERVAL + ": " + EFFECT, "Set it to 1000.");
         } else if (needsQuery && !writesPublishedTable(pipeline, facts) && !pipeline.heartbeatMentions(MESSAGE)) {
             out.warn(QUERY, QUERY + " writes to no table of the slot's publication: " + EFFECT, fix(false));
         }

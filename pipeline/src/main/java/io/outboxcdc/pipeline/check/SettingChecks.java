@@ -11,7 +11,7 @@ import java.util.List;
 /** Settings that put events at risk. {@code docs/reference/connector-settings.md} gives the reasons. */
 record SettingChecks(Pipeline pipeline, Findings out) {
 
-    static final String COPY = "Copy the setting from connector-configs/outbox-connector.json.";
+    private static final String COPY = "Copy the setting from connector-configs/outbox-connector.json.";
 
     /** An enumerated setting with Debezium's default, a pattern for its unsafe values, and the safe value. */
     private record Rule(boolean error, String key, String byDefault, String unsafe, String safe, String effect) {}

@@ -59,7 +59,7 @@ class SettingChecksTest {
         "value.converter.schema.registry.url, http://user:hunter2@registry, exposes it"
     })
     void settingsThatLoseEventsOrExposeASecretAreErrors(String setting, String value, String why) throws IOException {
-        Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector.json"));
+        Map<String, String> settings = Shipped.tuned();
         settings.put(setting, value);
 
         assertThat(findings(settings)).singleElement().satisfies(finding -> {
@@ -94,7 +94,7 @@ class SettingChecksTest {
     @ParameterizedTest
     @CsvSource({
         "outbox-connector.json, 5, true",
-        "outbox-connector-at-least-once.json, 2, true",
+        "outbox-connector.json, 2, true",
         "mysql/outbox-connector.json, 5, true",
         "outbox-connector.json, 1, false"
     })
@@ -113,7 +113,7 @@ class SettingChecksTest {
 
     @Test
     void whileARouterReadsTwoOutboxesTheConnectorMayReadOne() throws IOException {
-        Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector.json"));
+        Map<String, String> settings = Shipped.tuned();
         settings.put("transforms.outbox.table.include.list", "public.outbox,public.outbox_v2");
 
         assertThat(findings(settings)).isEmpty();
@@ -122,7 +122,7 @@ class SettingChecksTest {
     @ParameterizedTest
     @CsvSource({"heartbeat.interval.ms", "value.converter"})
     void aMissingSettingWhoseDefaultIsLessSafeIsAnAdvice(String setting) throws IOException {
-        Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector.json"));
+        Map<String, String> settings = Shipped.tuned();
         settings.remove(setting);
 
         assertThat(findings(settings)).singleElement().satisfies(finding -> {
@@ -134,7 +134,7 @@ class SettingChecksTest {
     @ParameterizedTest
     @CsvSource({"io.debezium.connector.postgresql.PostgresConnector", "PostgresConnector"})
     void debeziumsOwnClassIsAnAdvice(String name) throws IOException {
-        Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector.json"));
+        Map<String, String> settings = Shipped.tuned();
         settings.put("connector.class", name);
         assertThat(findings(settings))
                 .as("the defaults that only OutboxConnector changes")
@@ -155,7 +155,7 @@ class SettingChecksTest {
 
     @Test
     void whereAColumnNamesThePartitionTheRouterHasToKnowHowManyThereAre() throws IOException {
-        Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector.json"));
+        Map<String, String> settings = Shipped.tuned();
         settings.put("transforms.outbox.table.fields.additional.placement", "region:header,shard : Partition");
 
         assertThat(findings(settings)).singleElement().satisfies(finding -> {
@@ -169,7 +169,7 @@ class SettingChecksTest {
 
     @Test
     void anExpandedPayloadIsForAConverterThatWritesStructures() throws IOException {
-        Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector.json"));
+        Map<String, String> settings = Shipped.tuned();
         settings.put("transforms.outbox.table.expand.json.payload", "True");
         assertThat(findings(settings)).isEmpty();
 
@@ -214,7 +214,8 @@ class SettingChecksTest {
 
     @Test
     void messagesThatTheConnectorHoldsBackAreLostToTheRouter() throws IOException {
-        Map<String, String> settings = Shipped.read(SHIPPED.resolve("outbox-connector-table-free.json"));
+        Map<String, String> settings = Shipped.tuned();
+        settings.put("transforms.outbox.message.prefix", "outbox");
         settings.put("message.prefix.include.list", "orders");
 
         assertThat(findings(settings))

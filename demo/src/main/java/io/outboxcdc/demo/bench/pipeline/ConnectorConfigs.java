@@ -2,6 +2,8 @@ package io.outboxcdc.demo.bench.pipeline;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.outboxcdc.pipeline.connect.file.ShippedConnector;
+import io.outboxcdc.pipeline.model.Pipeline;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,7 +23,26 @@ final class ConnectorConfigs {
     static final Map<String, String> FOR_DISTANT_BROKERS =
             Map.of("producer.override.batch.size", "131072", "producer.override.compression.type", "lz4");
 
+    private static final ObjectMapper JSON = new ObjectMapper();
     private static final String STRINGS = "org.apache.kafka.connect.storage.StringConverter";
+
+    /** See docs/reference/connector-settings.md#tuning. */
+    private static final Map<String, String> TUNED = Map.of(
+            "max.batch.size", "8192",
+            "max.queue.size", "32768",
+            "max.queue.size.in.bytes", "4194304",
+            "header.converter", STRINGS,
+            "producer.override.compression.type", "lz4",
+            "producer.override.linger.ms", "0",
+            "producer.override.batch.size", "131072",
+            "producer.override.buffer.memory", "16777216");
+
+    private static final Map<String, String> TUNED_FOR_TRANSACTIONS = Map.of(
+            "max.batch.size", "16384",
+            "max.queue.size.in.bytes", "8388608",
+            "producer.override.linger.ms", "50",
+            "producer.override.batch.size", "262144",
+            "producer.override.buffer.memory", "134217728");
 
     /** What stock Debezium needs from the shipped file to read the same table. */
     private static final List<String> SHARED = List.of(
@@ -36,7 +57,7 @@ final class ConnectorConfigs {
             "exactly.once.support",
             "transforms");
 
-    /** The shipped settings that make any connector faster. The byte limit of the queue would slow Debezium down. */
+    /** The settings that make any connector faster. The byte limit of the queue would slow Debezium down. */
     private static final Pattern TUNING = Pattern.compile(
             "producer.override.*|max.batch.size|max.queue.size|extended.headers.enabled|publication.name");
 
@@ -49,9 +70,12 @@ final class ConnectorConfigs {
     private final ObjectNode minimal;
 
     ConnectorConfigs(Path home) throws IOException {
-        exactlyOnce = read(home, "outbox-connector.json");
-        atLeastOnce = read(home, "outbox-connector-at-least-once.json");
-        minimal = read(home, "minimal/outbox-connector.json");
+        Map<String, String> file = ShippedConnector.withVariables(home, "OUTBOX_");
+        file.put("database.user", "${env:OUTBOX_DB_USER}");
+        // Debezium's class needs the settings that follow from the outbox's name.
+        minimal = JSON.valueToTree(Pipeline.of(file).settings().raw());
+        atLeastOnce = with(minimal, TUNED);
+        exactlyOnce = with(with(atLeastOnce, ShippedConnector.EXACTLY_ONCE), TUNED_FOR_TRANSACTIONS);
     }
 
     /** A contender's configuration, without the names that are specific to one connector instance. */
@@ -63,11 +87,7 @@ final class ConnectorConfigs {
         return switch (publisher) {
             case OURS -> shipped;
             case OURS_MINIMAL -> minimal.deepCopy().setAll(shipped.retain(SHARED));
-            case OURS_DISTANT -> {
-                ObjectNode config = of(Publisher.OURS_MINIMAL, scenario);
-                FOR_DISTANT_BROKERS.forEach(config::put);
-                yield config;
-            }
+            case OURS_DISTANT -> with(of(Publisher.OURS_MINIMAL, scenario), FOR_DISTANT_BROKERS);
             case OURS_DEAD_LETTER -> shipped.put("transforms.outbox.on.invalid.event", "dead-letter");
             case STOCK_DEFAULT -> stock(shipped);
             case STOCK_TUNED -> tuned(shipped, scenario.shape);
@@ -77,9 +97,10 @@ final class ConnectorConfigs {
         };
     }
 
-    private static ObjectNode read(Path home, String file) throws IOException {
-        return (ObjectNode) new ObjectMapper()
-                .readTree(home.resolve("connector-configs").resolve(file).toFile());
+    private static ObjectNode with(ObjectNode base, Map<String, String> additions) {
+        ObjectNode config = base.deepCopy();
+        additions.forEach(config::put);
+        return config;
     }
 
     private static ObjectNode stock(ObjectNode shipped) {

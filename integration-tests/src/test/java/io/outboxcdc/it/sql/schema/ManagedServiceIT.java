@@ -7,6 +7,7 @@ import io.outboxcdc.it.sql.fixture.Events;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import java.util.List;
 import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,15 +24,13 @@ class ManagedServiceIT extends EachPostgresVersion {
                 "CREATE ROLE admin LOGIN CREATEROLE REPLICATION",
                 "GRANT rds_replication, pg_monitor TO admin" + (version.isAtLeast(16) ? " WITH ADMIN OPTION" : ""),
                 "ALTER DATABASE " + database.name() + " OWNER TO admin");
-        String step = DocumentedBlocks.in("README.md", "Install the plugin on your Kafka Connect", "sh")
-                .get(1);
+        List<String> steps = DocumentedBlocks.in("README.md", "Install the plugin on your Kafka Connect", "sh");
         String login = "postgresql://localhost:5432/shop PGUSER=postgres";
-        assertThat(step).contains(login);
-        String services = DocumentedBlocks.in(
-                        "docs/how-to/go-to-production.md", "3. Start the monitor and recovery", "sh")
-                .get(0);
+        assertThat(steps.get(1)).contains(login);
 
-        Shell.run(step.replace(login, "\"$ADMIN_URL\"") + services, Map.of("ADMIN_URL", database.url("admin")));
+        Shell.run(
+                steps.get(1).replace(login, "\"$ADMIN_URL\"") + steps.get(3),
+                Map.of("ADMIN_URL", database.url("admin")));
 
         database.runAs("shop_app", Events.INSERT);
         database.runAs("outbox_maintenance", "CALL outbox_maintain()");

@@ -2,15 +2,14 @@ package io.outboxcdc.it.stored.recorder;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.TestStacks;
 import io.outboxcdc.it.fixture.Topics;
+import io.outboxcdc.pipeline.connect.file.ShippedConnector;
 import io.outboxcdc.stack.LocalStack;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -38,8 +37,9 @@ final class RecordedPipeline {
     }
 
     Map<String, String> shippedSettings() throws IOException {
-        return ConnectorVariant.settings(
-                Files.readString(recording.home().resolve("connector-configs/outbox-connector.json")));
+        Map<String, String> settings = ShippedConnector.withVariables(recording.home(), "OUTBOX_");
+        settings.putAll(ShippedConnector.EXACTLY_ONCE);
+        return settings;
     }
 
     void run(String line) throws Exception {

@@ -96,19 +96,19 @@ class ConnectorFileTest {
                         refusal -> assertThat(refusal.getMessage()).isNotEmpty().doesNotContain("hunter2"));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"outbox-connector", "outbox-connector-at-least-once", "outbox-connector-table-free"})
-    void strimziAndPropertiesGiveTheSettingsOfTheJsonFile(String name) throws IOException {
-        Path folder = Path.of("..", "connector-configs");
-        ConnectorFile json = ConnectorFile.parse(Files.readString(folder.resolve(name + ".json")));
+    @Test
+    void strimziAndPropertiesGiveTheSettingsOfTheJsonFile() throws IOException {
+        Map<String, String> settings = ShippedConnector.withVariables(Path.of(".."), "OUTBOX_");
+        settings.put("producer.override.interceptor.classes", "");
         Properties properties = new Properties();
-        properties.putAll(json.settings());
+        properties.putAll(settings);
         StringWriter text = new StringWriter();
         properties.store(text, "a comment");
 
-        assertThat(ConnectorFile.parse(text.toString())).isEqualTo(json);
-        assertThat(ConnectorFile.parse(Files.readString(folder.resolve("strimzi/connectors/" + name + ".yml"))))
-                .isEqualTo(new ConnectorFile(Optional.of("outbox"), json.settings()));
+        assertThat(ConnectorFile.parse(text.toString())).isEqualTo(new ConnectorFile(Optional.empty(), settings));
+        assertThat(ConnectorFile.parse(
+                        Files.readString(Path.of("../connector-configs/strimzi/connectors/outbox-connector.yml"))))
+                .isEqualTo(new ConnectorFile(Optional.of("outbox"), settings));
     }
 
     @Test

@@ -1,0 +1,33 @@
+package io.outboxcdc.pipeline.connect.file;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The one PostgreSQL connector file of an installation, for the commands that derive their connectors from it. */
+public final class ShippedConnector {
+
+    public static final String FILE = "connector-configs/outbox-connector.json";
+
+    /** The lines of docs/how-to/enable-exactly-once.md. */
+    public static final Map<String, String> EXACTLY_ONCE =
+            Map.of("exactly.once.support", "required", "producer.override.transaction.timeout.ms", "15000");
+
+    private ShippedConnector() {}
+
+    /**
+     * The file's settings for a worker that has the database's address and password in variables, such as {@code OUTBOX_DB_HOST}.
+     * That server need not have TLS.
+     */
+    public static Map<String, String> withVariables(Path home, String variablePrefix) throws IOException {
+        Map<String, String> settings = new LinkedHashMap<>(
+                ConnectorFile.parse(Files.readString(home.resolve(FILE))).settings());
+        Map.of("hostname", "HOST", "port", "PORT", "dbname", "NAME", "password", "PASSWORD")
+                .forEach((key, variable) ->
+                        settings.put("database." + key, "${env:" + variablePrefix + "DB_" + variable + "}"));
+        settings.put("database.sslmode", "prefer");
+        return settings;
+    }
+}
