@@ -2,11 +2,8 @@ package io.outboxcdc.it.faults;
 
 import io.outboxcdc.delivery.ledger.Aggregate;
 import io.outboxcdc.it.fixture.TestKafka;
-import io.outboxcdc.stack.ConnectorStatus;
-import io.outboxcdc.stack.OutboxPipeline;
 import io.outboxcdc.stack.StackProcess;
 import io.outboxcdc.stack.StackSize;
-import io.outboxcdc.stack.StackWorker;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Test;
 
@@ -55,15 +52,9 @@ class ClusterFaultsIT extends PipelineTrials {
                     // Its successor delivers before it is back in the group. WokenWorkerIT takes it away in that
                     // moment.
                     await().atMost(SOON).until(() -> joins(sleeper) > joins);
-                    // With exactly once Kafka has to refuse that offset, and nothing may need mending.
+                    // With exactly-once, Kafka refuses that offset.
                     if (profile == Profile.AT_LEAST_ONCE) {
-                        StackWorker asked = stack.stack().workers().get(0);
-                        stack.mendAnOffsetThatWentBack(
-                                asked,
-                                () -> asked.rest()
-                                        .status(OutboxPipeline.CONNECTOR)
-                                        .filter(ConnectorStatus::hasFailed)
-                                        .isPresent());
+                        stack.awaitSettledOffset(stack.stack().workers().get(0));
                     }
                 });
             }

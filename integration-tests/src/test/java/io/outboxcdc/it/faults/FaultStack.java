@@ -2,7 +2,6 @@ package io.outboxcdc.it.faults;
 
 import io.outboxcdc.delivery.ledger.Aggregate;
 import io.outboxcdc.it.fixture.OutboxTable;
-import io.outboxcdc.it.fixture.Shell;
 import io.outboxcdc.it.fixture.SqlDatabase;
 import io.outboxcdc.it.fixture.TestHome;
 import io.outboxcdc.it.fixture.TestStacks;
@@ -37,7 +36,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
@@ -209,32 +207,15 @@ final class FaultStack implements SqlDatabase, AutoCloseable {
         new OutboxTable(stack().postgres()).awaitConfirmed(DEPLOYMENT);
     }
 
-    /**
-     * What the page about alerts says of a connector that fails at an offset behind its slot, which nobody has touched. Returns when the
-     * offset has stayed where it belongs for a while: a worker that wakes up learns late that the task is not its own any more.
-     *
-     * @param isNoticed whether a person has learnt that something is wrong
-     */
-    void mendAnOffsetThatWentBack(StackWorker asked, Callable<Boolean> isNoticed) {
+    /** Waits until the offset stays at or after the slot for a while: a worker that wakes up learns late that it has lost its task. */
+    void awaitSettledOffset(StackWorker asked) {
         ConnectReader offsets = TrialMonitor.reader(asked.url());
         await().atMost(DEPLOYMENT).during(Duration.ofSeconds(10)).until(() -> {
             Lsn confirmed =
                     Lsn.parse(text("SELECT confirmed_flush_lsn FROM pg_replication_slots WHERE slot_name = 'outbox'"));
-            Optional<Lsn> offset = storedOffset(offsets);
-            boolean behind = offset.filter(confirmed::isAfter).isPresent();
-            if (behind && isNoticed.call()) {
-                System.out.println("The offset went back to " + offset.get() + ", and the slot stands at " + confirmed);
-                Shell.run(
-                        "./outboxctl slot recover --yes --wait=2m",
-                        Map.of(
-                                "JDBC_URL",
-                                stack().postgres().jdbcUrl(),
-                                "CONNECT_URL",
-                                asked.url().toString(),
-                                "KAFKA_BOOTSTRAP_SERVERS",
-                                stack().bootstrapServers()));
-            }
-            return offset.isPresent() && !behind;
+            return storedOffset(offsets)
+                    .filter(offset -> !confirmed.isAfter(offset))
+                    .isPresent();
         });
     }
 

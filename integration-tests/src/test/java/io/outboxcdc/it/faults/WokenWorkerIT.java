@@ -1,7 +1,13 @@
 package io.outboxcdc.it.faults;
 
+import io.outboxcdc.delivery.ledger.Aggregate;
+import io.outboxcdc.it.fixture.OutboxTable;
+import io.outboxcdc.it.fixture.Outboxctl;
+import io.outboxcdc.it.fixture.TestStacks;
+import io.outboxcdc.it.fixture.Topics;
 import io.outboxcdc.monitor.SlotMonitor;
 import io.outboxcdc.stack.PostgresAddress;
+import io.outboxcdc.stack.StackProcess;
 import io.outboxcdc.stack.StackSize;
 import io.outboxcdc.stack.StackWorker;
 import org.junit.jupiter.api.Tag;
@@ -11,8 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.function.Consumer;
+import java.util.List;
 
+import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -31,7 +38,7 @@ class WokenWorkerIT {
         try (FaultStack stack = FaultStack.start(Profile.EXACTLY_ONCE, new StackSize(1, 2))) {
             StackWorker sleeper = stack.workerOfTheTask();
 
-            Outcome outcome = wakeWhenItsSuccessorHasDied(stack, sleeper, monitor -> {});
+            Outcome outcome = wakeWhenItsSuccessorHasDied(stack, sleeper, () -> {});
 
             assertThat(Files.readAllLines(sleeper.process().log()).stream()
                             .filter(line -> line.contains("to config topic")))
@@ -41,33 +48,66 @@ class WokenWorkerIT {
         }
     }
 
-    /** Nothing fences it here: it may store an offset that its successor had left behind, and only the monitor tells that its task has failed at it. */
+    /** Nothing fences it here, so it may store an offset that its successor has passed. */
     @Test
-    void withAtLeastOnceItResumesAtTheLatestAfterARecovery() throws Exception {
+    void withAtLeastOnceItResumesWithoutARecovery() throws Exception {
         try (FaultStack stack = FaultStack.start(Profile.AT_LEAST_ONCE, new StackSize(1, 2))) {
             StackWorker sleeper = stack.workerOfTheTask();
 
-            Outcome outcome = wakeWhenItsSuccessorHasDied(stack, sleeper, monitor -> {
+            Outcome outcome = wakeWhenItsSuccessorHasDied(stack, sleeper, () -> {
                 await().atMost(Duration.ofMinutes(3)).until(sleeper.rest()::isReady);
-                stack.mendAnOffsetThatWentBack(
-                        sleeper, () -> TrialMonitor.status(monitor).contains("\"OFFSET_GAP\""));
+                stack.awaitSettledOffset(sleeper);
             });
 
             assertThat(outcome).matches(Outcome::keepsThePromise);
         }
     }
 
-    private Outcome wakeWhenItsSuccessorHasDied(FaultStack stack, StackWorker sleeper, Consumer<SlotMonitor> person)
+    /** No monitor runs, so nothing could recover the slot. The first successor survives, and the second does not. */
+    @Test
+    void withAtLeastOnceAHeldAggregateKeepsItsOrderUnattended() throws Exception {
+        try (FaultStack stack = FaultStack.start(Profile.AT_LEAST_ONCE, new StackSize(1, 2));
+                Trial trial = stack.trial("worker SIGCONT while an aggregate is held", 60);
+                Topics topics = new Topics(stack.stack().bootstrapServers())) {
+            new OutboxTable(stack.stack().postgres()).dropAllChecks();
+            topics.await("outbox.dead-letter", trial.writeForRedrive(new Aggregate("order", "a0"), "", "[]"), SOON);
+
+            for (boolean successorDies : List.of(false, true)) {
+                StackWorker sleeper = stack.workerOfTheTask();
+                trial.hurtAndAwaitFlow(sleeper.process()::freeze);
+                StackProcess successor = stack.workerOfTheTask().process();
+                trial.hurtAndAwaitFlow(() -> {
+                    if (successorDies) {
+                        successor.kill();
+                    }
+                    sleeper.process().thaw();
+                    if (successorDies) {
+                        successor.start();
+                    }
+                    await().atMost(SOON).until(sleeper.rest()::isReady);
+                    stack.awaitSettledOffset(sleeper);
+                });
+            }
+            Outboxctl.run(
+                            TestStacks.environment(stack.stack()),
+                            "deadletters redrive --all --set headers={} --yes".split(" "))
+                    .expect(0);
+
+            assertThat(trial.finish()).matches(Outcome::hasAllInOrder);
+        }
+    }
+
+    private Outcome wakeWhenItsSuccessorHasDied(FaultStack stack, StackWorker sleeper, Runnable afterWaking)
             throws Exception {
         try (Trial trial = stack.trial("worker SIGCONT when its successor has died, with the monitor")) {
             makeLeader(sleeper, stack, trial);
             trial.leaveRestartsToTheMonitor();
-            try (SlotMonitor monitor = monitor(stack.stack().postgres(), sleeper)) {
+            try (SlotMonitor unused = monitor(stack.stack().postgres(), sleeper)) {
                 trial.fault(sleeper.process()::freeze);
                 trial.fault(() -> {
                     stack.workerOfTheTask().process().kill();
                     sleeper.process().thaw();
-                    person.accept(monitor);
+                    afterWaking.run();
                 });
             }
             return trial.finish();
