@@ -36,11 +36,11 @@ class TaskRemediesIT extends OperatedPipeline {
         StackReset.removeConnectors(connect());
     }
 
-    /** The router checks no time against a topic that a later transform chooses, and cannot dead-letter a dead letter. */
+    /** The router checks no time against a topic that a later transform chooses, and cannot dead-letter a dead letter. The events are an hour old, because a topic that refuses the current time also refuses transaction markers. */
     @ParameterizedTest
     @CsvSource({
         "RECORD_TOO_LARGE_FOR_KAFKA, max.message.bytes, 100, 1000000",
-        "RECORD_REFUSED, message.timestamp.before.max.ms, 0, 86400000"
+        "RECORD_REFUSED, message.timestamp.before.max.ms, 600000, 86400000"
     })
     void relaxingTheTopicsLimit(String code, String setting, String strict, String relaxed) throws Exception {
         String name = code.toLowerCase(Locale.ROOT);
@@ -50,7 +50,9 @@ class TaskRemediesIT extends OperatedPipeline {
         }
         ConvertedOutbox own = start(name, """
                 transforms=outbox,rename transforms.rename.type=org.apache.kafka.connect.transforms.RegexRouter
-                transforms.rename.regex=outbox.event.(.*) transforms.rename.replacement=$1""");
+                transforms.rename.regex=outbox.event.(.*) transforms.rename.replacement=$1
+                transforms.outbox.table.field.event.timestamp=created_at""");
+        own.database().execute("ALTER TABLE " + name + " ALTER created_at SET DEFAULT now() - interval '1 hour'");
         write(own);
         assertThat(FailedTask.awaitCause(connect(), name)).startsWith(code + ":");
 
