@@ -52,7 +52,8 @@ public final class BinlogReconnectGuard
             try {
                 BinlogGuard.install(dispatcher, coordinator, config);
                 OrderGuard.require(
-                        DebeziumField.QUEUE.of(dispatcher), config.getConfig().asMap());
+                        () -> DebeziumField.QUEUE.of(dispatcher),
+                        config.getConfig().asMap());
             } catch (SQLException e) {
                 // Debezium retries if the cause is an SQLException.
                 throw new ConnectException("BinlogReconnectGuard cannot query the server.", e);

@@ -3,6 +3,7 @@ package io.outboxcdc.it.delivery;
 import io.outboxcdc.it.faults.WorkerInstallation;
 import io.outboxcdc.it.faults.WorkerInstallation.Software;
 import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.ConvertedOutbox;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.OutboxTable;
 import io.outboxcdc.it.fixture.Outboxctl;
@@ -76,6 +77,10 @@ class DeliveryGuardIT {
             topics.await("outbox.event.order", event, SOON);
             awaitGuardState(connect, false);
             assertThat(doctor(pipeline.stack())).contains(CODE).doesNotContain("[" + OPTION + "]");
+
+            if (!exactlyOnce) {
+                assertThatDebeziumsClassNeedsTheWaiverToo(pipeline.stack(), topics);
+            }
         }
     }
 
@@ -121,6 +126,20 @@ class DeliveryGuardIT {
                     .contains("\"exactly_once\":true", "offset_flush_interval_ms")
                     .doesNotContain("outbox_safeguards_off");
         }
+    }
+
+    private static void assertThatDebeziumsClassNeedsTheWaiverToo(LocalStack stack, Topics topics) throws Exception {
+        ConvertedOutbox own = new ConvertedOutbox(stack, topics, "stock");
+        ConnectorVariant connector = own.connector("").withDebeziumsClass();
+        connector.createTable(own.database(), "jsonb");
+        UUID event = own.insert("a", "{}");
+
+        stack.connect().put(own.name(), connector.json());
+        assertThat(own.awaitFailure()).contains(CODE, OPTION);
+        assertThat(topics.names()).doesNotContain(own.events());
+
+        stack.connect().put(own.name(), connector.with(OPTION, "false").json());
+        topics.await(own.events(), event, SOON);
     }
 
     private static void awaitGuardState(ConnectRest connect, boolean installed) {

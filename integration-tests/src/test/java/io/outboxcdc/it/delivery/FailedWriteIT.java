@@ -201,7 +201,7 @@ class FailedWriteIT {
         assertThat(stack.connect().connectors()).isEmpty();
     }
 
-    /** This test and the next two run last, because they change the worker. */
+    /** This test and the next three run last, because they change the worker. */
     @ParameterizedTest
     @ValueSource(strings = {"3.7.2", "4.4.0"})
     @RequiresProgram("mvn")
@@ -214,6 +214,20 @@ class FailedWriteIT {
                 .anyMatch(plugin -> plugin.version().equals(version));
 
         anEventThatItsTopicRefusesKeepsItsPlaceOnceTheLimitIsRaised("dead-letter", 100_000, "50000");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2.7.4.Final", "3.3.2.Final"})
+    @RequiresProgram("mvn")
+    @Order(Integer.MAX_VALUE - 3)
+    void olderReleasesOfDebeziumsClassKeepTheOrderToo(String version) throws Exception {
+        stack.connectProcess().stop();
+        Releases.install(installation, "3.7.2", version);
+        stack.connectProcess().start();
+        assertThat(stack.connect().plugins())
+                .anyMatch(plugin -> plugin.version().equals(version));
+
+        debeziumsOwnConnectorClassKeepsTheOrderToo();
     }
 
     @Test

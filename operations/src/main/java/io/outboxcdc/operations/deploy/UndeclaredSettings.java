@@ -134,6 +134,8 @@ record UndeclaredSettings(Map<String, String> settings, ConfigCheck check) {
                 || name.equals(RecoveryOption.ROWS_KEPT)
                 || name.equals(RecoveryOption.WRITERS_LOCK)
                 || name.equals(UnsafeSetting.ACCEPTED)
+                // The router's jar reads this one with any connector class.
+                || name.equals("delivery.guard.required")
                 || (name.startsWith(database) && PGProperty.forName(name.substring(database.length())) != null)
                 || (name.equals(Cadence.FLUSH_SETTING)
                         && Cadence.declaredFlush(Pipeline.of(settings)).isPresent());

@@ -1,6 +1,5 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
-import io.outboxcdc.router.internal.connector.offset.EngineOffsets;
 import io.outboxcdc.router.internal.upstream.ConnectField;
 import io.outboxcdc.router.internal.upstream.QueueOwner;
 import org.apache.kafka.clients.producer.Callback;
@@ -8,8 +7,6 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.connect.source.SourceTask;
 import org.apache.kafka.connect.source.SourceTaskContext;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.InvocationHandler;
@@ -25,7 +22,10 @@ import java.util.Optional;
  */
 public final class OrderGuard implements InvocationHandler {
 
-    private static final Logger LOG = LoggerFactory.getLogger(OrderGuard.class);
+    /** Reads a task's queue, which can be in a private field. */
+    public interface QueueSource {
+        Object get() throws ReflectiveOperationException;
+    }
 
     private final Producer<?, ?> producer;
     private final FailStop failStop;
@@ -35,31 +35,22 @@ public final class OrderGuard implements InvocationHandler {
         failStop = FailStop.atFailedWrite(producer);
     }
 
-    /** Wraps the producer of the task that owns a Debezium queue. If the runtime prevents that, the task fails unless it opts out. */
-    public static void require(Object queue, Map<String, String> settings) {
-        install(queue, settings).ifPresent(failure -> GuardOption.failUnlessWaived(settings, failure));
+    /** Wraps the producer of the task that owns a Debezium queue. If a worker prevents that, the task fails unless it opts out. */
+    public static void require(QueueSource queue, Map<String, String> settings) {
+        // Only a worker adds this setting. Debezium's engine has no producer.
+        if (settings.containsKey("task.class")) {
+            install(queue, settings).ifPresent(failure -> GuardOption.failUnlessWaived(settings, failure));
+        }
     }
 
-    /** The same for the SMT alone, which must run wherever Debezium does. */
-    public static void offer(Object queue, Map<String, String> settings) {
-        install(queue, settings).ifPresent(OrderGuard::warnOfAbsence);
-    }
-
-    public static void warnOfAbsence(Exception cause) {
-        LOG.warn(
-                "Cannot access the task's producer in this runtime ({}), so later events can overtake a failed write.",
-                cause.toString());
-    }
-
-    /** Returns what prevented it. Does nothing if the task has a guard, or no producer. */
+    /** Returns what prevented it. Does nothing if the task has a guard. */
     @SuppressWarnings("unchecked") // the proxy stands for a producer of that type
-    private static Optional<Exception> install(Object queue, Map<String, String> settings) {
+    private static Optional<Exception> install(QueueSource queue, Map<String, String> settings) {
         try {
-            SourceTask task = QueueOwner.of(queue);
+            SourceTask task = QueueOwner.of(queue.get());
             SourceTaskContext context = (SourceTaskContext) ConnectField.TASK_CONTEXT.of(task);
             // OutboxConnector's task installs the whole guard itself.
-            if (!task.getClass().getName().startsWith("io.debezium.")
-                    || EngineOffsets.of(context).isPresent()) {
+            if (!task.getClass().getName().startsWith("io.debezium.")) {
                 return Optional.empty();
             }
             WorkerTaskAccess worker = WorkerTaskAccess.of(task, context);

@@ -28,7 +28,7 @@ public final class SnapshotOrder implements DebeziumHeartbeatFactory {
             ChangeEventQueue<DataChangeEvent> queue) {
         Map<String, String> settings = config.getConfig().asMap();
         if (new HoldOptions(settings).hasRouter()) {
-            OrderGuard.offer(queue, settings);
+            OrderGuard.require(() -> queue, settings);
         }
         return Optional.empty();
     }

@@ -79,7 +79,8 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
             CommonConnectorConfig config) {
         if (config.getClass().getName().equals(POSTGRES_CONFIG)
                 && new HoldOptions(settings(config).asMap()).hasRouter()) {
-            keepOrder(dispatcher, config);
+            OrderGuard.require(
+                    () -> DebeziumField.QUEUE.of(dispatcher), settings(config).asMap());
             registerSignalTables(settings(config).asMap());
             TASKS.values().removeIf(task -> task.get() == null);
             Source source = new Source(config.getLogicalName(), settings(config).getString("database.dbname", ""));
@@ -95,15 +96,6 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
             }
         }
         return Map.of();
-    }
-
-    private static void keepOrder(EventDispatcher<?, ?> dispatcher, CommonConnectorConfig config) {
-        try {
-            OrderGuard.offer(
-                    DebeziumField.QUEUE.of(dispatcher), settings(config).asMap());
-        } catch (ReflectiveOperationException e) {
-            OrderGuard.warnOfAbsence(e);
-        }
     }
 
     /** Each call opens a connection. Debezium passes its configuration only after a snapshot, whose rows thus cannot be kept. */
