@@ -4,12 +4,16 @@ import io.outboxcdc.cli.arguments.OutboxArguments;
 import io.outboxcdc.cli.arguments.PipelineCommand;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.Confirmation;
+import io.outboxcdc.cli.console.ReorderingOption;
+import io.outboxcdc.cli.console.TerminalText;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.report.DeliveryReport;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.delivery.topic.EventTopics;
 import io.outboxcdc.delivery.topic.HeaderText;
+import io.outboxcdc.operations.recovery.ReplayOrder;
 import io.outboxcdc.operations.replay.Arrivals;
+import io.outboxcdc.operations.replay.InsertOrder;
 import io.outboxcdc.operations.replay.OtherSlots;
 import io.outboxcdc.operations.replay.Replay;
 import io.outboxcdc.operations.replay.ReplayMarker;
@@ -55,6 +59,9 @@ public final class ReplayCommand extends PipelineCommand {
 
     @Mixin
     private OutboxArguments pipeline = new OutboxArguments(Access.CHANGE);
+
+    @Mixin
+    private ReorderingOption reordering = new ReorderingOption();
 
     @Mixin
     private Confirmation confirmation = new Confirmation();
@@ -129,9 +136,14 @@ public final class ReplayCommand extends PipelineCommand {
                     + (plan.compacted().isEmpty() ? " With access to Kafka, this applies only to such topics." : ""));
         }
         report.otherSlots(OtherSlots.read(replay.connection(), replay.tables(), slots), true);
-        if (!confirmation.proceeds()) {
+        Optional<String> disorder =
+                InsertOrder.doubt(new ReplayOrder(replay.connection(), replay.outbox()).asStated(plan.orders()));
+        if (confirmation.isDryRun()) {
+            disorder.ifPresent(doubt -> output.say(TerminalText.line("warning: " + doubt)));
             return output.finishDryRun(0);
         }
+        reordering.require(disorder);
+        confirmation.require();
         arrivals.start();
         long replayed = replay.apply(plan, output::say);
         boolean caughtUp = replay.catchUp(plan, slots, output::say);

@@ -4,6 +4,7 @@ import io.outboxcdc.cli.arguments.ConnectorArgument;
 import io.outboxcdc.cli.arguments.DatabaseArgument;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.CommandOutput;
+import io.outboxcdc.cli.console.ReorderingOption;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.delivery.verify.AddressCheck;
@@ -79,14 +80,15 @@ final class SlotArguments {
 
     /** Runs an operation that has no replay. */
     int run(Function<SlotContext, SlotOperation> request) throws InterruptedException {
-        return run(request, Optional.empty(), Duration.ZERO);
+        return run(request, Optional.empty(), Duration.ZERO, new ReorderingOption());
     }
 
     /** Prints the plan, applies it if confirmed, and returns the exit code. */
     int run(
             Function<SlotContext, SlotOperation> request,
             Optional<Function<OutboxTables, RecoveryKafka>> kafka,
-            Duration maxWritePause)
+            Duration maxWritePause,
+            ReorderingOption reordering)
             throws InterruptedException {
         checkConfirmation();
         DatabaseAddress address = database.address();
@@ -129,10 +131,13 @@ final class SlotArguments {
             }
             boolean refuses =
                     replay.isPresent() && !replay.get().rehearsal().refused().isEmpty();
+            Optional<String> disorder =
+                    replay.flatMap(planned -> planned.rehearsal().disorder());
             if (confirm == null) {
-                report.dryRun(plan.operation(), plan.found(), !plan.loss().isNone() || refuses);
+                report.dryRun(plan.operation(), plan.found(), !plan.loss().isNone() || refuses, disorder.isPresent());
                 return output.finish("dry-run", 0);
             }
+            reordering.require(disorder);
             if (refuses && !acceptLoss) {
                 throw new CommandFailure(
                         "Slot " + slot

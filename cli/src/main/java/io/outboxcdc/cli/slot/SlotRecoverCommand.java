@@ -7,6 +7,7 @@ import io.outboxcdc.cli.arguments.TopicArguments;
 import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.cli.console.Confirmation;
 import io.outboxcdc.cli.console.Interruption;
+import io.outboxcdc.cli.console.ReorderingOption;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.cli.report.VerifyReport;
 import io.outboxcdc.delivery.ledger.Finding.Kind;
@@ -21,6 +22,7 @@ import io.outboxcdc.operations.recovery.RecoveryPlan;
 import io.outboxcdc.operations.recovery.RecoveryPlanner;
 import io.outboxcdc.operations.recovery.RecoveryService;
 import io.outboxcdc.operations.recovery.RecoveryTarget;
+import io.outboxcdc.operations.recovery.Rehearsal;
 import io.outboxcdc.operations.recovery.ResumedTask;
 import io.outboxcdc.operations.recovery.SlotChange;
 import io.outboxcdc.operations.recovery.SlotConnector;
@@ -79,6 +81,9 @@ final class SlotRecoverCommand extends PipelineCommand {
 
     @Mixin
     private TopicArguments topics = new TopicArguments();
+
+    @Mixin
+    private ReorderingOption reordering = new ReorderingOption();
 
     @Mixin
     private Confirmation confirmation = new Confirmation();
@@ -201,6 +206,7 @@ final class SlotRecoverCommand extends PipelineCommand {
             return output.finishDryRun(0);
         }
         SlotChange.refuse(planner.target().slot(), plan.refusals());
+        reordering.require(plan.rehearsal().flatMap(Rehearsal::disorder));
         confirmation.require();
 
         SlotRecovery recovery = new SlotRecovery(planner, output::say);
@@ -261,6 +267,9 @@ final class SlotRecoverCommand extends PipelineCommand {
         if (watch && (acceptLoss || since != null || removed == RecoveryOptions.Removed.SKIP)) {
             throw new UsageError(
                     "--watch never risks a loss. Remove --accept-loss, --since and --removed-records=skip.");
+        }
+        if (watch && reordering.isSet()) {
+            throw new UsageError("--watch never risks the order. Remove " + ReorderingOption.NAME + ".");
         }
         if (watch && confirmation.isDryRun()) {
             throw new UsageError("--watch cannot be combined with --dry-run.");

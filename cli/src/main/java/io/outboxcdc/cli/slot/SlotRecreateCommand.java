@@ -2,6 +2,7 @@ package io.outboxcdc.cli.slot;
 
 import io.outboxcdc.cli.arguments.KafkaArguments;
 import io.outboxcdc.cli.arguments.TopicArguments;
+import io.outboxcdc.cli.console.ReorderingOption;
 import io.outboxcdc.cli.console.UsageError;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.operations.recovery.selection.RecoveryKafka;
@@ -49,6 +50,9 @@ final class SlotRecreateCommand implements Callable<Integer> {
     private TopicArguments topics = new TopicArguments();
 
     @Mixin
+    private ReorderingOption reordering = new ReorderingOption();
+
+    @Mixin
     private WritePauseOption writePause = new WritePauseOption();
 
     @Spec
@@ -61,7 +65,7 @@ final class SlotRecreateCommand implements Callable<Integer> {
             throw new UsageError("--replay-since: " + replaySince + " is in the future; it is now " + now + ".");
         }
         SlotOperation operation = new SlotOperation.Recreate(Optional.ofNullable(replaySince));
-        return arguments.run(context -> operation, kafkaIfGiven(), writePause.limit());
+        return arguments.run(context -> operation, kafkaIfGiven(), writePause.limit(), reordering);
     }
 
     private Optional<Function<OutboxTables, RecoveryKafka>> kafkaIfGiven() {

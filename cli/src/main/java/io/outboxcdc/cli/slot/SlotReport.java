@@ -1,5 +1,6 @@
 package io.outboxcdc.cli.slot;
 
+import io.outboxcdc.cli.console.ReorderingOption;
 import io.outboxcdc.cli.console.TerminalText;
 import io.outboxcdc.delivery.rule.ReusedIds;
 import io.outboxcdc.health.state.DebeziumServerAdvice;
@@ -160,10 +161,13 @@ record SlotReport(PrintWriter out, String name, boolean debeziumServer) {
     }
 
     /** Prints the options that apply the plan. */
-    void dryRun(SlotOperation operation, SlotContext context, boolean loses) {
+    void dryRun(SlotOperation operation, SlotContext context, boolean loses, boolean reorders) {
         List<String> options = new ArrayList<>(SlotAdvanceCommand.options(operation));
         if (loses) {
             options.add("--accept-loss");
+        }
+        if (reorders) {
+            options.add(ReorderingOption.NAME);
         }
         options.addAll(List.of("--server", context.server().identifier(), "--confirm", name));
         out.println("Nothing was changed. To proceed, rerun the command with these options:");

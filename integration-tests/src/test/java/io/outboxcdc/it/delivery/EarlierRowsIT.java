@@ -12,6 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import java.sql.Connection;
@@ -96,6 +97,42 @@ class EarlierRowsIT extends OperatedPipeline {
         }
         // A snapshot and the stream would otherwise both have the next row.
         topics.await(TOPIC, written.get(written.size() - 1), SOON);
+
+        assertDelivered();
+    }
+
+    /** The table's first row commits last. Rows that are older than their table count as restored from a dump. */
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "false, true"})
+    void aRecoveryReplacesDebeziumsDefaultSnapshot(boolean laterSlot, boolean restored) throws Exception {
+        useOwnTable();
+        outbox.execute("ALTER TABLE outbox ADD created_at timestamptz DEFAULT clock_timestamp() - interval '%s hours'"
+                .formatted(restored ? 1 : 0));
+        try (Connection slow = outbox.connect()) {
+            slow.setAutoCommit(false);
+            UUID last = UUID.randomUUID();
+            Jdbc.execute(
+                    slow,
+                    "INSERT INTO outbox (id, aggregate_type, aggregate_id, payload) VALUES (?, 'order', '1', '{}')",
+                    last);
+            write(5);
+            slow.commit();
+            written.add(restored ? 0 : written.size(), last);
+        }
+        if (laterSlot) {
+            outbox.execute("SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
+            write(2);
+        }
+        settings.keySet().removeIf(name -> name.contains("snapshot."));
+        put();
+
+        PrintedAdvice error = new PrintedAdvice("SNAPSHOT_UNORDERED", FailedTask.awaitCause(connect(), "outbox"));
+        String recover = error.first("outboxctl (slot recover --connector \\w+)") + " --yes --accept-loss";
+        if (restored) {
+            assertThat(run(1, recover).errors()).contains("RECOVERY_ORDER");
+            assertThat(topics.idsOf(TOPIC)).isEmpty();
+        }
+        run(0, recover + (restored ? " --accept-reordering" : ""));
 
         assertDelivered();
     }

@@ -116,7 +116,7 @@ public record RecoveryPlan(
 
     /** Why the plan must not be applied with these options; empty if it may. */
     public List<String> refusals() {
-        return concat(refusalsOnceStarted(), republishedHistory());
+        return concat(concat(refusalsOnceStarted(), republishedHistory()), unattendedDisorder());
     }
 
     /**
@@ -164,6 +164,13 @@ public record RecoveryPlan(
         return reasons.isEmpty()
                 ? List.of()
                 : List.of(String.join(" ", reasons) + " Review the plan with --dry-run, and recover without --watch.");
+    }
+
+    /** Only an operator can accept that, with an option of the command. */
+    private List<String> unattendedDisorder() {
+        return rehearsal.filter(any -> options.unattended()).flatMap(Rehearsal::disorder).stream()
+                .map(doubt -> doubt + " To accept that, run outboxctl slot recover --accept-reordering.")
+                .toList();
     }
 
     private static Action action(RecoveryFacts facts) {

@@ -34,13 +34,10 @@ public record Rehearsal(
         Account account) {
     static Rehearsal of(SelectionScope scope, Selected selected, Optional<Reinsertion> reinsertion)
             throws SQLException {
-        boolean writersLock = new ReplayOrder(scope.connection(), scope.outbox()).writersLock();
         return new Rehearsal(
                 selected.rows().size(),
                 selected.duplicates(),
-                selected.rows().ordersWithoutCommitTime().stream()
-                        .map(order -> order.assuming(writersLock))
-                        .toList(),
+                new ReplayOrder(scope.connection(), scope.outbox()).ofRecovery(selected.rows()),
                 selected.removed(),
                 selected.letters(),
                 selected.older(),
@@ -59,6 +56,11 @@ public record Rehearsal(
     /** The other slots that receive the events too. */
     public List<String> otherSlots() {
         return reinsertion.map(Reinsertion::otherSlots).orElse(List.of());
+    }
+
+    /** Why the replay may reorder an aggregate's events; empty if it cannot. */
+    public Optional<String> disorder() {
+        return InsertOrder.doubt(orders);
     }
 
     /** Why the replay would lose its own slot; empty if it fits. */

@@ -3,6 +3,7 @@ package io.outboxcdc.operations.recovery;
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.operations.replay.InsertOrder;
+import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.pipeline.check.finding.Finding;
 import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
@@ -49,8 +50,26 @@ public record ReplayOrder(Connection connection, OutboxTables outbox) {
         return findings;
     }
 
+    /** A recovery also replays the rows that are written while it runs, so the server's setting counts whatever is queued. */
+    List<InsertOrder> ofRecovery(ReplayQueue queue) throws SQLException {
+        if (Sql.tracksCommitTimes(connection)) {
+            return asStated(queue.ordersWithoutCommitTime());
+        }
+        List<InsertOrder> orders = new ArrayList<>();
+        for (MappedTable table : outbox.selected(connection)) {
+            orders.add(InsertOrder.of(connection, table));
+        }
+        return asStated(orders);
+    }
+
+    /** Adds the user's statement on locks. */
+    public List<InsertOrder> asStated(List<InsertOrder> orders) throws SQLException {
+        boolean writersLock = !orders.isEmpty() && writersLock();
+        return orders.stream().map(order -> order.assuming(writersLock)).toList();
+    }
+
     /** The user states this in the connector, or when installing the schema. */
-    boolean writersLock() throws SQLException {
+    private boolean writersLock() throws SQLException {
         if (outbox.pipeline()
                 .settings()
                 .keyword(RecoveryOption.WRITERS_LOCK, "")

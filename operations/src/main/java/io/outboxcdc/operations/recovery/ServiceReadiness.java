@@ -41,7 +41,7 @@ final class ServiceReadiness {
             obstacle = preflight(new RecoveryPreflight(connection, target, found));
             limits = new RecoveryReadiness(connection, target.scope().tables().pipeline())
                     .findings().stream()
-                            .filter(finding -> finding.code().equals("RECOVERY_NEEDS_OPERATOR"))
+                            .filter(finding -> finding.code().matches("RECOVERY_NEEDS_OPERATOR|RECOVERY_ORDER"))
                             .map(finding -> " [" + finding.code() + "] " + finding.problem() + ".")
                             .collect(Collectors.joining());
         }

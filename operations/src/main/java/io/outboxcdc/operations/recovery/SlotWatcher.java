@@ -180,10 +180,6 @@ public final class SlotWatcher {
         if (!planner.checkpoints().isEmpty()) {
             report(State.RECOVERING, planner.checkpoints().note());
         }
-        plan.rehearsal().stream()
-                .flatMap(rehearsal -> rehearsal.orders().stream())
-                .filter(order -> !order.isProven())
-                .forEach(order -> report(State.RECOVERING, "[RECOVERY_ORDER] " + Words.sentence(order.describe())));
         found.whyNotListed()
                 .ifPresent(reason -> report(State.RECOVERING, "Rows are reinserted, because " + reason + "."));
         stoppedOn = Optional.of(server);

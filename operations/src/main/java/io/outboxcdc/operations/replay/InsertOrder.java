@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.replay;
 
 import io.outboxcdc.delivery.table.MappedTable;
+import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.model.ColumnRole;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
@@ -8,6 +9,7 @@ import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What orders an aggregate's rows where the server has no commit timestamps. Only a value that is taken at the INSERT follows the
@@ -22,8 +24,6 @@ public record InsertOrder(String table, Basis basis, String column, boolean writ
             "Set track_commit_timestamp=on, or give the table a column created_at timestamptz DEFAULT clock_timestamp(). Both apply only to later rows.";
 
     public enum Basis {
-        /** The relay's {@code seq}, which a trigger assigns at commit. It also replaces commit timestamps, which the relay overwrites. */
-        COMMIT,
         /** A column that a sequence fills one by one. */
         SEQUENCE,
         /** A creation time that is taken at the INSERT. */
@@ -46,18 +46,11 @@ public record InsertOrder(String table, Basis basis, String column, boolean writ
                 AND seqincrement = 1 AND seqcache = 1 AND NOT seqcycle
             ORDER BY attnum""";
 
-    private static final String NUMBERED_AT_COMMIT =
-            "SELECT FROM pg_trigger WHERE tgrelid = ?::regclass AND tgname = 'outbox_number_at_commit' AND tgenabled IN ('O', 'A')";
-
     public InsertOrder(String table, Basis basis, String column) {
         this(table, basis, column, false);
     }
 
     public static InsertOrder of(Connection connection, MappedTable table) throws SQLException {
-        if (table.isRelayed()
-                && Sql.hasRows(connection, NUMBERED_AT_COMMIT, table.id().sql())) {
-            return new InsertOrder(table.name(), Basis.COMMIT, "seq");
-        }
         List<String> sequences =
                 Sql.texts(connection, SEQUENCE_COLUMNS, table.id().sql());
         String id = table.column(ColumnRole.ID).name();
@@ -86,18 +79,25 @@ public record InsertOrder(String table, Basis basis, String column, boolean writ
 
     /** Whether this is the commit order. */
     public boolean isProven() {
-        return basis == Basis.COMMIT || (writersLock && (basis == Basis.SEQUENCE || basis == Basis.CLOCK));
+        return writersLock && (basis == Basis.SEQUENCE || basis == Basis.CLOCK);
     }
 
     /** Whether {@link #column} is a number that overrules the rows' times. */
     public boolean isNumbered() {
-        return basis == Basis.COMMIT || basis == Basis.SEQUENCE;
+        return basis == Basis.SEQUENCE;
+    }
+
+    /** Why a replay in these orders may reorder an aggregate's events; empty if it cannot. */
+    public static Optional<String> doubt(List<InsertOrder> orders) {
+        return orders.stream()
+                .filter(order -> !order.isProven())
+                .map(order -> "[RECOVERY_ORDER] " + Words.sentence(order.describe()))
+                .reduce((first, second) -> first + " " + second);
     }
 
     public String describe() {
         return "without commit timestamps, the rows of " + table + " are ordered by "
                 + switch (basis) {
-                    case COMMIT -> column + ", which is the commit order";
                     case SEQUENCE, CLOCK ->
                         column
                                 + ", which is the commit order only if writers lock the aggregate first and leave that column to its default";

@@ -29,11 +29,18 @@ final class QueuePositions {
      */
     private static final String FOLLOW_SEQUENCE = """
             WITH event AS (
-                SELECT ctid AS at, aggregate_type, aggregate_id, serial, committed,
+                SELECT ctid AS at, aggregate_type, aggregate_id, serial, nth, committed,
                     coalesce(written, 'infinity') < lag(coalesce(written, 'infinity')) OVER %3$s AS steps_back FROM %1$s WHERE %2$s),
             stepped AS (SELECT *, count(*) FILTER (WHERE steps_back) OVER %3$s * interval '1 microsecond' AS steps FROM event),
             raised AS (SELECT at, committed, max(committed - steps) OVER %3$s + steps AS earliest FROM stepped)
             UPDATE %1$s SET committed = earliest FROM raised WHERE ctid = at AND raised.committed < earliest""";
+
+    private static final String OF_RELAY = "nth > " + RowOrder.SEQ_OFFSET;
+
+    /** Whether an aggregate has rows of several transactions without a commit time. The first condition spares most rows a lookup. */
+    private static final String SEVERAL_TRANSACTIONS = """
+            EXISTS (SELECT FROM %s WHERE committed IS DISTINCT FROM commit_time AND %s AND (%s) IS NOT TRUE
+                GROUP BY aggregate_type, aggregate_id HAVING count(DISTINCT first_xact::text) + count(*) - count(first_xact) > 1)""";
 
     private static final String BY_SEQUENCE = "(PARTITION BY aggregate_type, aggregate_id ORDER BY serial)";
 
@@ -78,12 +85,17 @@ final class QueuePositions {
             Sql.execute(connection, ESTIMATE.formatted(queue, UNRECORDED));
         }
         for (MappedTable outbox : outboxes) {
-            if (insertOrder(outbox).basis() == InsertOrder.Basis.COMMIT) {
-                String numbered = "serial IS NOT NULL AND target = " + outboxes.indexOf(outbox);
-                Sql.execute(connection, FOLLOW_SEQUENCE.formatted(queue, numbered, "(ORDER BY serial)"));
-            } else if (insertOrder(outbox).basis() == InsertOrder.Basis.SEQUENCE
-                    && outbox.time().isPresent()) {
+            if (insertOrder(outbox).isNumbered() && outbox.time().isPresent()) {
                 Sql.execute(connection, FOLLOW_SEQUENCE.formatted(queue, lacksCommitTime(outbox), BY_SEQUENCE));
+            }
+            if (outbox.hasRelayColumns()) {
+                // The relay has updated these rows, so their commit time is that of their publication.
+                String numbered = OF_RELAY + " AND target = " + outboxes.indexOf(outbox);
+                Sql.execute(
+                        connection,
+                        "UPDATE " + queue + " SET committed = coalesce(written, '-infinity'), serial = NULL WHERE "
+                                + numbered);
+                Sql.execute(connection, FOLLOW_SEQUENCE.formatted(queue, numbered, "(ORDER BY nth)"));
             }
         }
     }
@@ -95,11 +107,7 @@ final class QueuePositions {
     List<InsertOrder> ordersWithoutCommitTime() throws SQLException {
         List<InsertOrder> used = new ArrayList<>();
         for (MappedTable outbox : outboxes) {
-            // The first condition spares most rows a second lookup of their commit.
-            if (Sql.isTrue(
-                    connection,
-                    "EXISTS (SELECT FROM " + queue + " WHERE committed IS DISTINCT FROM commit_time AND "
-                            + lacksCommitTime(outbox) + ")")) {
+            if (Sql.isTrue(connection, SEVERAL_TRANSACTIONS.formatted(queue, lacksCommitTime(outbox), OF_RELAY))) {
                 used.add(insertOrder(outbox));
             }
         }

@@ -74,8 +74,10 @@ public record Replay(Connection connection, OutboxTables outbox, List<MappedTabl
         }
         List<Skipped> skipped = Skipped.remove(connection, queue);
         WalEstimate.requireRoom(connection, queue.table(), plan.batchSize(), slots);
+        List<InsertOrder> orders = queue.ordersWithoutCommitTime();
         long events = store(queue, 0);
-        return plan.withEvents(events, follows ? later.count() : 0, compacted, skipped);
+        return plan.withEvents(events, follows ? later.count() : 0, compacted, skipped)
+                .withOrders(orders);
     }
 
     /** Returns the number of replayed events, which excludes rejected rows and those updated or deleted since the plan. */

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param compacted the compacted topics; empty if that is unknown
  * @param rate the maximum events per second
  * @param skipped the other selected rows
+ * @param orders what orders the rows that have no commit timestamp
  */
 public record ReplayPlan(
         List<String> blockers,
@@ -25,7 +26,8 @@ public record ReplayPlan(
         long later,
         Optional<List<String>> compacted,
         int rate,
-        List<Skipped> skipped) {
+        List<Skipped> skipped,
+        List<InsertOrder> orders) {
 
     private static final int MAX_BATCH = 5_000;
 
@@ -46,7 +48,7 @@ public record ReplayPlan(
         if (!lostSlots.isEmpty() && !tables.stream().allMatch(MappedTable::isRelayed)) {
             blockers.add(undeliverable("replay", lostSlots));
         }
-        return new ReplayPlan(List.copyOf(blockers), 0, 0, Optional.empty(), rate, List.of());
+        return new ReplayPlan(List.copyOf(blockers), 0, 0, Optional.empty(), rate, List.of(), List.of());
     }
 
     /** Why an operation that reinserts rows is refused. */
@@ -56,7 +58,11 @@ public record ReplayPlan(
     }
 
     ReplayPlan withEvents(long count, long following, Optional<List<String>> topics, List<Skipped> others) {
-        return new ReplayPlan(blockers, count, following, topics, rate, others);
+        return new ReplayPlan(blockers, count, following, topics, rate, others, orders);
+    }
+
+    ReplayPlan withOrders(List<InsertOrder> used) {
+        return new ReplayPlan(blockers, events, later, compacted, rate, skipped, used);
     }
 
     int batchSize() {

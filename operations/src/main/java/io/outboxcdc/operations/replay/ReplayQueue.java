@@ -150,7 +150,7 @@ public final class ReplayQueue {
         positions.restore();
     }
 
-    /** What orders the queued rows that have no commit timestamp, for each outbox that has such rows. */
+    /** What orders the queued rows, for each outbox in which an aggregate's order depends on rows without a commit timestamp. */
     public List<InsertOrder> ordersWithoutCommitTime() throws SQLException {
         return positions.ordersWithoutCommitTime();
     }

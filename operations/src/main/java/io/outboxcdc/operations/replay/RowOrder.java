@@ -81,12 +81,23 @@ public record RowOrder(
                 inserts.isNumbered()
                         ? TableId.quote(inserts.column())
                         : serial(table.sql(ColumnRole.ID), xact(), written()),
-                inserts.basis() == InsertOrder.Basis.COMMIT ? "seq + " + SEQ_OFFSET : "cmin::text::bigint",
+                nth(),
                 "ctid, ctid",
                 first,
                 xact(),
                 written(),
                 commitTime());
+    }
+
+    /**
+     * The relay's {@code seq} is the commit order, except on the rows that a connector has published from the same table. Their
+     * {@code published_at} is the start of their transaction, and so precedes their creation.
+     */
+    private String nth() {
+        return table.hasRelayColumns()
+                ? "CASE WHEN published_at < %s THEN cmin::text::bigint ELSE seq + %s END"
+                        .formatted(written(), SEQ_OFFSET)
+                : "cmin::text::bigint";
     }
 
     /** SQL for the row's creation time and commit time. Unlike {@link #values}, these are cheap to compute. */

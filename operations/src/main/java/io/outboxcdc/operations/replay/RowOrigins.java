@@ -87,13 +87,7 @@ public record RowOrigins(TableId table) {
                         queue,
                         table.sql(),
                         order.committed("xact", "event.written"),
-                        switch (inserts.basis()) {
-                            case COMMIT ->
-                                "CASE WHEN event.nth > %1$s THEN event.nth - %1$s END".formatted(RowOrder.SEQ_OFFSET);
-                            case SEQUENCE -> "queued.serial";
-                            case CLOCK, OTHER_TIME, TRANSACTION ->
-                                order.serial("queued.serial", "xact", "event.written");
-                        },
+                        inserts.isNumbered() ? "queued.serial" : order.serial("queued.serial", "xact", "event.written"),
                         order.predatesTable("moved_at")),
                 target);
     }

@@ -7,6 +7,7 @@ import io.outboxcdc.operations.recovery.RecoveryPlan.Action;
 import io.outboxcdc.operations.recovery.selection.Account;
 import io.outboxcdc.operations.recovery.selection.OlderRows;
 import io.outboxcdc.operations.recovery.selection.RemovedCounts;
+import io.outboxcdc.operations.replay.InsertOrder;
 import io.outboxcdc.operations.slot.SlotContext;
 import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.connect.offset.StoredOffset;
@@ -227,6 +228,23 @@ class RecoveryPlanTest {
 
         assertThat(RecoveryPlan.of(LOST, options).withRehearsal(rehearsal).refusals())
                 .hasSize(refusals);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 0"})
+    void anUnattendedRecoveryNeedsAProvenOrder(boolean writersLock, int refusals) {
+        RecoveryPlan plan = RecoveryPlan.of(LOST, options(false, true))
+                .withRehearsal(new Rehearsal(
+                        2,
+                        0,
+                        List.of(new InsertOrder("outbox", InsertOrder.Basis.CLOCK, "created_at", writersLock)),
+                        RemovedCounts.NONE,
+                        List.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Account.empty()));
+
+        assertThat(plan.refusals()).hasSize(refusals).allMatch(refusal -> refusal.contains("RECOVERY_ORDER"));
     }
 
     @ParameterizedTest

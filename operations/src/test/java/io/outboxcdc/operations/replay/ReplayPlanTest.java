@@ -56,7 +56,7 @@ class ReplayPlanTest {
             12000,    20000, 5000,       3,       PT0.25S
             """)
     void batchesCoverAllEventsAndKeepToTheRate(long events, int rate, int size, long batches, Duration interval) {
-        ReplayPlan plan = new ReplayPlan(List.of(), events, 0, Optional.empty(), rate, List.of());
+        ReplayPlan plan = new ReplayPlan(List.of(), events, 0, Optional.empty(), rate, List.of(), List.of());
 
         assertThat(plan.batchSize()).isEqualTo(size);
         assertThat(plan.batches()).isEqualTo(batches);

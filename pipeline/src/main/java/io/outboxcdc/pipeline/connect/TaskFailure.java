@@ -51,6 +51,7 @@ public record TaskFailure(
             TaskCode.CONTINUITY_UNCHECKED,
             TaskCode.DELIVERY_GUARD_UNAVAILABLE,
             TaskCode.REQUESTS_IN_FLIGHT,
+            TaskCode.SNAPSHOT_UNORDERED,
             TaskCode.KAFKA_20734,
             TaskCode.HOLD_UNSUPPORTED,
             TaskCode.HOLD_TABLES_MISSING,

@@ -1,7 +1,9 @@
 package io.outboxcdc.it.sql.recovery;
 
 import io.outboxcdc.delivery.table.OutboxTables;
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.PrintedAdvice;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Recovery;
@@ -101,12 +103,63 @@ class InsertOrderIT extends EachPostgresVersion {
         assertThat(Recovery.sent(database)).hasSize(2 * WRITERS * ROUNDS + 1).isSorted();
     }
 
-    /** The transactions get their turn in the reverse order of their starts and ids. Each writes its first event in a savepoint. */
-    private void createAndWrite(String columns) throws SQLException {
+    /** The table is empty, but a recovery also replays what is written while it runs. */
+    @Test
+    void recreatingASlotNeedsConsentToAnUnprovenOrder() throws Exception {
+        database.apply();
+        database.run(
+                "UPDATE outbox_schema_version SET settings = settings - 'writers_lock'",
+                "SELECT pg_drop_replication_slot('outbox')");
+        String recreate = "slot recreate outbox --without-connector --replay-since=1h";
+
+        String options = run(recreate)
+                .expect(0)
+                .text()
+                .lines()
+                .filter(line -> line.contains("--confirm"))
+                .findFirst()
+                .orElseThrow()
+                .strip();
+
+        assertThat(run(recreate + " " + options.replace("--accept-reordering ", ""))
+                        .expect(1)
+                        .errors())
+                .contains("RECOVERY_ORDER");
+        assertThat(database.one("SELECT count(*) FROM pg_replication_slots")).isEqualTo("0");
+        run(recreate + " " + options).expect(0);
+    }
+
+    @Test
+    void aReplayNeedsConsentOnlyIfAnAggregateHasSeveralTransactions() throws Exception {
+        createTable(UUID_KEY + ", headers jsonb, created_at timestamptz DEFAULT clock_timestamp()");
+        database.run("SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')");
+        database.run(INSERT.replace("?", "1") + "; " + INSERT.replace("?", "2"));
+        database.run(INSERT.replace("?", "3").replace("'1'", "'2'"));
+        run("replay --since=1h --yes --name=first").expect(0);
+        database.run(INSERT.replace("?", "4"));
+        String replay = "replay --since=1h --yes --name=second";
+
+        assertThat(run(replay + " --dry-run").expect(0).text()).contains("RECOVERY_ORDER");
+        assertThat(run(replay).expect(1).errors()).contains("RECOVERY_ORDER", "--accept-reordering");
+        assertThat(database.insertsInSlot()).isEqualTo(7);
+        run(replay + " --accept-reordering").expect(0);
+        assertThat(database.insertsInSlot()).isEqualTo(11);
+    }
+
+    private CommandResult run(String command) {
+        return Outboxctl.run(Map.of("JDBC_URL", database.url("postgres")), command.split(" "));
+    }
+
+    private void createTable(String columns) throws SQLException {
         database.run(
                 "CREATE TABLE outbox (aggregate_type text, aggregate_id text, payload text, " + columns + ")",
                 "CREATE PUBLICATION outbox FOR TABLE outbox");
         assertThat(database.one("SHOW track_commit_timestamp")).isEqualTo("off");
+    }
+
+    /** The transactions get their turn in the reverse order of their starts and ids. Each writes its first event in a savepoint. */
+    private void createAndWrite(String columns) throws SQLException {
+        createTable(columns);
         List<Connection> writers = new ArrayList<>();
         try {
             while (writers.size() < WRITERS) {

@@ -6,12 +6,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.sql.SQLException;
 
 import static io.outboxcdc.it.fixture.TestStacks.SOON;
 import static io.outboxcdc.it.sql.recovery.TaskStart.CREATES_SLOT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -72,6 +74,28 @@ class SlotBesideRowsIT extends EachPostgresVersion {
                     .hasMessageContainingAll("public.events", "slot recover", "pg_create_logical_replication_slot");
         } else {
             assertThat(task.withoutOffset()).isEqualTo(CREATES_SLOT);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSnapshotPublishesRowsOnlyIfTheConnectorNamesIt(boolean slotExists) throws SQLException {
+        database.run("GRANT SELECT ON events TO outbox_cdc");
+        TaskStart task = task().with("slot.name", database.name()).without("snapshot.mode");
+        if (slotExists) {
+            database.run("SELECT pg_create_logical_replication_slot(current_database(), 'pgoutput')");
+        }
+        assertThatCode(task::withoutOffset).doesNotThrowAnyException();
+
+        database.run(INSERT, INSERT.replace("1", "2"));
+
+        assertThatThrownBy(task::withoutOffset)
+                .hasMessageStartingWith("SNAPSHOT_UNORDERED:")
+                .hasMessageContainingAll(
+                        "public.events", "slot recover", "snapshot.mode=no_data", "snapshot.mode=initial");
+        assertThatCode(task.with("snapshot.mode", "initial")::withoutOffset).doesNotThrowAnyException();
+        if (slotExists) {
+            assertThat(task.with("snapshot.mode", "no_data").withoutOffset()).isNotEqualTo(CREATES_SLOT);
         }
     }
 

@@ -34,6 +34,12 @@ record TaskStart(Map<String, String> settings) {
         return new TaskStart(changed);
     }
 
+    TaskStart without(String setting) {
+        Map<String, String> changed = new HashMap<>(settings);
+        changed.remove(setting);
+        return new TaskStart(changed);
+    }
+
     long withoutOffset() {
         return from(Map.of());
     }
@@ -46,7 +52,7 @@ record TaskStart(Map<String, String> settings) {
             return task.start(
                             config,
                             new PostgresConnectorConfig(config),
-                            "initial".equals(settings.get("snapshot.mode"))
+                            settings.getOrDefault("snapshot.mode", "initial").equals("initial")
                                     ? new InitialSnapshotter()
                                     : new NoDataSnapshotter(),
                             () -> offset,

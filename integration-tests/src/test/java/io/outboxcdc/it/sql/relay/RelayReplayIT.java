@@ -4,7 +4,6 @@ import io.outboxcdc.delivery.table.OutboxTables;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
-import io.outboxcdc.operations.replay.InsertOrder;
 import io.outboxcdc.operations.replay.ReplayQueue;
 import io.outboxcdc.operations.replay.RowOrder;
 import io.outboxcdc.pipeline.postgres.Sql;
@@ -28,41 +27,40 @@ class RelayReplayIT extends EachPostgresVersion {
     private static final String INSERT =
             "INSERT INTO outbox (aggregate_type, aggregate_id, payload) VALUES ('order', '1', to_jsonb(?::int))";
 
-    /** The events commit as 1, 2, 3, 4, and are inserted as 3, 4, 2, 1. */
     @BeforeEach
     void writeAndPublish() throws SQLException {
-        database.apply(SqlScripts.bundled()
-                .only("10_roles.sql", "15_event_rules.sql", "20_outbox.sql", "55_holds.sql", "65_polling.sql")
-                .with("outbox.polling", "on"));
+        install();
         assertThat(database.one("SHOW track_commit_timestamp")).isEqualTo("off");
-        try (Connection slowest = database.connect();
-                Connection slow = database.connect()) {
-            slowest.setAutoCommit(false);
-            slow.setAutoCommit(false);
-            Sql.execute(slowest, INSERT, 3);
-            Sql.execute(slowest, INSERT, 4);
-            Sql.execute(slow, INSERT, 2);
-            write(1);
-            slow.commit();
-            slowest.commit();
-        }
+        writeFourAfter(0);
         assertThat(publish()).containsExactly("1", "2", "3", "4");
+    }
+
+    /** Each switch is the cutover's change of the default. The relay marks its last rows after the connector's first ones. */
+    @Test
+    void rowsKeepTheirCommitOrderAcrossSwitchesOfThePublisher() throws SQLException {
+        database = databases.create(
+                version, Map.of("wal_level", "logical", "synchronous_commit", "on", "track_commit_timestamp", "on"));
+        install();
+        writeFourAfter(0);
+        database.run("ALTER TABLE outbox ALTER published_at SET DEFAULT now()");
+        writeFourAfter(4);
+        publish();
+        assertThat(replayOrder()).hasSize(8).isSorted();
+
+        database.run("ALTER TABLE outbox ALTER published_at DROP DEFAULT");
+        write(9);
+        publish();
+
+        assertThat(replayOrder()).hasSize(9).isSorted();
+        for (String name : List.of("first", "second")) {
+            replay("--aggregate-type=order", "--name=" + name).expect(0);
+            assertThat(publish()).hasSize(9).isSorted();
+        }
     }
 
     @Test
     void repairsSortByTheCommitAndClaimThatOrder() throws SQLException {
-        try (Connection connection = database.connect()) {
-            ReplayQueue queue = ReplayQueue.ofSession(
-                    connection, OutboxTables.of(Optional.empty()).selected(connection), "queued");
-            queue.select(order -> "true");
-
-            assertThat(Sql.texts(
-                            connection,
-                            "SELECT (SELECT payload FROM outbox WHERE ctid = place) FROM queued ORDER BY "
-                                    + RowOrder.COLUMNS))
-                    .containsExactly("1", "2", "3", "4");
-            assertThat(queue.ordersWithoutCommitTime()).allMatch(InsertOrder::isProven);
-        }
+        assertThat(replayOrder()).containsExactly("1", "2", "3", "4");
     }
 
     @Test
@@ -112,6 +110,40 @@ class RelayReplayIT extends EachPostgresVersion {
         replay("--aggregate-type=order").expect(0);
 
         assertThat(publish()).containsExactly("1", "2", "3", "4", "5", "6");
+    }
+
+    /** Also asserts that the order is not in doubt. */
+    private List<String> replayOrder() throws SQLException {
+        try (Connection connection = database.connect()) {
+            ReplayQueue queue = ReplayQueue.ofSession(
+                    connection, OutboxTables.of(Optional.empty()).selected(connection), "queued");
+            queue.select(order -> "true");
+            assertThat(queue.ordersWithoutCommitTime()).isEmpty();
+            return Sql.texts(
+                    connection,
+                    "SELECT (SELECT payload FROM outbox WHERE ctid = place) FROM queued ORDER BY " + RowOrder.COLUMNS);
+        }
+    }
+
+    private void install() throws SQLException {
+        database.apply(SqlScripts.bundled()
+                .only("10_roles.sql", "15_event_rules.sql", "20_outbox.sql", "55_holds.sql", "65_polling.sql")
+                .with("outbox.polling", "on"));
+    }
+
+    /** The events commit as 1, 2, 3, 4, and are inserted as 3, 4, 2, 1. */
+    private void writeFourAfter(int last) throws SQLException {
+        try (Connection slowest = database.connect();
+                Connection slow = database.connect()) {
+            slowest.setAutoCommit(false);
+            slow.setAutoCommit(false);
+            Sql.execute(slowest, INSERT, last + 3);
+            Sql.execute(slowest, INSERT, last + 4);
+            Sql.execute(slow, INSERT, last + 2);
+            write(last + 1);
+            slow.commit();
+            slowest.commit();
+        }
     }
 
     private void write(int event) throws SQLException {

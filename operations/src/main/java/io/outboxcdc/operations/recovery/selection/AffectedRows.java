@@ -179,7 +179,7 @@ final class AffectedRows {
 
     private boolean timesGiveTheOrder() throws SQLException {
         for (MappedTable table : tables) {
-            if (InsertOrder.of(connection, table).isNumbered()) {
+            if (table.hasRelayColumns() || InsertOrder.of(connection, table).isNumbered()) {
                 return false;
             }
         }

@@ -15,6 +15,8 @@ public enum TaskCode {
     CONTINUITY_UNCHECKED(Remedy.SUPPORTED_VERSIONS),
     DELIVERY_GUARD_UNAVAILABLE(Remedy.SUPPORTED_VERSIONS),
     REQUESTS_IN_FLIGHT("Set `producer.override.max.in.flight.requests.per.connection=1` in the connector."),
+    SNAPSHOT_UNORDERED(
+            "[Publish the existing rows in order](your-own-names.md#your-own-table), or set `snapshot.mode`."),
     EVENT_INVALID(
             "[Enable holds](release-a-held-aggregate.md#enable-holds), or set `on.invalid.event=dead-letter` to give up the order."),
     HOLD_UNSUPPORTED("Correct the setting that the message names."),

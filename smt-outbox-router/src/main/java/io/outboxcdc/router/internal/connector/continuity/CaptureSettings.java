@@ -27,6 +27,11 @@ record CaptureSettings(Configuration config) {
         return mode.equals("filtered") || (mode.equals("all_tables") && !publicationExists);
     }
 
+    /** Debezium's default takes a snapshot. */
+    boolean namesSnapshotMode() {
+        return !text("snapshot.mode").isEmpty();
+    }
+
     boolean hasIncludeList() {
         return !text(TABLES).isEmpty();
     }

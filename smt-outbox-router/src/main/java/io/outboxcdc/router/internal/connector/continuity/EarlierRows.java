@@ -8,6 +8,7 @@ import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.ConnectException;
 
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -31,10 +32,34 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
             WHERE nspname = ? AND c.relname = ? AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND lower(attname) = lower(?))
             GROUP BY 1, 2""";
 
-    private record Outbox(String name, boolean readable, boolean hasPages, boolean hadDeletes) {}
+    private record Outbox(String name, boolean readable, boolean hasPages, boolean hadDeletes, boolean publishesRows) {}
 
     /** Throws if a slot that begins at the session's snapshot would skip events. */
     void requireNone(Session session) throws SQLException {
+        for (Outbox outbox : outboxes(session)) {
+            requireNone(session, outbox);
+        }
+    }
+
+    /** Throws if a snapshot that the user has not asked for would publish rows, which it reads in any order. */
+    void requireChosenSnapshot(Session session) throws SQLException {
+        if (capture.namesSnapshotMode()) {
+            return;
+        }
+        for (Outbox outbox : outboxes(session)) {
+            String several = "SELECT EXISTS (SELECT FROM " + outbox.name + " OFFSET 1)";
+            if (outbox.publishesRows && outbox.readable && session.one(several, row -> row.getBoolean(1))) {
+                throw new ConnectException(TaskCode.SNAPSHOT_UNORDERED.message(
+                        ("By default, Debezium would publish the rows of %s in a snapshot, which has no order. Set snapshot.mode=no_data"
+                                        + " to read only the slot. If the slot is missing or lacks undelivered rows, first run: %s."
+                                        + " To accept any order instead, set snapshot.mode=initial.")
+                                .formatted(outbox.name, StartCheck.recovery(settings))));
+            }
+        }
+    }
+
+    private List<Outbox> outboxes(Session session) throws SQLException {
+        List<Outbox> outboxes = new ArrayList<>();
         for (Configuration router : capture.routers()) {
             String payload =
                     router.getString(RouterOption.PAYLOAD.key, "payload").strip();
@@ -43,16 +68,20 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
                             .strip()
                             .equalsIgnoreCase("drop");
             for (TableId table : routedBy(router)) {
-                for (Outbox outbox : session.list(
+                outboxes.addAll(session.list(
                         TABLE,
-                        row -> new Outbox(row.getString(1), row.getBoolean(2), row.getBoolean(3), row.getBoolean(4)),
+                        row -> new Outbox(
+                                row.getString(1),
+                                row.getBoolean(2),
+                                row.getBoolean(3),
+                                row.getBoolean(4),
+                                publishesRows),
                         table.schema(),
                         table.table(),
-                        payload)) {
-                    requireNone(session, outbox, publishesRows);
-                }
+                        payload));
             }
         }
+        return outboxes;
     }
 
     /** Repeats the check as of the new slot's start, because its creation waits for open transactions while writers continue. */
@@ -66,11 +95,11 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
         }
     }
 
-    private void requireNone(Session session, Outbox outbox, boolean publishesRows) throws SQLException {
+    private void requireNone(Session session, Outbox outbox) throws SQLException {
         boolean hasRows = outbox.readable
                 ? session.one("SELECT EXISTS (SELECT FROM " + outbox.name + ")", row -> row.getBoolean(1))
                 : outbox.hasPages;
-        if (hasRows && !publishesRows) {
+        if (hasRows && !outbox.publishesRows) {
             throw refusal(
                     "the rows of " + outbox.name,
                     "To publish them in order, run: " + StartCheck.recovery(settings)

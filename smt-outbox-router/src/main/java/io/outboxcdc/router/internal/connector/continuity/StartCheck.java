@@ -91,10 +91,16 @@ record StartCheck(
                 continuity = continuity.withStored(Map.of());
                 decision = continuity.decide();
             }
+            boolean snapshot = snapshotter.shouldSnapshotData(false, false);
+            if (snapshot
+                    && stored.isEmpty()
+                    && !probe.wasUsed()
+                    && !(decision instanceof Fail || decision instanceof Decision.Wait)) {
+                new EarlierRows(settings, capture, installation.captured(), true).requireChosenSnapshot(session);
+            }
             Optional<EarlierRows> earlierRows = Optional.empty();
             if (decision instanceof Decision.CreateSlot) {
                 installation.beforeCreating(server.standby(), kafka.cluster());
-                boolean snapshot = snapshotter.shouldSnapshotData(false, false);
                 earlierRows = Optional.of(new EarlierRows(settings, capture, installation.captured(), snapshot));
                 earlierRows.get().requireNone(session);
             } else if (isFailure(decision, TaskCode.SLOT_MISSING)
