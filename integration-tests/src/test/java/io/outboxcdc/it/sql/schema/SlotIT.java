@@ -3,6 +3,7 @@ package io.outboxcdc.it.sql.schema;
 import io.outboxcdc.it.fixture.DocumentedSql;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
 import io.outboxcdc.it.sql.fixture.Events;
+import io.outboxcdc.it.sql.fixture.Recovery;
 import io.outboxcdc.it.sql.fixture.ScriptFolder;
 import io.outboxcdc.it.sql.fixture.TestDatabase;
 import io.outboxcdc.pipeline.postgres.Sql;
@@ -18,6 +19,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -82,6 +84,26 @@ class SlotIT extends EachPostgresVersion {
         database.runAs("shop", Events.INSERT);
 
         assertThat(database.insertsInSlot()).isEqualTo(3);
+    }
+
+    @Test
+    void theDocumentedReplayKeepsTheCommitOrderOfWritersThatTakeNoLock(@TempDir Path folder) throws Exception {
+        database = databases.create(
+                version, Map.of("wal_level", "logical", "synchronous_commit", "on", "track_commit_timestamp", "on"));
+        database.apply();
+        try (Connection slow = database.connect()) {
+            slow.setAutoCommit(false);
+            Sql.execute(slow, Events.insertWith("payload", "'\"key-2\"'"));
+            Sql.execute(slow, Events.insertWith("payload", "'\"key-3\"'"));
+            database.run(Events.insertWith("payload", "'\"key-1\"'"));
+            slow.commit();
+        }
+
+        for (int recovery = 0; recovery < 2; recovery++) {
+            Recovery.recoverByHand(database, folder);
+
+            assertThat(Recovery.sent(database)).containsExactly("key-1", "key-2", "key-3");
+        }
     }
 
     @Test

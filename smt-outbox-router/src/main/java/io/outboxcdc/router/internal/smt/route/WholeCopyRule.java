@@ -58,7 +58,8 @@ public record WholeCopyRule(Settings settings) {
 
     private String raiseLimits() {
         return "Raise max.message.bytes of the event's topic and of " + settings.deadLetterTopic()
-                + ", the producer's max.request.size, and the router's " + RouterOption.MAX_BYTES.key + ".";
+                + ", the producer's max.request.size, and the router's " + RouterOption.MAX_BYTES.key
+                + ". See docs/reference/connector-settings.md#size-limits.";
     }
 
     private static ConnectException failure(Verdict.DeadLetter verdict, String noOtherCopy, String remedy) {
