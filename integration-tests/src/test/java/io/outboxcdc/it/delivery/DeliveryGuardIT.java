@@ -130,7 +130,7 @@ class DeliveryGuardIT {
 
     private static void assertThatDebeziumsClassNeedsTheWaiverToo(LocalStack stack, Topics topics) throws Exception {
         ConvertedOutbox own = new ConvertedOutbox(stack, topics, "stock");
-        ConnectorVariant connector = own.connector("").withDebeziumsClass();
+        ConnectorVariant connector = own.connector("").withDebeziumsClass().without("exactly.once.support");
         connector.createTable(own.database(), "jsonb");
         UUID event = own.insert("a", "{}");
 

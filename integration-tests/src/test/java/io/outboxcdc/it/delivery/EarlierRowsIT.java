@@ -132,7 +132,8 @@ class EarlierRowsIT extends OperatedPipeline {
             assertThat(run(1, recover).errors()).contains("RECOVERY_ORDER");
             assertThat(topics.idsOf(TOPIC)).isEmpty();
         }
-        run(0, recover + (restored ? " --accept-reordering" : ""));
+        // Its verification reports the reordering.
+        run(restored ? 3 : 0, recover + (restored ? " --accept-reordering" : ""));
 
         assertDelivered();
     }
