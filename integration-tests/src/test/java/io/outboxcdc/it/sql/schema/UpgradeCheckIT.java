@@ -95,7 +95,7 @@ class UpgradeCheckIT extends EachPostgresVersion {
 
         schema(database, "apply").expect(1);
         String recreate = "slot recreate outbox --without-connector --replay-since 1h";
-        run(recreate + " --accept-loss --confirm outbox --server "
+        run(recreate + " --accept-loss --accept-reordering --confirm outbox --server "
                         + database.one("SELECT system_identifier FROM pg_control_system()"))
                 .expect(0);
         schema(database, "apply").expect(0);
