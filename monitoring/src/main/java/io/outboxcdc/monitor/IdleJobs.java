@@ -5,6 +5,7 @@ import io.outboxcdc.health.sample.HealthSample;
 import io.outboxcdc.health.sample.SlotStatus;
 import io.outboxcdc.monitor.config.Configuration;
 import io.outboxcdc.monitor.config.InstalledLogins;
+import io.outboxcdc.monitor.recovery.DiskGuards;
 import io.outboxcdc.monitor.recovery.RecoverySchedule;
 import io.outboxcdc.pipeline.model.ExpectedSlot;
 
@@ -13,7 +14,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Says for the status page why the audit, retention or recovery of an outbox does not run. */
-record IdleJobs(Configuration configuration, AuditSchedule audits, RecoverySchedule recoveries) {
+record IdleJobs(Configuration configuration, AuditSchedule audits, RecoverySchedule recoveries, DiskGuards guards) {
 
     List<String> after(HealthSample healthSample) {
         List<String> reasons = new ArrayList<>();
@@ -30,7 +31,7 @@ record IdleJobs(Configuration configuration, AuditSchedule audits, RecoverySched
             }
         }
         // Shards have the same reasons.
-        return Stream.of(reasons, audits.obstacles(), recoveries.obstacles())
+        return Stream.of(reasons, audits.obstacles(), guards.notices(), recoveries.obstacles())
                 .flatMap(List::stream)
                 .distinct()
                 .map(this::withoutSecrets)

@@ -23,6 +23,7 @@ import io.outboxcdc.monitor.incident.Incident;
 import io.outboxcdc.monitor.incident.Incidents;
 import io.outboxcdc.monitor.incident.SlotDependencies;
 import io.outboxcdc.monitor.inspect.Inspection;
+import io.outboxcdc.monitor.recovery.DiskGuards;
 import io.outboxcdc.monitor.recovery.RecoverySchedule;
 import io.outboxcdc.monitor.serve.Pages;
 import io.outboxcdc.monitor.serve.Trends;
@@ -74,6 +75,7 @@ public final class SlotMonitor implements AutoCloseable {
     private final UpkeepSchedule upkeep;
     private final AuditSchedule audits;
     private final RecoverySchedule recoveries;
+    private final DiskGuards guards;
     private final PublicationComparisons comparisons;
     private final UnresolvedWatch unresolved;
     private volatile View view = View.NONE;
@@ -115,6 +117,7 @@ public final class SlotMonitor implements AutoCloseable {
                 configuration,
                 slot -> discovery.map(search -> search.isNamed(slot)).orElse(true),
                 () -> view.healthSample());
+        this.guards = new DiskGuards(configuration);
         this.comparisons = new PublicationComparisons(configuration);
         this.upkeep = new UpkeepSchedule(configuration, audits::delaysRetention);
         this.unresolved = new UnresolvedWatch(configuration.databases(), configuration.clusters());
@@ -200,6 +203,7 @@ public final class SlotMonitor implements AutoCloseable {
             Thread.currentThread().interrupt();
             loop.shutdownNow();
         }
+        guards.close();
         notifier.close();
         if (samples > 0) {
             save(clock.instant());
@@ -242,6 +246,7 @@ public final class SlotMonitor implements AutoCloseable {
 
     private void sample() {
         comparisons.report(sampler);
+        sampler.protect(guards.protectedDatabases());
         HealthSample healthSample = sampler.sample()
                 .withUnwatched(discovery.map(SlotDiscovery::notices).orElse(List.of()));
         samples++;
@@ -252,14 +257,15 @@ public final class SlotMonitor implements AutoCloseable {
         watch.take(healthSample);
         comparisons.startDue(healthSample);
         actions.after(healthSample);
+        guards.after(healthSample);
         Instant now = healthSample.time();
         List<Measurement> measurements = new ArrayList<>(Measurements.of(
                 healthSample, new Measurements.Extras(samples, actions.counts(now), watch, upkeep.counts())));
         measurements.addAll(unresolved.measure(healthSample));
         measurements.addAll(recoveryServices.measure(healthSample));
         measurements.addAll(notifier.measure());
-        List<Alert> alerts =
-                engine.evaluate(now, measurements, details.of(healthSample, measurements, upkeep.counts()));
+        List<Alert> alerts = engine.evaluate(
+                now, measurements, guards.explain(details.of(healthSample, measurements, upkeep.counts())));
         List<AlertCondition> conditions = AlertCondition.of(
                 healthSample,
                 measurements,
@@ -276,7 +282,7 @@ public final class SlotMonitor implements AutoCloseable {
                         HealthReport.of(healthSample, unresolved.backlogs(), conditions),
                         trends.after(healthSample, sampler.histories()))
                 .with(unresolved.parkedInboxes(), incidents, notifier.notices())
-                .withIdleJobs(new IdleJobs(configuration, audits, recoveries).after(healthSample));
+                .withIdleJobs(new IdleJobs(configuration, audits, recoveries, guards).after(healthSample));
         notifier.take(alerts, changed);
         if (Duration.between(savedAt, now).abs().compareTo(SAVE_EVERY) >= 0 || !savedBindings.equals(bindings())) {
             save(now);

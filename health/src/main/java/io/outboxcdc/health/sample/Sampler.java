@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Takes health samples: it reads the databases, Connect and Kafka, selects the slots to watch, and has the
@@ -56,6 +57,8 @@ public final class Sampler {
 
     /** By slot key, whether the previous sample expects the slot to advance. It helps to skip offset requests. */
     private final Map<String, Outlook> outlooks = new HashMap<>();
+
+    private Set<String> protectedDatabases = Set.of();
 
     public Sampler(
             Clock clock, Sources sources, List<DatabaseTarget> databases, Thresholds thresholds, Duration interval) {
@@ -105,6 +108,11 @@ public final class Sampler {
                 .forEach(track -> track.compared(result));
     }
 
+    /** Names the databases whose outbox slots are dropped before they fill the disk, and so need no WAL limit. */
+    public void protect(Set<String> databases) {
+        protectedDatabases = databases;
+    }
+
     /** Reads, corrects what was read, and evaluates, strictly in that order. The maps are by database or cluster name. */
     public HealthSample sample() {
         Instant begin = clock.instant();
@@ -134,7 +142,7 @@ public final class Sampler {
             List<SlotStatus> rated =
                     evaluator.evaluate(now, name, facts, walEnds.getOrDefault(name, Optional.empty()), inputs);
             slots.addAll(rated);
-            databases.add(evaluator.status(name, facts, server -> preflight(server, rated)));
+            databases.add(evaluator.status(name, facts, server -> preflight(name, server, rated)));
         });
         outlooks.clear();
         slots.forEach(slot -> outlooks.put(slot.expected().key(), outlook(slot.observation())));
@@ -234,11 +242,11 @@ public final class Sampler {
     }
 
     /** A database's configuration problems, as the lines of its preflight alert. */
-    private List<String> preflight(ServerFacts server, List<SlotStatus> slots) {
+    private List<String> preflight(String database, ServerFacts server, List<SlotStatus> slots) {
         List<Observation> samples = slots.stream().map(SlotStatus::observation).toList();
         Map<String, Facts> facts = new HashMap<>();
         slots.forEach(slot -> facts.put(slot.expected().slot(), clusterFacts(slot.expected())));
-        List<String> findings = new ArrayList<>(Preflight.of(server, facts));
+        List<String> findings = new ArrayList<>(Preflight.of(server, facts, protectedDatabases.contains(database)));
         samples.forEach(sample -> Preflight.ofWatch(sample).ifPresent(findings::add));
         samples.forEach(sample -> sample.divergence().ifPresent(found -> findings.add(found.object() + ": " + found)));
         return findings;

@@ -21,14 +21,21 @@ public final class Preflight {
     /** The finding codes that the slot's state and its alerts already cover. */
     private static final Set<String> STATES = Set.of("SLOT_MISSING", "SLOT_LOST", "SLOT_ACTIVE", "TABLE_OF_RELAY");
 
+    private static final String WAL_LIMIT = "max_slot_wal_keep_size";
+
     private Preflight() {}
+
+    public static List<String> of(ServerFacts server, Map<String, Facts> clusterFacts) {
+        return of(server, clusterFacts, /* dropsSlots= */ false);
+    }
 
     /**
      * One line for each error and warning. Critical findings are the state PUBLICATION_BROKEN instead.
      *
      * @param clusterFacts what Connect and Kafka report, by slot name
+     * @param dropsSlots whether the monitor would drop the outboxes' slots before they fill the disk
      */
-    public static List<String> of(ServerFacts server, Map<String, Facts> clusterFacts) {
+    public static List<String> of(ServerFacts server, Map<String, Facts> clusterFacts, boolean dropsSlots) {
         List<Finding> general = Checks.run(server.settings());
         List<Finding> findings = new ArrayList<>(general);
         findings.removeIf(
@@ -46,6 +53,11 @@ public final class Preflight {
                     .forEach(findings::add);
             server.tableFindings(slot).stream().filter(accepted.negate()).forEach(findings::add);
         });
+        if (dropsSlots
+                && !server.publications().isEmpty()
+                && server.settings().maxSlotWalKeepBytes().isEmpty()) {
+            findings.removeIf(finding -> finding.code().equals(WAL_LIMIT));
+        }
 
         return findings.stream()
                 .filter(finding ->
@@ -92,7 +104,7 @@ public final class Preflight {
                     "max_wal_size is " + Words.bytes(maxWalBytes) + ", and the disk has room for " + Words.bytes(room);
             findings.add(Finding.warning("max_wal_size", "server", problem, "Lower it, or enlarge the disk."));
         }
-        String key = "max_slot_wal_keep_size";
+        String key = WAL_LIMIT;
         OptionalLong limit = server.settings().maxSlotWalKeepBytes();
         if (limit.orElse(Long.MAX_VALUE) > WalAllowance.largest(room)) {
             OptionalLong advised = WalAllowance.advised(server);

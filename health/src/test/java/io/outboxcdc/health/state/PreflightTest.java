@@ -122,6 +122,18 @@ class PreflightTest {
     }
 
     @Test
+    void aMonitorThatDropsTheSlotNeedsNoLimitButStillWarnsOfAnUnsafeOne() {
+        assertThat(Preflight.of(healthy().server(), Map.of(), true)).isEmpty();
+        assertThat(Preflight.of(healthy().disk(100 * MB, 100 * MB).server(), Map.of(), true))
+                .isEmpty();
+        assertThat(Preflight.of(
+                        healthy().slotLimit(150 * MB).disk(100 * MB, 100 * MB).server(), Map.of(), true))
+                .singleElement()
+                .asString()
+                .contains("[max_slot_wal_keep_size]");
+    }
+
+    @Test
     void aServerWithTheAdvisedLimitHasNoFindings() {
         assertThat(Preflight.of(
                         healthy().slotLimit(88 * MB).disk(100 * MB, 100 * MB).server(), Map.of()))

@@ -63,7 +63,13 @@ public record Configuration(
 
     /** What the monitor may do by itself. */
     public record Actions(
-            boolean restart, boolean heartbeat, long heartbeatBytes, Stop stop, boolean keep, boolean terminate) {}
+            boolean restart,
+            boolean heartbeat,
+            long heartbeatBytes,
+            Stop stop,
+            boolean keep,
+            boolean terminate,
+            boolean drop) {}
 
     /**
      * A database for which the monitor runs maintenance.

@@ -94,7 +94,8 @@ public final class ConfigurationReader {
                                 .map(on -> on ? Stop.ALL : Stop.NONE)
                                 .orElse(Stop.THOSE_THAT_COULD_SKIP),
                         entries.isOn(Option.ACTION_KEEP),
-                        entries.isOn(Option.ACTION_TERMINATE)),
+                        entries.isOn(Option.ACTION_TERMINATE),
+                        entries.isOn(Option.ACTION_DROP)),
                 databases.stream()
                         .flatMap(database -> new MaintenanceSection(database).read().stream())
                         .toList(),

@@ -198,6 +198,11 @@ enum Option {
             Kind.SWITCH,
             "on",
             "End the WAL sender of an outbox's slot if PostgreSQL has told it to exit and it blocks checkpoints."),
+    ACTION_DROP(
+            "action.drop",
+            Kind.SWITCH,
+            "on",
+            "Drop an outbox's stalled slot before its WAL fills the disk, if a replay loses nothing. Needs the recovery login."),
     ACTION_KEEP(
             "action.keep",
             Kind.SWITCH,

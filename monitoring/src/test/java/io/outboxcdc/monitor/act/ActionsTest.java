@@ -92,7 +92,7 @@ class ActionsTest {
                 List.of(),
                 List.of(new ConnectTarget(
                         "main", url, Optional.empty(), Optional.empty(), Set.of("outbox"), Map.of(), List.of())));
-        actions = actions(new Configuration.Actions(true, false, 0, Stop.NONE, false, false));
+        actions = actions(new Configuration.Actions(true, false, 0, Stop.NONE, false, false, false));
     }
 
     private Actions actions(Configuration.Actions settings) {
@@ -149,7 +149,7 @@ class ActionsTest {
     @Test
     void aRestartedMonitorRemembersItsActions() {
         standStill(NOW, Duration.ofMinutes(1), false);
-        Actions next = actions(new Configuration.Actions(true, false, 0, Stop.NONE, false, false));
+        Actions next = actions(new Configuration.Actions(true, false, 0, Stop.NONE, false, false, false));
         next.restore(actions.save());
         actions = next;
 
@@ -305,7 +305,7 @@ class ActionsTest {
         see(NOW, SlotState.LOST, healthy().build());
         assertThat(stops).hasValue(0);
 
-        actions = actions(new Configuration.Actions(false, false, 0, Stop.ALL, false, false));
+        actions = actions(new Configuration.Actions(false, false, 0, Stop.ALL, false, false, false));
         see(NOW, SlotState.LOST, healthy().build());
         assertThat(stops).hasValue(1);
     }
@@ -333,7 +333,7 @@ class ActionsTest {
             boolean failed,
             ServiceReport.@Nullable Activity service,
             boolean stopped) {
-        actions = actions(new Configuration.Actions(false, false, 0, Stop.THOSE_THAT_COULD_SKIP, false, false));
+        actions = actions(new Configuration.Actions(false, false, 0, Stop.THOSE_THAT_COULD_SKIP, false, false, false));
         SampleBuilder sample = healthy()
                 .config(Map.of(
                         "connector.class",
@@ -362,7 +362,7 @@ class ActionsTest {
 
     @Test
     void aFailedConnectorOfAnOwnTableIsLeftToItsUnattendedRecovery() {
-        actions = actions(new Configuration.Actions(false, false, 0, Stop.THOSE_THAT_COULD_SKIP, false, false));
+        actions = actions(new Configuration.Actions(false, false, 0, Stop.THOSE_THAT_COULD_SKIP, false, false, false));
 
         for (String kept : List.of("true", "false")) {
             Map<String, String> config = Map.of("slot.name", "outbox", "recovery.rows.kept", kept);
@@ -378,7 +378,7 @@ class ActionsTest {
     /** The monitor's own URL may be the one that leads to the wrong server. */
     @Test
     void aConnectorIsNotStoppedForASlotThatIsMissingOnAnotherServer() {
-        actions = actions(new Configuration.Actions(false, false, 0, Stop.ALL, false, false));
+        actions = actions(new Configuration.Actions(false, false, 0, Stop.ALL, false, false, false));
 
         see(NOW, SlotState.MISSING, healthy().serverChange("another one").build());
 
@@ -387,7 +387,7 @@ class ActionsTest {
 
     @Test
     void aConnectorThatReadsAnotherServerByNowIsNotStoppedForTheSlotItHasLeft() {
-        actions = actions(new Configuration.Actions(false, false, 0, Stop.ALL, false, false));
+        actions = actions(new Configuration.Actions(false, false, 0, Stop.ALL, false, false, false));
         see(
                 NOW,
                 SlotState.OK,
@@ -406,7 +406,7 @@ class ActionsTest {
 
     @Test
     void nothingIsStartedAgainWhereThatIsSwitchedOff() {
-        actions = actions(new Configuration.Actions(false, false, 0, Stop.NONE, false, false));
+        actions = actions(new Configuration.Actions(false, false, 0, Stop.NONE, false, false, false));
 
         see(NOW, healthy().taskFailure("reset").build());
         see(NOW.plus(AN_HOUR), healthy().taskFailure("reset").build());

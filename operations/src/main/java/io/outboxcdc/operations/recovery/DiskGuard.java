@@ -27,7 +27,7 @@ public final class DiskGuard implements AutoCloseable {
     private static final String DUPLICATE_OBJECT = "42710";
     private static final Duration LOCK_WAIT = Duration.ofSeconds(30);
     private static final Duration REVIEW_IF_READY = Duration.ofMinutes(10);
-    private static final Duration REVIEW_IF_UNABLE = Duration.ofSeconds(15);
+    private static final Duration REVIEW_OTHERWISE = Duration.ofSeconds(15);
 
     /** Looking up the slot's rows may take a tenth of the time, until the drop is due. */
     private static final int LOOKUP_PAUSE_FACTOR = 10;
@@ -44,6 +44,7 @@ public final class DiskGuard implements AutoCloseable {
         UNABLE,
         /** The slot endangers the disk, and stays. */
         KEPT,
+        /** The slot was dropped, and its recovery has not finished. */
         DROPPED
     }
 
@@ -102,8 +103,17 @@ public final class DiskGuard implements AutoCloseable {
             new RememberedConnector(connection, slot).store(seen.get());
         }
         List<String> obstacles = new DropObstacles(connection, slot).find();
-        reviewed = obstacles.isEmpty() ? Status.READY : new Status(State.UNABLE, String.join("; ", obstacles));
-        nextReview = System.nanoTime() + (obstacles.isEmpty() ? REVIEW_IF_READY : REVIEW_IF_UNABLE).toNanos();
+        if (!obstacles.isEmpty()) {
+            reviewed = new Status(State.UNABLE, String.join("; ", obstacles));
+        } else {
+            reviewed = emergencyDrop(connection).awaitsRecovery() ? new Status(State.DROPPED, "") : Status.READY;
+        }
+        nextReview = System.nanoTime() + (reviewed.equals(Status.READY) ? REVIEW_IF_READY : REVIEW_OTHERWISE).toNanos();
+    }
+
+    private EmergencyDrop emergencyDrop(Connection connection) throws SQLException {
+        OutboxTables tables = OutboxTables.of(new RememberedConnector(connection, slot).read());
+        return new EmergencyDrop(connection, slot, tables.routed(connection));
     }
 
     private Status act(Connection connection, WalPressure pressure) throws SQLException, InterruptedException {
@@ -152,13 +162,12 @@ public final class DiskGuard implements AutoCloseable {
         if (reviewed.state() == State.UNABLE || loss.isPresent()) {
             return kept(loss.orElse(reviewed.reason()));
         }
-        EmergencyDrop drop = new EmergencyDrop(
-                connection, slot, OutboxTables.of(Optional.of(pipeline)).routed(connection));
-        if (!drop.perform(position)) {
+        if (!emergencyDrop(connection).perform(position)) {
             return kept("a client is reading it, or does not release it");
         }
         close();
-        return new Status(State.DROPPED, "");
+        review(connection);
+        return reviewed;
     }
 
     private static Status kept(String reason) {

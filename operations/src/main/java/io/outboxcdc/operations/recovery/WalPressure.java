@@ -47,7 +47,7 @@ public record WalPressure(
     public record Decision(Step step, String reason) {}
 
     /** Whether the slot retains enough WAL for {@link #decide} to have anything to do. */
-    boolean isHigh() {
+    public boolean isHigh() {
         return !limited && retainedBytes >= worthFreeing();
     }
 

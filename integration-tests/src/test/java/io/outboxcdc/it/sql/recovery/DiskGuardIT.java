@@ -72,7 +72,7 @@ class DiskGuardIT extends EachPostgresVersion {
         await().atMost(SOON).until(this::slots, List.of("neighbour")::equals);
         assertRecorded();
         assertThat(database.one("SELECT count(*) FROM outbox")).isEqualTo("2");
-        assertThat(guard.check(DUE)).isEqualTo(Status.READY);
+        assertThat(restarted().check(CALM).state()).isEqualTo(State.DROPPED);
     }
 
     @Test

@@ -1,0 +1,76 @@
+package io.outboxcdc.monitor.recovery;
+
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.sample.SlotStatus;
+import io.outboxcdc.monitor.alert.AlertEngine;
+import io.outboxcdc.monitor.config.Configuration;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.service.Daemons;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+
+/**
+ * Guards the disk against each outbox slot whose database has a recovery login. The checks have threads of their own, because a
+ * recovery's thread waits for Kafka just when they matter. Only the sampling thread calls this.
+ */
+public final class DiskGuards implements AutoCloseable {
+
+    private final Map<String, DatabaseAddress> logins;
+    private final Map<String, GuardedSlot> slots = new TreeMap<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool(Daemons.named("slot-monitor-disk-guard"));
+
+    public DiskGuards(Configuration configuration) {
+        this.logins = configuration.actions().drop() ? configuration.recoveries() : Map.of();
+    }
+
+    /** Starts a check of each slot whose last check has ended. */
+    public void after(HealthSample sample) {
+        for (GuardedSlot known : List.copyOf(slots.values())) {
+            if (sample.slot(known.slot().database(), known.slot().slot()).isEmpty()) {
+                known.stop();
+                slots.remove(known.slot().key());
+            }
+        }
+        for (SlotStatus status : sample.slots()) {
+            ExpectedSlot slot = status.expected();
+            DatabaseAddress login = logins.get(slot.database());
+            if (login != null && slot.servesOutbox() && !threads.isShutdown()) {
+                slots.computeIfAbsent(slot.key(), key -> new GuardedSlot(login, slot))
+                        .start(sample, status, threads);
+            }
+        }
+    }
+
+    /** The databases that need no WAL limit for their outboxes, as far as is known. */
+    public Set<String> protectedDatabases() {
+        return logins.keySet().stream()
+                .filter(database -> slots.values().stream()
+                        .filter(each -> each.slot().database().equals(database))
+                        .allMatch(GuardedSlot::protectsDisk))
+                .collect(Collectors.toSet());
+    }
+
+    /** Sentences for the status page. */
+    public List<String> notices() {
+        return slots.values().stream().flatMap(slot -> slot.notice().stream()).toList();
+    }
+
+    /** Adds to the alerts about a slot or its database why the slot stays, or that it was dropped. */
+    public AlertEngine.Details explain(AlertEngine.Details details) {
+        return new DropDetails(details, List.copyOf(slots.values()));
+    }
+
+    /** Does not wait. Each step of a drop can be interrupted. */
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        slots.values().forEach(GuardedSlot::stop);
+    }
+}

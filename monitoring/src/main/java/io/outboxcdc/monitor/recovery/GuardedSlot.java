@@ -1,0 +1,126 @@
+package io.outboxcdc.monitor.recovery;
+
+import io.outboxcdc.health.sample.HealthSample;
+import io.outboxcdc.health.sample.SlotStatus;
+import io.outboxcdc.health.state.ServerFacts;
+import io.outboxcdc.operations.recovery.DiskGuard;
+import io.outboxcdc.operations.recovery.DiskGuard.State;
+import io.outboxcdc.operations.recovery.DiskGuard.Status;
+import io.outboxcdc.operations.recovery.WalPressure;
+import io.outboxcdc.pipeline.Words;
+import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
+import io.outboxcdc.pipeline.model.ExpectedSlot;
+import io.outboxcdc.pipeline.model.Pipeline;
+import io.outboxcdc.pipeline.postgres.DatabaseAddress;
+import io.outboxcdc.pipeline.postgres.SqlErrors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+
+/** Runs one slot's {@link DiskGuard}, one check at a time, and words its result. Thread-safe. */
+final class GuardedSlot {
+
+    private static final Logger LOG = LoggerFactory.getLogger("slot-monitor.recovery");
+
+    private final ExpectedSlot slot;
+    private final DiskGuard guard;
+    private final Semaphore idle = new Semaphore(1);
+    private volatile Status status = Status.READY;
+    private volatile boolean hasWalLimit;
+    private volatile boolean stopped;
+
+    GuardedSlot(DatabaseAddress login, ExpectedSlot slot) {
+        this.slot = slot;
+        this.guard = new DiskGuard(login, slot.slot());
+    }
+
+    ExpectedSlot slot() {
+        return slot;
+    }
+
+    void start(HealthSample sample, SlotStatus sampled, Executor threads) {
+        Optional<ServerFacts> primary = sampled.observation().server().value().filter(server -> !server.inRecovery());
+        if (primary.isPresent() && idle.tryAcquire()) {
+            hasWalLimit = primary.get().settings().maxSlotWalKeepBytes().isPresent();
+            threads.execute(() -> {
+                try {
+                    check(sampled.observation().connectorFacts(), WalPressures.of(sample, sampled, primary.get()));
+                } finally {
+                    idle.release();
+                }
+                if (stopped) {
+                    stop();
+                }
+            });
+        }
+    }
+
+    /** A running check discards the slot's copy when it ends. */
+    void stop() {
+        stopped = true;
+        try {
+            if (idle.tryAcquire()) {
+                guard.close();
+            }
+        } catch (SQLException e) {
+            LOG.debug("The server drops the copy of slot {} with its session.", slot.slot(), e);
+        }
+    }
+
+    boolean protectsDisk() {
+        return status.state() == State.READY || status.state() == State.DROPPED;
+    }
+
+    /** What an alert must say. */
+    Optional<String> outcome() {
+        Status now = status;
+        return switch (now.state()) {
+            case READY, UNABLE -> Optional.empty();
+            case KEPT ->
+                Optional.of(Words.sentence("The monitor will not drop slot " + slot.slot()
+                        + " to save the disk, because " + now.reason()));
+            case DROPPED ->
+                Optional.of(
+                        "The monitor has dropped slot " + slot.slot()
+                                + " before its WAL filled the disk. The outbox keeps its events, and they are replayed once the connector can deliver.");
+        };
+    }
+
+    /** Under a WAL limit, the server protects the disk instead. */
+    Optional<String> notice() {
+        Status now = status;
+        return now.state() == State.UNABLE && !hasWalLimit
+                ? Optional.of(Words.sentence("The monitor could not drop slot " + slot.slot()
+                        + " to save the disk, because " + now.reason()))
+                : outcome();
+    }
+
+    private void check(Optional<ConnectorFacts> connector, WalPressure pressure) {
+        State ifFailed = pressure.isHigh() ? State.KEPT : State.UNABLE;
+        try {
+            if (connector.isPresent()) {
+                guard.remember(
+                        connector.get().name(), Pipeline.of(connector.get().config()));
+            }
+            report(guard.check(pressure));
+        } catch (SQLException e) {
+            report(new Status(ifFailed, "its check failed: " + SqlErrors.firstLine(e)));
+        } catch (RuntimeException e) {
+            report(new Status(ifFailed, "its check failed: " + e.getMessage()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void report(Status found) {
+        boolean changed = found.state() != status.state();
+        status = found;
+        if (changed) {
+            notice().ifPresent(sentence -> LOG.warn("{}", sentence));
+        }
+    }
+}
