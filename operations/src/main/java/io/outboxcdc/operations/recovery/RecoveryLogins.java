@@ -45,14 +45,14 @@ record RecoveryLogins(Connection connection, TableId outbox) {
                     "RECOVERY_LOGIN",
                     Finding.Level.INFO,
                     object,
-                    "only a superuser could run slot recover --watch for " + outbox,
+                    "only a superuser could recover the slot of " + outbox,
                     Sql.text(connection, CREATE, outbox.sql())));
         }
         return needed.filter(statements -> !statements.isEmpty())
                 .map(statements -> Finding.warning(
                         "RECOVERY_LOGIN",
                         object,
-                        "the login for slot recover --watch lacks privileges that a recovery of " + outbox + " needs",
+                        "the recovery's login lacks privileges that a recovery of " + outbox + " needs",
                         String.join(" ", statements)));
     }
 }

@@ -18,7 +18,7 @@ import java.util.Optional;
 public record RecoveryReadiness(Connection connection, Pipeline pipeline) {
 
     private static final String NEEDS_OPERATOR = "RECOVERY_NEEDS_OPERATOR";
-    private static final String WOULD_REFUSE = "slot recover --watch would not recover a lost slot, because ";
+    private static final String WOULD_REFUSE = "a lost slot would not be recovered unattended, because ";
 
     public List<Finding> findings() throws SQLException {
         OutboxTables outbox = OutboxTables.of(Optional.of(pipeline));

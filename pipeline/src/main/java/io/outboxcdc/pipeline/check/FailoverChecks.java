@@ -151,6 +151,6 @@ public final class FailoverChecks {
 
     private String copyTheSlot() {
         return (primary.version() >= 17 ? "Set up slot synchronization" : "Have Patroni or your service copy the slot")
-                + ", or run outboxctl slot recover --watch; see " + PAGE + ".";
+                + ", or give the monitor the recovery's login; see " + PAGE + ".";
     }
 }
