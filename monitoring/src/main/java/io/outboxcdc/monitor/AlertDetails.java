@@ -71,7 +71,8 @@ record AlertDetails(Set<String> secrets, Duration writerAge, Map<String, String>
     /** Empty unless the alert's subject is a cluster. */
     private static Optional<ClusterDetails> clusterDetails(HealthSample sample, Map<String, String> labels) {
         Optional<SlotStatus> slot = affectedSlots(sample, labels).findFirst();
-        return sample.cluster(labels.get("cluster")).map(cluster -> new ClusterDetails(cluster, labels, slot));
+        return sample.cluster(labels.get("cluster"))
+                .map(cluster -> new ClusterDetails(cluster, labels, slot, sample.misdirections()));
     }
 
     private static Stream<SlotStatus> affectedSlots(HealthSample sample, Map<String, String> labels) {

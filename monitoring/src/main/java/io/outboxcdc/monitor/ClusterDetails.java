@@ -5,11 +5,13 @@ import io.outboxcdc.health.sample.HealthSample.ClusterStatus;
 import io.outboxcdc.health.sample.SlotStatus;
 import io.outboxcdc.monitor.alert.Causes;
 import io.outboxcdc.monitor.alert.Diagnosis;
+import io.outboxcdc.pipeline.binding.Misdirection;
 import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import io.outboxcdc.sql.internal.task.TaskReason;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -17,18 +19,23 @@ import static io.outboxcdc.monitor.alert.Diagnosis.Kind.ERROR;
 import static io.outboxcdc.monitor.alert.Diagnosis.Kind.FINDING;
 
 /** Diagnoses the alerts of a Connect cluster, its Kafka cluster and its connectors. */
-record ClusterDetails(ClusterStatus cluster, Map<String, String> labels, Optional<SlotStatus> slot) {
+record ClusterDetails(
+        ClusterStatus cluster,
+        Map<String, String> labels,
+        Optional<SlotStatus> slot,
+        List<Misdirection> misdirections) {
 
     Diagnosis of(AlertRule rule, boolean ended) {
         Diagnosis found = switch (rule) {
             case CONSUMER_STALLED ->
                 Diagnosis.of(FINDING, lag()).step("Check that its application is running, then its log.");
-            case KAFKA_UNREADABLE -> kafka();
+            case KAFKA_UNREADABLE -> misdirected(cluster.kafkaFailure()).orElseGet(this::kafka);
             // A Kafka outage explains a failure of Connect, unless only the monitor cannot reach Kafka.
             case CONNECT_UNREADABLE ->
-                cluster.kafkaFailure().isPresent() && !cluster.connectReadsKafka()
-                        ? kafka()
-                        : Causes.connect(cluster.reading().reason());
+                misdirected(cluster.reading().reason())
+                        .orElseGet(() -> cluster.kafkaFailure().isPresent() && !cluster.connectReadsKafka()
+                                ? kafka()
+                                : Causes.connect(cluster.reading().reason()));
             default ->
                 slot.map(SlotDetails::ofState)
                         .orElse(Diagnosis.NONE)
@@ -67,6 +74,14 @@ record ClusterDetails(ClusterStatus cluster, Map<String, String> labels, Optiona
                 reason.filter(known -> known != TaskReason.OTHER_KAFKA_CLUSTER).isPresent();
             default -> false;
         };
+    }
+
+    /** A source of another pipeline counts as unreadable, with the misdirection as its failure. */
+    private Optional<Diagnosis> misdirected(Optional<String> failure) {
+        return misdirections.stream()
+                .filter(wrong -> failure.equals(Optional.of(wrong.message())))
+                .findFirst()
+                .map(Causes::misdirected);
     }
 
     private Diagnosis kafka() {

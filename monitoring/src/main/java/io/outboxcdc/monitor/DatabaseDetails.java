@@ -90,8 +90,7 @@ record DatabaseDetails(HealthSample healthSample, Map<String, MaintenanceCounts>
         OptionalDouble secondsLeft = database.diskFullSeconds();
         Optional<String> limit = EscalationPolicy.limitAdvice(facts, secondsLeft.orElse(Double.POSITIVE_INFINITY));
         boolean nearlyFull = rule == AlertRule.DISK_NEARLY_FULL;
-        boolean urgent =
-                nearlyFull || (rule == AlertRule.DISK_FULL_IN_MINUTES && EscalationPolicy.isImminent(secondsLeft));
+        boolean urgent = nearlyFull || (rule == AlertRule.DISK_FULL_IN_MINUTES && database.fullDiskImminent());
         Diagnosis found = Diagnosis.of(FINDING, nearlyFull ? room(facts) : "")
                 .with(FORECAST, database.fullDisk().map(Forecast.Event::describe))
                 .step(urgent ? ADD_SPACE + (limit.isPresent() ? OR_LIMIT : "") : "");

@@ -200,6 +200,7 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
                 events("duplicated event", audit.duplicated()).step("Run outboxctl doctor.");
             case AUDIT_STALLED ->
                 stating("Retention keeps unaudited rows.")
+                        .and(sample.misdirection().map(Causes::misdirected).orElse(NONE))
                         .quoting(Optional.of(audit.obstacle()).filter(cause -> !cause.isEmpty()))
                         .step("Fix the reported cause; the monitor retries by itself.");
             case EVENTS_OWED ->
@@ -218,7 +219,9 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
             case RECOVERY_SERVICE_GONE ->
                 stating("A lost slot would not be recovered.")
                         .step("Check the monitor's recovery login, or start outboxctl slot recover --watch again.");
-            case HEARTBEAT_OLD, HEARTBEAT_DEAD -> stating("The next heartbeat is " + Words.duration(value) + " late.");
+            case HEARTBEAT_OLD, HEARTBEAT_DEAD ->
+                stating("The next heartbeat is " + Words.duration(value) + " late.")
+                        .and(Causes.ofLateHeartbeat(slot));
             case LAG_HIGH, LAG_VERY_HIGH -> stating("The lag is " + Words.duration(value) + ".");
             case SPILL_STORM -> {
                 String files = Measurement.ofSlot(measurements, Metric.SPILL_ON_DISK_BYTES, slot.expected())

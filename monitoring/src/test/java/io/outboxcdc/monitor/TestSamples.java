@@ -73,7 +73,14 @@ public final class TestSamples {
                 List.of("outbox"),
                 observation.kafka().map(kafka -> kafka.map(facts -> Map.of("outbox", facts))),
                 List.of());
-        return new HealthSample(observation.now(), Duration.ZERO, List.of(database), List.of(slot), List.of(cluster));
+        return new HealthSample(
+                observation.now(),
+                Duration.ZERO,
+                List.of(database),
+                List.of(slot),
+                List.of(cluster),
+                List.of(),
+                observation.misdirection().stream().toList());
     }
 
     static List<Measurement> measure(HealthSample sample) {

@@ -14,9 +14,6 @@ import java.util.Optional;
  */
 public record Headroom(Metric bytes, Condition stillForecast) {
 
-    /** The factor by which the headroom must grow. Free space fluctuates, and a slow client releases WAL in steps. */
-    public static final double GROWN = 1.25;
-
     /** Empty unless the rule is a forecast. A page that has over a day left ends, so that it can page again. */
     public static Optional<Headroom> of(AlertRule rule) {
         if (!rule.isForecast()) {

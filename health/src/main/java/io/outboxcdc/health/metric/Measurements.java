@@ -18,6 +18,7 @@ import io.outboxcdc.health.state.SlotFacts;
 import io.outboxcdc.health.state.SlotFacts.Walsender;
 import io.outboxcdc.health.state.SlotState;
 import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.binding.Misdirection;
 import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
 import io.outboxcdc.pipeline.kafka.GroupLag;
@@ -164,9 +165,12 @@ public final class Measurements {
                 .follows(healthSample.slotsOf(status.expected().database()).stream()
                         .map(other -> other.expected().slot()));
         Optional<AuditFacts> own = audit.filter(any -> !follows);
+        // An audit refuses another Kafka cluster before it records anything.
+        boolean refuses = !follows
+                && status.observation().misdirection(Misdirection.Kind.KAFKA).isPresent();
         flag(
                 Metric.AUDIT_STALLED,
-                own.filter(AuditFacts::isStalled).isPresent()
+                (refuses || own.filter(AuditFacts::isStalled).isPresent())
                         && !status.observation().isRelayed());
         add(Metric.AUDIT_MISSING_EVENTS, own.map(found -> found.missing().count()));
         add(Metric.AUDIT_DUPLICATED_EVENTS, own.map(found -> found.duplicated().count()));
@@ -179,10 +183,15 @@ public final class Measurements {
         }
         String key = status.expected().key();
         add(Metric.HEARTBEAT_AGE_SECONDS, extras.watch().heartbeatAge(key, healthSample.time()));
-        Duration interval = status.observation().cadence().heartbeat();
+        Observation sample = status.observation();
+        Duration interval = sample.cadence().heartbeat();
+        // If only the monitor cannot read Kafka, heartbeats may well arrive. That has its own alert.
+        boolean unseen = sample.kafkaFailure().isPresent() && !sample.isStalledByKafka();
         add(
                 Metric.HEARTBEAT_OVERDUE_SECONDS,
-                extras.watch().heartbeatAge(key, healthSample.time().minus(interval)));
+                unseen
+                        ? 0
+                        : extras.watch().heartbeatAge(key, healthSample.time().minus(interval)));
         add(Metric.DEAD_LETTERS, extras.watch().deadLetters(key));
         add(Metric.DEAD_LETTERS_RECENTLY, extras.watch().deadLettersRecently(key, healthSample.time()));
     }

@@ -69,6 +69,8 @@ public final class PostgresReader implements AutoCloseable {
             if (samples++ % TABLE_SIZES_EVERY == 0 || !tables.equals(measured)) {
                 measured = tables;
                 readOutboxes(open);
+            } else {
+                countInserts(open);
             }
             return new ServerReading(open, target, replies, capabilities)
                     .read(publications, Map.copyOf(outboxes), new RelayReading(open, search).read(tables));
@@ -161,6 +163,17 @@ public final class PostgresReader implements AutoCloseable {
     public void close() {
         connection.close();
         standbys.forEach(StandbyReader::close);
+    }
+
+    private void countInserts(Connection open) throws SQLException {
+        for (ExpectedSlot slot : target.slots()) {
+            OutboxFacts known = outboxes.get(slot.slot());
+            if (known != null) {
+                outboxes.put(
+                        slot.slot(),
+                        known.with(new TableReading(open, slot.slot()).inserts(publications.tables(slot))));
+            }
+        }
     }
 
     /** Reads the outboxes' statistics. A table that cannot be read, such as a locked one, keeps its last values. */

@@ -84,7 +84,7 @@ final class ServerSql {
                 FROM pg_class c WHERE c.oid = ANY (ARRAY(SELECT relid::oid FROM pg_partition_tree($table)))
                 UNION
                 SELECT c.oid, c.relname, c.relkind, NULL FROM pg_class c WHERE c.oid = $table)
-            SELECT t.relname AS name, t.bounds, pg_stat_get_live_tuples(t.oid) AS rows, pg_stat_get_tuples_inserted(t.oid) AS inserted,
+            SELECT t.relname AS name, t.bounds, pg_stat_get_live_tuples(t.oid) AS rows,
                 CASE WHEN t.relkind = 'p' THEN 0 ELSE coalesce(pg_total_relation_size(t.oid), 0) END AS bytes
             FROM tables t
             ORDER BY t.bounds NULLS FIRST, t.relname

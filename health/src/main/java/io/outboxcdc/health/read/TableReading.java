@@ -25,7 +25,7 @@ record TableReading(Connection connection, String slot) {
     private static final double MAKE_AHEAD_SECONDS = 7 * 86_400;
 
     /** The outbox or one of its partitions. */
-    private record Relation(Optional<Partition> partition, long rows, long inserted, long bytes) {}
+    private record Relation(Optional<Partition> partition, long rows, long bytes) {}
 
     /** The sum of a slot's outboxes, with the partition horizon of the one that runs out first. */
     OutboxFacts read(List<TableId> tables) throws SQLException {
@@ -41,11 +41,19 @@ record TableReading(Connection connection, String slot) {
                 first.partitions(),
                 first.aheadSeconds(),
                 first.makeAheadSeconds(),
-                all.stream()
-                        .flatMap(facts -> facts.inserts().stream())
-                        .reduce((one, other) -> new InsertCount(one.rows() + other.rows(), other.millis())),
+                Optional.of(inserts(tables)),
                 all.stream().flatMap(facts -> facts.findings().stream()).toList(),
                 first.serverOffsets());
+    }
+
+    /** Cheap enough for every sample, and waits for no lock. */
+    InsertCount inserts(List<TableId> tables) throws SQLException {
+        long rows = 0;
+        for (TableId table : tables) {
+            rows += Sql.first(connection, ServerSql.WRITES, row -> row.getLong(1), table.sql())
+                    .orElse(0L);
+        }
+        return new InsertCount(rows, System.currentTimeMillis());
     }
 
     static boolean hasServerOffsets(Connection connection, TableId outbox) throws SQLException {
@@ -60,14 +68,13 @@ record TableReading(Connection connection, String slot) {
         Optional<Double> ahead = partitions.isEmpty()
                 ? Optional.empty()
                 : Sql.first(connection, ServerSql.PARTITIONS_AHEAD, row -> row.getDouble(1), table.sql());
-        long inserted = relations.stream().mapToLong(Relation::inserted).sum();
         return new OutboxFacts(
                 relations.stream().mapToLong(Relation::rows).sum(),
                 relations.stream().mapToLong(Relation::bytes).sum(),
                 partitions,
                 ahead.map(OptionalDouble::of).orElse(OptionalDouble.empty()),
                 ahead.isEmpty() ? MAKE_AHEAD_SECONDS : makeAhead(Sql.related(table, "upkeep")),
-                Optional.of(new InsertCount(inserted, System.currentTimeMillis())),
+                Optional.empty(),
                 TableFindings.read(connection, table, slot),
                 hasServerOffsets(connection, table));
     }
@@ -76,7 +83,7 @@ record TableReading(Connection connection, String slot) {
         String name = row.getString("name");
         Optional<Partition> partition =
                 Optional.ofNullable(row.getString("bounds")).map(bounds -> new Partition(name, bounds));
-        return new Relation(partition, row.getLong("rows"), row.getLong("inserted"), row.getLong("bytes"));
+        return new Relation(partition, row.getLong("rows"), row.getLong("bytes"));
     }
 
     private double makeAhead(TableId upkeep) throws SQLException {

@@ -12,6 +12,7 @@ import io.outboxcdc.health.state.StateDecision;
 import io.outboxcdc.health.state.Thresholds;
 import io.outboxcdc.health.state.TimeLag;
 import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.binding.Misdirection;
 import io.outboxcdc.pipeline.connect.offset.Cadence;
 import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.connect.reader.ConnectorFacts;
@@ -47,7 +48,17 @@ public final class Evaluator {
             ExpectedSlot slot,
             Optional<Reading<Optional<ConnectorFacts>>> connector,
             Optional<ConnectorFacts> lastKnown,
-            Optional<Reading<KafkaFacts>> kafka) {}
+            Optional<Reading<KafkaFacts>> kafka,
+            Optional<Misdirection> misdirection) {
+
+        public Input(
+                ExpectedSlot slot,
+                Optional<Reading<Optional<ConnectorFacts>>> connector,
+                Optional<ConnectorFacts> lastKnown,
+                Optional<Reading<KafkaFacts>> kafka) {
+            this(slot, connector, lastKnown, kafka, Optional.empty());
+        }
+    }
 
     public Evaluator(List<DatabaseTarget> databases, Thresholds thresholds, Duration interval) {
         this.decision = new StateDecision(thresholds);
@@ -96,7 +107,8 @@ public final class Evaluator {
                             && !growth.containsKey(track.expected().slot()));
         }
         server.lastKnown()
-                .ifPresent(facts -> statuses.replaceAll(status -> status.withForecast(facts, server.growth())));
+                .ifPresent(facts -> statuses.replaceAll(status -> status.withForecast(
+                        facts, server.growth(), track(status.expected()).loss())));
         return statuses;
     }
 
@@ -111,7 +123,8 @@ public final class Evaluator {
                 known,
                 known.map(server -> Forecast.diskFull(server, track.growth())).orElse(OptionalDouble.empty()),
                 known.map(preflight).orElse(List.of()),
-                track.retentions());
+                track.retentions(),
+                track.isFullDiskImminent());
     }
 
     Collection<SlotTrack> tracks() {
@@ -184,7 +197,8 @@ public final class Evaluator {
                 cadence,
                 Optional.empty(),
                 retention,
-                reconnections);
+                reconnections,
+                input.misdirection());
         return slot.withLag(sample, server.heads());
     }
 }

@@ -1,5 +1,6 @@
 package io.outboxcdc.health.sample;
 
+import io.outboxcdc.health.state.EscalationPolicy;
 import io.outboxcdc.health.state.Forecast;
 import io.outboxcdc.health.state.KafkaFacts;
 import io.outboxcdc.health.state.Retention;
@@ -43,7 +44,25 @@ public record HealthSample(
             Optional<ServerFacts> lastKnown,
             OptionalDouble diskFullSeconds,
             List<String> preflight,
-            Map<String, Retention> retentions) {
+            Map<String, Retention> retentions,
+            boolean fullDiskImminent) {
+
+        public DatabaseStatus(
+                String name,
+                Reading<ServerFacts> reading,
+                Optional<ServerFacts> lastKnown,
+                OptionalDouble diskFullSeconds,
+                List<String> preflight,
+                Map<String, Retention> retentions) {
+            this(
+                    name,
+                    reading,
+                    lastKnown,
+                    diskFullSeconds,
+                    preflight,
+                    retentions,
+                    EscalationPolicy.isImminent(diskFullSeconds));
+        }
 
         public Retention retention(Holder holder) {
             return retentions.getOrDefault(holder.key(), Retention.NONE);

@@ -203,7 +203,11 @@ public final class Sampler {
         Misdirection foreign = wrong.connectors().get(connector);
         if (foreign != null) {
             return new Evaluator.Input(
-                    slot, Optional.of(Reading.unknown(foreign.message())), Optional.empty(), Optional.empty());
+                    slot,
+                    Optional.of(Reading.unknown(foreign.message())),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.of(foreign));
         }
         ClusterStatus cluster = Objects.requireNonNull(clusters.get(connector.cluster()));
         Reading<Optional<ConnectorFacts>> current =
@@ -213,7 +217,12 @@ public final class Sampler {
                 .filter(any -> !wrong.kafka().containsKey(connector))
                 .filter(any -> sources.cluster(cluster.name()).readsHeartbeats(connector.name()))
                 .map(reading -> reading.map(topics -> heartbeats.convert(slot.key(), topics, now, ahead)));
-        return new Evaluator.Input(slot, Optional.of(current), identity.ownConnector(slot), kafka);
+        return new Evaluator.Input(
+                slot,
+                Optional.of(current),
+                identity.ownConnector(slot),
+                kafka,
+                Optional.ofNullable(wrong.kafka().get(connector)));
     }
 
     /** Whether there is a polling relay, or any slot besides those that were merely found on the server. */

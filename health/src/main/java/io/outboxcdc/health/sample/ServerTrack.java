@@ -1,6 +1,7 @@
 package io.outboxcdc.health.sample;
 
 import io.outboxcdc.health.read.DatabaseTarget;
+import io.outboxcdc.health.state.Forecast;
 import io.outboxcdc.health.state.Growth;
 import io.outboxcdc.health.state.Promotion;
 import io.outboxcdc.health.state.Retention;
@@ -38,7 +39,9 @@ final class ServerTrack {
     private final TimeSeries held = new TimeSeries(KEPT_MILLIS);
     private final Map<String, RetentionTrack> unwatched = new HashMap<>();
     private final Map<String, Retention> retentions = new HashMap<>();
+    private final Imminence fullDisk = new Imminence();
     private OptionalDouble growth = OptionalDouble.empty();
+    private boolean fullDiskImminent;
     private Optional<String> identifier = Optional.empty();
     private Optional<Instant> expectedSeen = Optional.empty();
     private Optional<Integer> timeline = Optional.empty();
@@ -192,10 +195,21 @@ final class ServerTrack {
         }
         unwatched.keySet().retainAll(retentions.keySet());
         growth = rates.stream().mapToDouble(Double::doubleValue).max();
+        OptionalDouble secondsLeft = Forecast.diskFull(server, growth);
+        fullDiskImminent = fullDisk.after(
+                now,
+                secondsLeft,
+                secondsLeft.isEmpty()
+                        ? Double.POSITIVE_INFINITY
+                        : (double) server.wal().diskFree().orElse(0));
     }
 
     Map<String, Retention> retentions() {
         return Map.copyOf(retentions);
+    }
+
+    boolean isFullDiskImminent() {
+        return fullDiskImminent;
     }
 
     OptionalDouble growth() {

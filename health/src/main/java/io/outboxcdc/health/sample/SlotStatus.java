@@ -53,9 +53,10 @@ public record SlotStatus(StateFinding finding, Instant since, Observation observ
     }
 
     /** Adds the forecast, which needs the growth of all the server's slots. */
-    SlotStatus withForecast(ServerFacts server, OptionalDouble serverGrowth) {
-        Forecast forecast =
-                measures.facts.map(slot -> forecast(slot, server, serverGrowth)).orElse(Forecast.NONE);
+    SlotStatus withForecast(ServerFacts server, OptionalDouble serverGrowth, Imminence loss) {
+        Forecast forecast = measures.facts
+                .map(slot -> forecast(slot, server, serverGrowth, loss))
+                .orElse(Forecast.NONE);
         return new SlotStatus(
                 finding,
                 since,
@@ -73,8 +74,13 @@ public record SlotStatus(StateFinding finding, Instant since, Observation observ
                         measures.spilledRecently));
     }
 
-    private Forecast forecast(SlotFacts slot, ServerFacts server, OptionalDouble serverGrowth) {
-        Forecast ofWal = Forecast.of(slot, server, measures.growth, serverGrowth);
+    private Forecast forecast(SlotFacts slot, ServerFacts server, OptionalDouble serverGrowth, Imminence loss) {
+        Forecast current = Forecast.of(slot, server, measures.growth, serverGrowth);
+        boolean settled = finding.state() == SlotState.OK || slot.isLost();
+        Forecast ofWal = current.withLossImminent(loss.after(
+                observation.now(),
+                current.slotLostSeconds(),
+                settled ? Double.POSITIVE_INFINITY : measures.safeWalBytes()));
         // A client that runs on a schedule leaves a healthy slot inactive.
         boolean returnsInTime = finding.state() == SlotState.OK
                 && observation.cadence().confirmationDelay().toSeconds()

@@ -52,6 +52,7 @@ final class SlotTrack {
     private final Growth growth;
     private final IdleDetector idle = new IdleDetector();
     private final RetentionTrack retention = new RetentionTrack();
+    private final Imminence loss = new Imminence();
     private final Reconnections reconnections;
     private final LagTrack lag;
     private final Optional<Schedule> schedule;
@@ -198,6 +199,10 @@ final class SlotTrack {
         return schedule.map(Schedule::cadence)
                 .or(() -> connector.map(found -> Cadence.of(found.pipelineOf(expected), worker)))
                 .orElse(assumedCadence);
+    }
+
+    Imminence loss() {
+        return loss;
     }
 
     RetentionTrack retention() {

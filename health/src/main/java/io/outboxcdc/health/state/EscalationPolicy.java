@@ -50,7 +50,7 @@ public enum EscalationPolicy {
         }
         OptionalLong limit = server.settings().maxSlotWalKeepBytes();
         if (limit.isEmpty()
-                || !isImminent(forecast.slotLostSeconds())
+                || !forecast.lossImminent()
                 || server.wal().cleanup().checkpointBlocked()) {
             return Optional.empty();
         }

@@ -10,8 +10,13 @@ import java.util.OptionalLong;
  * The time left at the expected growth; each is empty if it is beyond the horizon.
  *
  * @param idle whether the idle timeout invalidates the slot before its WAL does
+ * @param lossImminent whether the slot's loss is too near to find and fix a cause first
  */
-public record Forecast(OptionalDouble slotLostSeconds, OptionalDouble diskFullSeconds, boolean idle) {
+public record Forecast(
+        OptionalDouble slotLostSeconds, OptionalDouble diskFullSeconds, boolean idle, boolean lossImminent) {
+
+    /** The factor by which the headroom must grow to count. Free space fluctuates, and a slow client releases WAL in steps. */
+    public static final double HEADROOM_GROWN = 1.25;
 
     static final String IDLE_TIMEOUT = "idle_replication_slot_timeout";
 
@@ -20,7 +25,7 @@ public record Forecast(OptionalDouble slotLostSeconds, OptionalDouble diskFullSe
     public static final Forecast NONE = new Forecast(OptionalDouble.empty(), OptionalDouble.empty());
 
     public Forecast(OptionalDouble slotLostSeconds, OptionalDouble diskFullSeconds) {
-        this(slotLostSeconds, diskFullSeconds, false);
+        this(slotLostSeconds, diskFullSeconds, false, EscalationPolicy.isImminent(slotLostSeconds));
     }
 
     public record Event(String what, double seconds) {
@@ -84,9 +89,14 @@ public record Forecast(OptionalDouble slotLostSeconds, OptionalDouble diskFullSe
             return this;
         }
         double left = Math.max(0, timeout - slot.inactiveSeconds().getAsDouble());
+        OptionalDouble lost = OptionalDouble.of(left);
         return left < slotLostSeconds.orElse(HORIZON_SECONDS)
-                ? new Forecast(OptionalDouble.of(left), diskFullSeconds, true)
+                ? new Forecast(lost, diskFullSeconds, true, lossImminent || EscalationPolicy.isImminent(lost))
                 : this;
+    }
+
+    public Forecast withLossImminent(boolean imminent) {
+        return new Forecast(slotLostSeconds, diskFullSeconds, idle, imminent);
     }
 
     /** Completes "the slot is lost". */

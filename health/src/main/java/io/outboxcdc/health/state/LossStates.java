@@ -1,6 +1,7 @@
 package io.outboxcdc.health.state;
 
 import io.outboxcdc.pipeline.Words;
+import io.outboxcdc.pipeline.binding.Misdirection;
 import io.outboxcdc.pipeline.check.finding.DestructiveStep;
 import io.outboxcdc.pipeline.check.finding.Evidence;
 import io.outboxcdc.pipeline.connect.TaskFailure;
@@ -20,6 +21,13 @@ final class LossStates {
                     SlotState.MISSING,
                     missing + ", and " + ConnectorCauses.readsAnother(sample),
                     ConnectorCauses.slotNameAdvice(sample));
+        }
+        Optional<Misdirection> wrong = sample.wrongDatabase();
+        if (wrong.isPresent()) {
+            return new StateFinding(
+                    SlotState.MISSING,
+                    missing + ", and " + wrong.get().problem(),
+                    wrong.get().fix());
         }
         if (sample.serverChange().isPresent()) {
             return new StateFinding(

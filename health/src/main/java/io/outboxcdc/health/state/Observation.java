@@ -1,6 +1,7 @@
 package io.outboxcdc.health.state;
 
 import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.binding.Misdirection;
 import io.outboxcdc.pipeline.check.Checks;
 import io.outboxcdc.pipeline.check.Facts;
 import io.outboxcdc.pipeline.check.finding.Finding;
@@ -33,6 +34,7 @@ import java.util.Optional;
  * @param memory includes this sample, except for its mismatches
  * @param idleUntil the last time at which the slot had no reason to advance; see {@link IdleDetector}
  * @param reconnections since the slot last advanced
+ * @param misdirection the evidence that the connector or Kafka belongs to another database, whose facts are then left out
  */
 public record Observation(
         Instant now,
@@ -48,7 +50,8 @@ public record Observation(
         Cadence cadence,
         Optional<Instant> idleUntil,
         Retention retention,
-        int reconnections) {
+        int reconnections,
+        Optional<Misdirection> misdirection) {
 
     /** Heartbeats sent before a stall can arrive this much later. */
     private static final Duration IN_FLIGHT = Duration.ofSeconds(10);
@@ -68,7 +71,8 @@ public record Observation(
                 cadence,
                 idle,
                 retention,
-                reconnections);
+                reconnections,
+                misdirection);
     }
 
     /** Whether the client fails in a loop. If Connect reports on the client, that says more. */
@@ -178,6 +182,21 @@ public record Observation(
 
     public Optional<String> kafkaFailure() {
         return kafka.flatMap(Reading::reason);
+    }
+
+    public Optional<Misdirection> misdirection(Misdirection.Kind kind) {
+        return misdirection.filter(wrong -> wrong.kind() == kind);
+    }
+
+    /** The evidence that the slot only seems to be missing, because the address is that of another database. */
+    public Optional<Misdirection> wrongDatabase() {
+        return server.value()
+                .filter(any -> slot().isEmpty() && otherSlot().isEmpty())
+                .flatMap(facts -> Optional.ofNullable(facts.allSlots().get(expected.slot()))
+                        .filter(found -> found.slot().logical())
+                        .map(found -> Misdirection.ofSlot(
+                                found.name(), Remedy.inline(found.slot().database())))
+                        .or(() -> misdirection(Misdirection.Kind.CONNECTOR)));
     }
 
     /** Whether neither the monitor nor Connect can read Kafka. One of them alone may have a wrong login or be slow. */

@@ -28,6 +28,18 @@ public record OutboxFacts(
     /** {@code bounds} is the output of {@code pg_get_expr}. */
     public record Partition(String name, String bounds) {}
 
+    public OutboxFacts with(InsertCount count) {
+        return new OutboxFacts(
+                estimatedRows,
+                bytes,
+                partitions,
+                aheadSeconds,
+                makeAheadSeconds,
+                Optional.of(count),
+                findings,
+                serverOffsets);
+    }
+
     /**
      * How far ahead partitions exist, divided by how far ahead maintenance creates them. At least 1 while maintenance works, and
      * 0 when inserts fail.

@@ -11,6 +11,7 @@ import io.outboxcdc.health.state.SlotState;
 import io.outboxcdc.health.state.StateFinding;
 import io.outboxcdc.pipeline.Reading;
 import io.outboxcdc.pipeline.Words;
+import io.outboxcdc.pipeline.binding.Misdirection;
 import io.outboxcdc.pipeline.connect.ReportedState;
 import io.outboxcdc.pipeline.connect.RunState;
 import io.outboxcdc.pipeline.connect.TaskFailure;
@@ -111,7 +112,9 @@ public record Stage(
                     "Connector",
                     unreachable.isPresent() && !stalled ? UNKNOWN : FAILING,
                     unreachable.orElse("does not exist"),
-                    unreachable.isPresent() ? "Kafka Connect cannot be read" : "does not exist");
+                    sample.misdirection(Misdirection.Kind.CONNECTOR).isPresent()
+                            ? "reads another database"
+                            : unreachable.isPresent() ? "Kafka Connect cannot be read" : "does not exist");
         }
         ConnectorFacts connector = facts.get();
         ReportedState state = connector.reported();
@@ -202,9 +205,14 @@ public record Stage(
                     ? new Stage(stage.name, DEGRADED, stage.detail + ". " + DebeziumServerAdvice.REDRIVE)
                     : stage;
         }
-        return sample.kafkaFailure()
-                .map(reason -> new Stage(
-                        "Topics", sample.isStalledByKafka() ? FAILING : UNKNOWN, reason, "Kafka cannot be read"))
+        return sample.misdirection(Misdirection.Kind.KAFKA)
+                .map(wrong -> new Stage("Topics", UNKNOWN, wrong.summary(), "not the pipeline's Kafka"))
+                .or(() -> sample.kafkaFailure()
+                        .map(reason -> new Stage(
+                                "Topics",
+                                sample.isStalledByKafka() ? FAILING : UNKNOWN,
+                                reason,
+                                "Kafka cannot be read")))
                 .or(() -> topicFailure(sample).map(reason -> new Stage("Topics", FAILING, reason)))
                 .or(() -> deadLetters
                         .map(count -> counted("Topics", count, "unresolved dead letter"))

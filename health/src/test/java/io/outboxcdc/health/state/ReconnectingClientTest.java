@@ -77,6 +77,7 @@ class ReconnectingClientTest {
                 base.cadence(),
                 Optional.empty(),
                 new Retention(Retention.Level.COSTLY, MB, 3600, 0),
-                reconnections);
+                reconnections,
+                Optional.empty());
     }
 }

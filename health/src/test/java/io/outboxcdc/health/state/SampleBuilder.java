@@ -7,6 +7,7 @@ import io.outboxcdc.health.state.SlotFacts.Decoding;
 import io.outboxcdc.health.state.SlotFacts.Walsender;
 import io.outboxcdc.health.state.SlotMemory.PublicationId;
 import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.binding.Misdirection;
 import io.outboxcdc.pipeline.connect.TaskFailure;
 import io.outboxcdc.pipeline.connect.offset.Cadence;
 import io.outboxcdc.pipeline.connect.offset.RecoveryProgress;
@@ -104,6 +105,7 @@ public final class SampleBuilder {
     private Optional<SlotRegistration> registered = Optional.empty();
     private Optional<Reading<KafkaFacts>> kafka = Optional.empty();
     private Optional<String> serverChange = Optional.empty();
+    private Optional<Misdirection> misdirection = Optional.empty();
     private Duration standstill = Duration.ZERO;
     private int standbyWaits;
     private int writeWaits;
@@ -191,7 +193,7 @@ public final class SampleBuilder {
         return this;
     }
 
-    SampleBuilder safeWalSize(long bytes) {
+    public SampleBuilder safeWalSize(long bytes) {
         safeWalSize = OptionalLong.of(bytes);
         return this;
     }
@@ -424,6 +426,19 @@ public final class SampleBuilder {
     /** Kafka Connect does not answer. */
     public SampleBuilder connectDown(String reason) {
         connectDown = Optional.of(reason);
+        return this;
+    }
+
+    /** The monitor's address of Connect or Kafka is another pipeline's. */
+    public SampleBuilder misdirected(Misdirection wrong) {
+        misdirection = Optional.of(wrong);
+        return wrong.kind() == Misdirection.Kind.CONNECTOR ? connectDown(wrong.message()) : this;
+    }
+
+    public SampleBuilder inserts(InsertCount count) {
+        outboxes = Map.of(
+                "outbox",
+                new OutboxFacts(0, 0, List.of(), OptionalDouble.empty(), 1, Optional.of(count), List.of(), false));
         return this;
     }
 
@@ -774,7 +789,8 @@ public final class SampleBuilder {
                 cadence,
                 Optional.empty(),
                 Retention.NONE,
-                0);
+                0,
+                misdirection);
     }
 
     private ServerSettings settings() {

@@ -153,6 +153,7 @@ class InspectionPageIT extends BillingPipeline {
                     .hasSizeLessThanOrEqualTo(3);
 
             assertThat(page.locator("#letters li").last()).containsText("17" + MARKUP);
+            assertThat(page.locator("#letters code").last()).containsText(" --set aggregate_type=<VALUE>");
             page.locator("#letters .following").click();
             assertThat(page.locator("#letters li p").first()).hasText("18" + MARKUP);
             page.locator("#holds").getByText(ids.get(1).toString()).click();
@@ -199,7 +200,7 @@ class InspectionPageIT extends BillingPipeline {
                                 "id",
                                 MARKUP + number,
                                 "outbox.error.reason",
-                                "TOPIC_ILLEGAL",
+                                "TOPIC_COLLIDES",
                                 "outbox.error.message",
                                 number + MARKUP)
                         .forEach((name, value) -> letter.headers().add(name, value.getBytes(StandardCharsets.UTF_8)));

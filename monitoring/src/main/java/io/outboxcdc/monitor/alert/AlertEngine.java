@@ -7,6 +7,7 @@ import io.outboxcdc.health.alert.MeasurementIndex;
 import io.outboxcdc.health.alert.Subject;
 import io.outboxcdc.health.metric.Measurement;
 import io.outboxcdc.health.metric.Metric;
+import io.outboxcdc.health.state.Forecast;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -213,7 +214,7 @@ public final class AlertEngine {
     }
 
     private static boolean hasGrown(Track track, double headroom) {
-        return headroom > track.leastHeadroom().orElse(headroom) * Headroom.GROWN;
+        return headroom > track.leastHeadroom().orElse(headroom) * Forecast.HEADROOM_GROWN;
     }
 
     /** Whether the condition's source is unreadable, in which case the last finding remains in effect. */

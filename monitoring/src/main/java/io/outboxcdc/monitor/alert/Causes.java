@@ -3,6 +3,9 @@ package io.outboxcdc.monitor.alert;
 import io.outboxcdc.health.alert.AlertRule;
 import io.outboxcdc.health.sample.SlotStatus;
 import io.outboxcdc.health.state.Observation;
+import io.outboxcdc.health.state.SlotState;
+import io.outboxcdc.pipeline.Reading;
+import io.outboxcdc.pipeline.binding.Misdirection;
 import io.outboxcdc.pipeline.connect.TaskFailure;
 
 import java.util.Optional;
@@ -22,7 +25,10 @@ public final class Causes {
                 .orElse("The client");
         return switch (status.finding().state()) {
             case UNKNOWN -> database(sample.server().reason());
-            case MISSING -> Diagnosis.cause(AlertRule.SLOT_MISSING, "The " + slot + " does not exist.");
+            case MISSING ->
+                sample.wrongDatabase()
+                        .map(Causes::misdirected)
+                        .orElse(Diagnosis.cause(AlertRule.SLOT_MISSING, "The " + slot + " does not exist."));
             case LOST -> Diagnosis.cause(AlertRule.SLOT_LOST, "PostgreSQL has invalidated " + slot + ".");
             case OFFSET_GAP -> summary(AlertRule.OFFSET_GAP);
             case OFFSET_AHEAD -> summary(AlertRule.OFFSET_AHEAD);
@@ -45,7 +51,12 @@ public final class Causes {
                 stopped(sample, client, AlertRule.STALLED_DOWNSTREAM, client + " has stalled on " + slot + ".");
             // A slot can flow for a moment after its task has failed.
             case BACKPRESSURE, CATCHING_UP, RETAINING_WAL, OK ->
-                sample.failure().isEmpty() ? Diagnosis.NONE : stopped(sample, client, AlertRule.TASK_FAILED, "");
+                sample.failure().isPresent()
+                        ? stopped(sample, client, AlertRule.TASK_FAILED, "")
+                        : sample.misdirection()
+                                .filter(any -> status.finding().state() == SlotState.OK)
+                                .map(Causes::misdirected)
+                                .orElse(Diagnosis.NONE);
         };
     }
 
@@ -67,6 +78,31 @@ public final class Causes {
                 .step("Check the Connect workers.");
     }
 
+    /** Without a receipt, the only sign of another Kafka cluster is that it lacks the heartbeats of a healthy connector. */
+    public static Diagnosis ofLateHeartbeat(SlotStatus status) {
+        boolean neverSeen = status.observation()
+                .kafka()
+                .flatMap(Reading::value)
+                .filter(topics -> topics.newestHeartbeat().isEmpty())
+                .isPresent();
+        return neverSeen && status.finding().state() == SlotState.OK
+                ? Diagnosis.cause(
+                                AlertRule.HEARTBEAT_OLD,
+                                "The slot is healthy, but the monitor's Kafka has none of its heartbeats.")
+                        .step(
+                                "Check that --bootstrap-servers, or that setting in the configuration file, names the connector's Kafka.")
+                : Diagnosis.NONE;
+    }
+
+    public static Diagnosis misdirected(Misdirection wrong) {
+        Diagnosis cause = wrong.kind() == Misdirection.Kind.KAFKA
+                ? Diagnosis.cause(
+                        AlertRule.KAFKA_UNREADABLE, "The monitor and the connector use different Kafka clusters.")
+                : Diagnosis.cause(
+                        AlertRule.CONNECT_UNREADABLE, "The monitor and the connector use different databases.");
+        return cause.quoting(Optional.of(wrong.summary())).step(wrong.fix());
+    }
+
     /** In the order in which the causes must be removed. */
     private static Diagnosis stopped(Observation sample, String client, AlertRule rule, String unexplained) {
         if (sample.otherSlot().isPresent()) {
@@ -80,7 +116,9 @@ public final class Causes {
         }
         // A connected client does not stall because its worker's REST API is unavailable.
         if (sample.connectFailure().isPresent() && !sample.isSlotActive()) {
-            return connect(sample.connectFailure());
+            return sample.misdirection(Misdirection.Kind.CONNECTOR)
+                    .map(Causes::misdirected)
+                    .orElse(connect(sample.connectFailure()));
         }
         return sample.failure().map(failure -> failed(client, failure)).orElse(Diagnosis.cause(rule, unexplained));
     }

@@ -172,6 +172,9 @@ public record SlotDependencies(
         if (sample.isRelayed()) {
             return Flow.FLOWING;
         }
+        if (sample.wrongDatabase().isPresent()) {
+            return Flow.UNPROVEN;
+        }
         SlotState state = slot.finding().state();
         if (!state.flows()) {
             return state.impact() == SlotState.Impact.STALLED || state == SlotState.LOST || state == SlotState.MISSING
@@ -191,6 +194,9 @@ public record SlotDependencies(
         Observation sample = slot.observation();
         if (sample.isRelayed()) {
             return Safety.RELAYED;
+        }
+        if (sample.wrongDatabase().isPresent()) {
+            return Safety.UNKNOWN;
         }
         // Table-free events exist only in the WAL, and a changed server may lack the rows.
         boolean hasRows = slot.expected().servesOutbox()

@@ -4,7 +4,6 @@ import io.outboxcdc.health.alert.AlertRule;
 import io.outboxcdc.health.metric.Measurement;
 import io.outboxcdc.health.metric.Metric;
 import io.outboxcdc.health.sample.SlotStatus;
-import io.outboxcdc.health.state.EscalationPolicy;
 import io.outboxcdc.health.state.SlotState;
 import io.outboxcdc.health.verdict.Health;
 import io.outboxcdc.health.verdict.Stage;
@@ -53,6 +52,9 @@ record Overview(View view) {
             return "";
         }
         Optional<SlotStatus> slot = slotOf(alert.labels());
+        if (slot.flatMap(found -> found.observation().wrongDatabase()).isPresent()) {
+            return "";
+        }
         boolean needsRecovery = slot.filter(
                         found -> NEED_RECOVERY.contains(found.finding().state()))
                 .isPresent();
@@ -95,7 +97,7 @@ record Overview(View view) {
 
     /** Whether the alert's own text has a better step than doctor, which can take a minute. */
     private static boolean hasDirectRemedy(SlotStatus slot) {
-        return EscalationPolicy.isImminent(slot.measures().forecast().slotLostSeconds())
+        return slot.measures().forecast().lossImminent()
                 || slot.observation()
                         .connectorFacts()
                         .flatMap(ConnectorFacts::firstFailure)

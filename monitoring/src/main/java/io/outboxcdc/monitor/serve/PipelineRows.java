@@ -68,14 +68,13 @@ record PipelineRows(View view) {
                     "lag_seconds",
                     lags.stream().mapToDouble(TimeLag::seconds).max().orElse(0));
             row.put("lag_at_least", lags.stream().anyMatch(TimeLag::atLeast));
-            if (!rates.isEmpty()) {
-                row.put(
-                        "waiting",
-                        Math.round(lags.stream()
-                                .mapToDouble(lag -> written(rates, lag))
-                                .average()
-                                .orElse(0)));
-            }
+            // Each shard's estimate is for the whole outbox.
+            shards.stream()
+                    .flatMap(slot ->
+                            view.histories().points(slot.expected().key() + "/undelivered", ChartRange.HOUR).stream())
+                    .mapToLong(Point::value)
+                    .average()
+                    .ifPresent(events -> row.put("waiting", Math.round(events)));
         }
         List<List<String>> labels = shards.stream()
                 .map(slot -> List.of(first.database(), slot.expected().slot()))
@@ -88,17 +87,6 @@ record PipelineRows(View view) {
                 .map(server -> server.audits().get(first.slot()))
                 .flatMap(AuditFacts::progress)
                 .ifPresent(progress -> row.put("audit_age_seconds", progress.ageSeconds()));
-    }
-
-    /** Estimates the events written during the lag. Each rate covers the time since the one before it. */
-    private double written(List<Point> rates, TimeLag lag) {
-        double since = view.healthSample().time().toEpochMilli() - lag.seconds() * 1000;
-        List<Point> during =
-                rates.stream().filter(point -> point.millis() >= since).toList();
-        return lag.seconds()
-                / 1000
-                * during.stream().mapToLong(Point::value).average().orElse((double)
-                        rates.get(rates.size() - 1).value());
     }
 
     private void sum(Metric metric, List<List<String>> labels, ObjectNode row, String name) {

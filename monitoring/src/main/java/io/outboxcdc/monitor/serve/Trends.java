@@ -2,7 +2,6 @@ package io.outboxcdc.monitor.serve;
 
 import io.outboxcdc.health.sample.HealthSample;
 import io.outboxcdc.health.sample.SlotStatus;
-import io.outboxcdc.health.state.InsertCount;
 import io.outboxcdc.health.state.OutboxFacts;
 import io.outboxcdc.health.state.TimeSeries;
 import io.outboxcdc.health.state.TimeSeries.Point;
@@ -11,33 +10,33 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** Records lag and write rate for the charts, in thousandths of their unit. Kept in memory only. Not thread-safe. */
 public final class Trends {
     private static final long KEPT_MILLIS = Duration.ofDays(7).toMillis();
 
     private final Map<String, TimeSeries> series = new HashMap<>();
-    private final Map<String, InsertCount> counts = new HashMap<>();
+    private final Map<String, EventFlow> flows = new HashMap<>();
 
     /** Adds a sample, and returns its series together with the {@code stored} ones. */
     public Histories after(HealthSample healthSample, Map<String, List<Point>> stored) {
+        long now = healthSample.time().toEpochMilli();
+        Map<String, List<Point>> all = new HashMap<>(stored);
         for (SlotStatus slot : healthSample.slots()) {
             String key = slot.expected().key();
             if (slot.observation().slot().isPresent() && !slot.expected().isDiscovered()) {
-                add(
-                        key + "/lag",
-                        healthSample.time().toEpochMilli(),
-                        slot.measures().lag().seconds());
+                add(key + "/lag", now, slot.measures().lag().seconds());
             }
             slot.observation()
                     .outbox()
                     .flatMap(OutboxFacts::inserts)
-                    .ifPresent(count -> Optional.ofNullable(counts.put(key, count))
-                            .flatMap(count::perSecondSince)
-                            .ifPresent(rate -> add(key + "/rate", count.millis(), rate)));
+                    .flatMap(count -> flows.computeIfAbsent(key, unused -> new EventFlow())
+                            .after(slot, count.rows()))
+                    .ifPresent(estimate -> {
+                        add(key + "/rate", now, estimate.perSecond());
+                        all.put(key + "/undelivered", List.of(new Point(now, estimate.undelivered())));
+                    });
         }
-        Map<String, List<Point>> all = new HashMap<>(stored);
         series.forEach((name, trend) -> all.put(name, trend.points()));
         return new Histories(all);
     }

@@ -5,6 +5,7 @@ import io.outboxcdc.health.alert.Condition;
 import io.outboxcdc.health.alert.Headroom;
 import io.outboxcdc.health.alert.Severity;
 import io.outboxcdc.health.metric.Metric;
+import io.outboxcdc.health.state.Forecast;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,7 +67,7 @@ final class PrometheusRules {
     /** Prometheus cannot remember the least headroom since the alert fired, so it takes the least of ten minutes. */
     private static String pause(Headroom headroom) {
         return "(%s and %2$s <= %3$s * min_over_time(%2$s[10m]))"
-                .formatted(Promql.of(headroom.stillForecast()), headroom.bytes().queryName(), Headroom.GROWN);
+                .formatted(Promql.of(headroom.stillForecast()), headroom.bytes().queryName(), Forecast.HEADROOM_GROWN);
     }
 
     /** The rules on the metrics of Connect workers. */

@@ -69,6 +69,19 @@ class ConnectionDefaultsTest {
     }
 
     @Test
+    void theWebhooksSecretUrlCanStayOffTheCommandLine() throws ConfigurationException {
+        Map<String, String> environment = new HashMap<>(EXPORTED);
+        environment.put("OUTBOX_WEBHOOK_URL", "https://chat.example/exported");
+
+        assertThat(read(Map.of(), environment).alerts().webhook().orElseThrow()).hasPath("/exported");
+        assertThat(read(Map.of("alert.webhook.url", "https://chat.example/file"), environment)
+                        .alerts()
+                        .webhook()
+                        .orElseThrow())
+                .hasPath("/file");
+    }
+
+    @Test
     void anEmptyUserTurnsItsJobOff() throws ConfigurationException {
         Configuration configuration =
                 read(Map.of("database.main.upkeep.user", "", "database.main.recovery.user", ""), passwords("OUTBOX_"));

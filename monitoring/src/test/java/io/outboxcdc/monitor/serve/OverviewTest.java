@@ -98,7 +98,8 @@ class OverviewTest {
                 Cadence.CONTINUOUS,
                 Optional.empty(),
                 Retention.NONE,
-                0);
+                0,
+                Optional.empty());
         SlotStatus slot =
                 new SlotStatus(new StateFinding(SlotState.OK, "", ""), usual.now(), sample, SlotStatus.Measures.NONE);
         HealthSample healthSample = new HealthSample(usual.now(), Duration.ZERO, List.of(), List.of(slot), List.of());

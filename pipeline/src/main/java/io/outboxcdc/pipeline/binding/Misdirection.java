@@ -17,6 +17,14 @@ public record Misdirection(Kind kind, String problem, String fix) {
         CONNECTOR
     }
 
+    /** The connector's slot is in another database of the same server. */
+    public static Misdirection ofSlot(String slot, String database) {
+        return new Misdirection(
+                Kind.CONNECTOR,
+                "slot " + slot + " belongs to database " + database + " of this server",
+                "Check the database and the slot's name: --jdbc-url, or those settings in the configuration file.");
+    }
+
     public String message() {
         return summary() + " " + fix;
     }

@@ -451,6 +451,7 @@ class SlotReadingIT extends EachPostgresVersion {
                         Cadence.CONTINUOUS,
                         Optional.empty(),
                         Retention.NONE,
-                        0));
+                        0,
+                        Optional.empty()));
     }
 }
