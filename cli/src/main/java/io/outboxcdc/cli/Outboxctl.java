@@ -22,6 +22,7 @@ import io.outboxcdc.cli.status.StatusCommand;
 import io.outboxcdc.cli.tail.TailCommand;
 import io.outboxcdc.cli.verify.VerifyCommand;
 import io.outboxcdc.service.DriverLog;
+import io.outboxcdc.service.ProcessText;
 import io.outboxcdc.service.Values;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -127,7 +128,7 @@ public final class Outboxctl {
         root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroups::render);
         return root.addSubcommand(CompletionCommand.class)
                 .addSubcommand(HelpCommand.class)
-                .setExecutionStrategy(Outboxctl::executeEscaped)
+                .setExecutionStrategy(parsed -> executeEscaped(parsed, environment))
                 .registerConverter(Duration.class, converter(Outboxctl::duration))
                 .registerConverter(Instant.class, converter(text -> Values.instant(text, Instant.now())))
                 .setCaseInsensitiveEnumValuesAllowed(true)
@@ -139,11 +140,12 @@ public final class Outboxctl {
      * Runs the command. Help keeps its colors. All other output can quote rows, records or servers, so its control characters are
      * escaped.
      */
-    private static int executeEscaped(ParseResult parsed) {
+    private static int executeEscaped(ParseResult parsed, Map<String, String> environment) {
         Integer help = CommandLine.executeHelpRequest(parsed);
         if (help != null) {
             return help;
         }
+        ProcessText.requireIntact(parsed, environment);
         CommandLine root = parsed.commandSpec().commandLine();
         root.setOut(TerminalText.escaping(root.getOut())).setErr(TerminalText.escaping(root.getErr()));
         return new CommandLine.RunLast().execute(parsed);

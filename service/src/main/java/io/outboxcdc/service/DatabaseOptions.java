@@ -19,7 +19,9 @@ public record DatabaseOptions(String url, String user, String password) {
         if (onlyDatabase && !file.has(password)) {
             file.set(password, file.environment().getOrDefault("PGPASSWORD", ""));
         }
-        Map<String, String> libpq = new HashMap<>(fromEnvironment ? file.environment() : Map.of());
+        // No variable may redirect a URL that the file gives, but those that secure a connection always apply.
+        Map<String, String> libpq = new HashMap<>(file.environment());
+        libpq.keySet().removeIf(name -> !fromEnvironment && !Libpq.securesConnection(name));
         libpq.remove("PGPASSWORD");
         if (file.has(user)) {
             libpq.remove("PGUSER");
@@ -28,7 +30,7 @@ public record DatabaseOptions(String url, String user, String password) {
         boolean exposed = file.isLiteral(url) && PostgresUrl.hasPassword(text);
         try {
             PostgresUrl parsed = PostgresUrl.parse(text, libpq);
-            if (!file.isLiteral(url) || !text.startsWith("jdbc:")) {
+            if (!file.isLiteral(url) || !text.startsWith("jdbc:") || !libpq.isEmpty()) {
                 parsed.parameter("user").ifPresent(name -> file.set(user, name));
                 parsed.parameter("password").ifPresent(secret -> file.set(password, secret));
                 file.set(url, parsed.withoutCredentials().jdbcUrl());

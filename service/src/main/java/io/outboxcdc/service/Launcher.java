@@ -52,6 +52,7 @@ public final class Launcher {
 
     private static int run(Program program, ParseResult parsed, Map<String, String> environment) {
         CommandLine command = parsed.commandSpec().commandLine();
+        ProcessText.requireIntact(parsed, environment);
         ConfigurationSource source;
         try {
             source = ConfigurationSource.of(parsed, environment);

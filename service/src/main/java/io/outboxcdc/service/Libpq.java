@@ -83,6 +83,10 @@ final class Libpq {
 
     private Libpq() {}
 
+    static boolean securesConnection(String variable) {
+        return variable.matches("PG(SSL.*|CHANNELBINDING|REQUIREAUTH|GSSENCMODE)");
+    }
+
     static Map<String, String> credentialsAndTls(Map<String, String> environment) {
         return variables(CREDENTIALS_AND_TLS, environment);
     }

@@ -59,6 +59,10 @@ public record PostgresUrl(List<String> servers, String database, Map<String, Str
         defaults.setProperty("password", "");
 
         defaults.putAll(Libpq.credentialsAndTls(environment));
+        if (url.matches(".*[?&]ssl(=true)?(&.*)?")) {
+            // For the driver this means verify-full, unless there is an sslmode.
+            defaults.remove("sslmode");
+        }
         if (url.matches(".*[?&]service=.*")) {
             // The empty default would hide the service's password.
             defaults.remove("password", "");

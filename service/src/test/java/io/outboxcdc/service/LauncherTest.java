@@ -52,6 +52,22 @@ class LauncherTest {
         assertThat(entriesOf(Map.of(), file)).containsEntry("url", "file");
     }
 
+    @Test
+    void textThatTheLocaleCouldNotDecodeIsRefusedWithoutBeingQuoted() {
+        String damaged = "Gr\uFFFD\uFFFDe";
+        for (Map<String, String> environment : List.of(Map.<String, String>of(), Map.of("PGPASSWORD", damaged))) {
+            int exitCode = Launcher.commandLine(new Sample(), environment)
+                    .setErr(new PrintWriter(output))
+                    .execute("--jdbc-url", environment.isEmpty() ? damaged : "url");
+
+            assertThat(exitCode).isEqualTo(2);
+        }
+        assertThat(output.toString())
+                .contains("argument 2", "PGPASSWORD", "LC_ALL")
+                .doesNotContain(damaged);
+        assertThat(entriesOf(Map.of("PS1", damaged), "--jdbc-url", "url")).containsEntry("url", "url");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

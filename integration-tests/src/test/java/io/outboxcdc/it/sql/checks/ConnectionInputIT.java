@@ -75,6 +75,23 @@ class ConnectionInputIT extends EachPostgresVersion {
         }
     }
 
+    @Test
+    void theMonitorRefusesAServerThatFailsTheEnvironmentsTlsMode() throws Exception {
+        database.apply();
+        Map<String, String> entries = Map.of(
+                "databases",
+                "shop",
+                "database.shop.jdbc.url",
+                "jdbc:postgresql://127.0.0.1:" + database.port() + "/" + database.name());
+        for (String mode : List.of("prefer", "verify-full")) {
+            ConfigurationFile file = ConfigurationFile.of("test", entries, Map.of("PGSSLMODE", mode));
+            try (PostgresReader reader = new PostgresReader(
+                    ConfigurationReader.read(file, Set.of()).databases().get(0))) {
+                assertThat(reader.read().value().isPresent()).as(mode).isEqualTo(mode.equals("prefer"));
+            }
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"transaction,extra_float_digits", "transaction,options", "session,extra_float_digits"})
     @RequiresProgram("pgbouncer")
