@@ -29,6 +29,7 @@ import org.apache.kafka.common.metrics.PluginMetrics;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.DataException;
+import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -186,7 +187,9 @@ public final class OutboxRouter<R extends ConnectRecord<R>> extends EventRouter<
                     + ". To hold only its aggregate, the task needs "
                     + bound.task.lackedForHolds().orElseThrow()));
         }
-        DeadLetterRecord letter = bound.router.deadLetter(verdict);
+        boolean masked = !bound.settings.unmaskedLetters() && bound.task.mayMask(record);
+        Map<String, ?> offset = record instanceof SourceRecord source ? source.sourceOffset() : null;
+        DeadLetterRecord letter = bound.router.deadLetter(verdict, masked, offset == null ? Map.of() : offset);
         WholeCopyRule rule = new WholeCopyRule(bound.settings);
         Supplier<RowProtection> keepRow = () -> bound.task.keepOnlyCopy(record, verdict);
         rule.enforce(verdict, letter, keepRow);

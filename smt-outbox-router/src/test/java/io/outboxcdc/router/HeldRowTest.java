@@ -46,7 +46,9 @@ class HeldRowTest {
         assertThat(release(option, column)).isInstanceOfSatisfying(Verdict.DeadLetter.class, letter -> {
             assertThat(letter.reason()).isEqualTo(DeadLetterReason.COLUMN_UNDECODABLE);
             assertThat(letter.column()).contains(column);
-            assertThat(router(SettingsReader.read(Map.of())).deadLetter(letter).value())
+            assertThat(router(SettingsReader.read(Map.of()))
+                            .deadLetter(letter, false, Map.of())
+                            .value())
                     .contains(OutboxRow.ID, "payload");
         });
     }

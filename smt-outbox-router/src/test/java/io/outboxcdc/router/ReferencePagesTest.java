@@ -215,9 +215,13 @@ class ReferencePagesTest {
                 | `outbox.error.column` | the invalid column, if any |
                 | `id` | the event's id, if there is one |
                 | `outbox.source.table` | the row's table, such as `public.outbox`; empty for a logical message |
+                | `outbox.source.database` | the database and its server's system identifier, as `name@identifier`; only from `OutboxConnector` and the relay |
                 | `outbox.source.lsn` | the WAL position, such as `0/16B3748` |
                 | `outbox.source.binlog` | on MySQL and MariaDB, `file:position:row`, except in a snapshot |
                 | `outbox.source.tx` | the transaction id or GTID |
+
+                The tools skip the letters of other databases in a shared topic. A major upgrade, a restored dump or a rename changes a database's own name or identifier.
+                Its earlier letters stay listed if their rows are kept. For the others, set `outbox.former_databases` to their header's value, with `ALTER DATABASE` or in the URL's `options`. Separate several with commas.
 
                 ## Incomplete dead letters
 
@@ -234,6 +238,7 @@ class ReferencePagesTest {
                 | --- | --- |
                 | The row is too large | Raise the [size limits](connector-settings.md#size-limits), including the dead-letter topic's |
                 | The topic expires, is compacted or is missing | Create or alter it with `retention.ms=-1,retention.bytes=-1,cleanup.policy=delete`, and restart the task |
+                | A later transform may mask values | If the topic may have them unmasked, set `dead.letter.unmasked=true` |
                 | A type was dropped | Set the connector's `include.unknown.datatypes=true` |
                 | PostgreSQL refused to record the row | Run `outboxctl schema apply`, connect to the primary, and restart the task |
 
@@ -243,7 +248,11 @@ class ReferencePagesTest {
                 ## Errors after the router
 
                 With `OutboxConnector`, later transforms can change a letter's topic and key, and add headers. They cannot drop it or
-                change its value, so masking does not apply. If a converter rejects part of a letter or heartbeat, that part is written as plain text.
+                change its value. If a converter rejects part of a letter or heartbeat, that part is written as plain text.
+
+                If a later transform may mask values, a letter omits all columns but the id, the key and the types, and is [incomplete](#incomplete-dead-letters).
+                That applies to `MaskField$Value`, `ReplaceField$Value`, `ExtractField$Value` and every transform that the plugin does not know.
+                Set `dead.letter.unmasked=true` to keep the whole row. On MySQL, and in a snapshot under Debezium's class, the router cannot see later transforms.
 
                 | A later transform, converter or schema registry | Result |
                 | --- | --- |

@@ -11,10 +11,13 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 import static io.outboxcdc.router.OutboxRow.CAPTURED_AT;
 import static io.outboxcdc.router.OutboxRow.aRow;
@@ -36,6 +39,11 @@ class TopicCatalogRoutingTest {
             @Override
             public Set<String> names() {
                 return Set.copyOf(topics.keySet());
+            }
+
+            @Override
+            public boolean listsEventTopics() {
+                return true;
             }
 
             @Override
@@ -85,6 +93,22 @@ class TopicCatalogRoutingTest {
         assertThat(router.route(ofType("t0")).topic()).isEqualTo("outbox.event.t0");
         topics.put("outbox.event.t1999", STRICT);
         assertThat(router.route(ofType("t1999")).topic()).isEqualTo("outbox.event.t1999");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"outbox.event., 1, 99", "outbox.event., 100, 0", "outbox.event., 150, 100", "'', 1, 300"})
+    void byDefaultAFloodStopsWhereTopicsCanBeCounted(String prefix, int existing, int created) {
+        IntStream.range(0, existing).forEach(n -> topics.put(prefix + "old" + n, TopicLimits.UNKNOWN));
+        RouterUnderTest router = RouterUnderTest.asShipped("route.topic.replacement", prefix + "${routedByValue}");
+
+        IntStream.range(0, created)
+                .forEach(
+                        n -> assertThat(router.route(ofType("new" + n)).topic()).isEqualTo(prefix + "new" + n));
+
+        if (!prefix.isEmpty()) {
+            router.refuse(ofType("more"), DeadLetterReason.TOO_MANY_TOPICS);
+        }
+        assertThat(router.route(ofType("old0")).topic()).isEqualTo(prefix + "old0");
     }
 
     @Test

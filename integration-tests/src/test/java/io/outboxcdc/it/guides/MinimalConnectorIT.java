@@ -65,7 +65,7 @@ class MinimalConnectorIT {
         restartWithDefaults(stack, Map.of());
     }
 
-    private static void restartWithDefaults(LocalStack stack, Map<String, String> exceptions) throws IOException {
+    static void restartWithDefaults(LocalStack stack, Map<String, String> exceptions) throws IOException {
         stack.connectProcess().stop();
         Path file = stack.workFolder().resolve("connect/worker.properties");
         Map<String, String> settings = SecuredPipeline.properties(Files.readString(file));

@@ -48,6 +48,6 @@ public class WireContractIT extends OperatedPipeline {
     /** Hides ids, times and positions. */
     private static String masked(String text) {
         return text.replaceAll(
-                "[-0-9a-f]{36}|\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z|0/[0-9A-F]+|(?<=tx=|ce_sequence=)\\S+", "*");
+                "[-0-9a-f]{36}|\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z|0/[0-9A-F]+|(?<=tx=|database=|ce_sequence=)\\S+", "*");
     }
 }

@@ -2,6 +2,7 @@ package io.outboxcdc.pipeline.deadletter;
 
 import io.outboxcdc.pipeline.kafka.RecordText;
 import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.sql.internal.task.LetterOrigin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 import java.util.List;
@@ -59,6 +60,11 @@ public record DeadLetter(ConsumerRecord<?, ?> record) {
                 .filter(outbox -> named.map(name -> name.equals(outbox.toString()) || name.equals(outbox.name()))
                         .orElse(true))
                 .findFirst();
+    }
+
+    /** The database that it came from. Empty if its publisher did not know the server. */
+    Optional<String> origin() {
+        return RecordText.header(record.headers(), LetterOrigin.HEADER);
     }
 
     /** Empty for a logical message. */

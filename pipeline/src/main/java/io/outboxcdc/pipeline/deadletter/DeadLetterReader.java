@@ -153,9 +153,9 @@ public final class DeadLetterReader {
         return List.copyOf(otherTables);
     }
 
-    private void skip(DeadLetter letter) {
+    private void skip(String table) {
         if (otherTables.size() < MAX_OTHER_TABLES) {
-            letter.table().ifPresent(otherTables::add);
+            otherTables.add(table);
         }
     }
 
@@ -179,17 +179,17 @@ public final class DeadLetterReader {
         if (range.start() >= range.end() || journals.isEmpty()) {
             return;
         }
-        LetterOwners owners =
-                LetterOwners.read(journals.values().iterator().next().connection(), List.copyOf(journals.keySet()));
+        Connection connection = journals.values().iterator().next().connection();
+        LetterOwners owners = LetterOwners.read(connection, List.copyOf(journals.keySet()));
+        ForeignLetters foreign = new ForeignLetters(connection, owners.outboxes());
         kafka.read(range, records -> {
             Map<TableId, List<DeadLetter>> letters = new LinkedHashMap<>();
-            records.stream()
-                    .map(DeadLetter::new)
+            foreign.without(records.stream().map(DeadLetter::new).toList(), this::skip)
                     .forEach(letter -> owners.of(letter)
                             .ifPresentOrElse(
                                     outbox -> letters.computeIfAbsent(outbox, first -> new ArrayList<>())
                                             .add(letter),
-                                    () -> skip(letter)));
+                                    () -> letter.table().ifPresent(this::skip)));
             for (Map.Entry<TableId, List<DeadLetter>> group : letters.entrySet()) {
                 Map<UUID, String> states =
                         Objects.requireNonNull(journals.get(group.getKey())).resolutions(group.getValue());

@@ -142,11 +142,11 @@ public record KeptRows(Connection connection, TableId outbox) {
                 partition);
         LetterOwners owners = LetterOwners.read(connection, List.of(outbox));
         kafka.read(range.from(next), records -> {
-            List<DeadLetter> letters = records.stream()
-                    .map(DeadLetter::new)
-                    .filter(letter ->
-                            owners.of(letter).isPresent() && letter.id().indexOf(0) < 0)
-                    .toList();
+            List<DeadLetter> letters = new ForeignLetters(connection, List.of(outbox))
+                    .without(records.stream().map(DeadLetter::new).toList(), table -> {}).stream()
+                            .filter(letter ->
+                                    owners.of(letter).isPresent() && letter.id().indexOf(0) < 0)
+                            .toList();
             Set<UUID> resolved = DeadLetterJournal.of(connection, outbox)
                     .resolutions(letters)
                     .keySet();

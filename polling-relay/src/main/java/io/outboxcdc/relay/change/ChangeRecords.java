@@ -2,6 +2,7 @@ package io.outboxcdc.relay.change;
 
 import io.outboxcdc.relay.core.EventRow;
 import io.outboxcdc.sql.TableName;
+import io.outboxcdc.sql.internal.task.LetterOrigin;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
@@ -10,6 +11,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Converts a row to the change record that Debezium's PostgreSQL connector would emit for its INSERT. The LSN and the
@@ -24,6 +26,7 @@ public final class ChangeRecords {
     private final Schema change;
     private final String name;
     private final String database;
+    private final Map<String, String> server;
     private final String topic;
 
     /**
@@ -32,11 +35,13 @@ public final class ChangeRecords {
      * @param columns in the order of {@link EventRow#values}
      * @param name the equivalent of the connector's {@code topic.prefix}
      */
-    public ChangeRecords(List<OutboxColumn> columns, String name, String database, TableName table) {
+    public ChangeRecords(
+            List<OutboxColumn> columns, String name, String database, Map<String, String> server, TableName table) {
         this.table = table;
         this.columns = List.copyOf(columns);
         this.name = name;
         this.database = database;
+        this.server = Map.copyOf(server);
         this.topic = name + "." + table.schema() + "." + table.table();
         SchemaBuilder builder = SchemaBuilder.struct().optional().name(topic + ".Value");
         columns.forEach(column -> builder.field(column.name(), column.type().schema()));
@@ -66,6 +71,11 @@ public final class ChangeRecords {
     }
 
     /** The routed columns, in the order of {@link EventRow#values}. */
+    /** The database, as a dead letter names it. */
+    public Optional<String> origin() {
+        return LetterOrigin.of(database, server);
+    }
+
     public List<OutboxColumn> columns() {
         return columns;
     }
@@ -92,7 +102,7 @@ public final class ChangeRecords {
                 .put("source", origin)
                 .put("op", "c")
                 .put("ts_ms", now.toEpochMilli());
-        return new SourceRecord(Map.of(), Map.of(), topic, null, null, null, change, value);
+        return new SourceRecord(Map.of(), server, topic, null, null, null, change, value);
     }
 
     /**

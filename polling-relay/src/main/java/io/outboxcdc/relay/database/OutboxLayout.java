@@ -4,6 +4,7 @@ import io.outboxcdc.relay.change.ColumnType;
 import io.outboxcdc.relay.change.OutboxColumn;
 import io.outboxcdc.sql.TableName;
 import io.outboxcdc.sql.internal.task.Jdbc;
+import io.outboxcdc.sql.internal.task.LetterOrigin;
 import io.outboxcdc.sql.internal.task.UpgradeCheck;
 
 import java.sql.Connection;
@@ -18,13 +19,20 @@ import java.util.Optional;
  * The structure of the outbox, as read from the database.
  *
  * @param database the database's name
+ * @param server what identifies its server in a dead letter
  * @param shards the number of shards
  * @param columns the columns passed to the router
  * @param takenOver whether another publisher, such as the connector, is responsible for new events
  * @param role the relay's database role
  */
 public record OutboxLayout(
-        String database, TableName table, int shards, List<OutboxColumn> columns, boolean takenOver, String role) {
+        String database,
+        Map<String, String> server,
+        TableName table,
+        int shards,
+        List<OutboxColumn> columns,
+        boolean takenOver,
+        String role) {
 
     /** The query of {@link #isTakenOver}. Parameter: the table. */
     static final String TAKEN_OVER =
@@ -78,6 +86,7 @@ public record OutboxLayout(
         }
         return Optional.of(new OutboxLayout(
                 text(connection, "SELECT current_database()::text"),
+                LetterOrigin.serverOf(connection),
                 table,
                 countShards(connection, table),
                 columns,

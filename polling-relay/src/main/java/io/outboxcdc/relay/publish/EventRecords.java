@@ -11,6 +11,7 @@ import io.outboxcdc.router.internal.smt.model.BinaryText;
 import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import io.outboxcdc.router.internal.smt.model.HeaderNames;
 import io.outboxcdc.router.internal.smt.validate.SettingsReader;
+import io.outboxcdc.sql.internal.task.LetterOrigin;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.connect.header.Header;
@@ -88,7 +89,11 @@ public final class EventRecords {
      */
     public ProducerRecord<byte[], byte[]> of(EventRow row, Instant now) {
         if (!row.unfetched().isEmpty()) {
-            return oversized.deadLetter(row, now);
+            ProducerRecord<byte[], byte[]> letter = oversized.deadLetter(row, now);
+            changes.origin()
+                    .ifPresent(origin ->
+                            letter.headers().add(LetterOrigin.HEADER, origin.getBytes(StandardCharsets.UTF_8)));
+            return letter;
         }
         SourceRecord change = changes.of(row, now);
         SourceRecord routed = router.apply(change);

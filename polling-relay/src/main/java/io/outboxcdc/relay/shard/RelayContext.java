@@ -70,7 +70,12 @@ public record RelayContext(
     /** Creates the record converter for an outbox with this layout. */
     public static EventRecords records(Configuration configuration, OutboxLayout layout, Map<String, String> router) {
         return new EventRecords(
-                new ChangeRecords(layout.columns(), configuration.sourceName(), layout.database(), layout.table()),
+                new ChangeRecords(
+                        layout.columns(),
+                        configuration.sourceName(),
+                        layout.database(),
+                        layout.server(),
+                        layout.table()),
                 router);
     }
 }

@@ -44,6 +44,7 @@ class BatchSenderTest implements BatchSender.Transactions {
                             new OutboxColumn("payload", ColumnType.JSON)),
                     "outbox",
                     "shop",
+                    Map.of(),
                     TableName.OUTBOX),
             Map.of("dead.letter.topic", "letters"));
     private final List<EventRow> written = new ArrayList<>();

@@ -227,7 +227,7 @@ class RefusedBacklogTest {
                 new OutboxColumn("payload", ColumnType.JSON),
                 new OutboxColumn("route", ColumnType.TEXT));
         return new EventRecords(
-                new ChangeRecords(columns, "outbox", "shop", TableName.OUTBOX),
+                new ChangeRecords(columns, "outbox", "shop", Map.of(), TableName.OUTBOX),
                 Map.of("dead.letter.topic", "letters", "route.by.field", column));
     }
 }

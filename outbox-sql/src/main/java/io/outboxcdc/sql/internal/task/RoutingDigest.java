@@ -17,7 +17,7 @@ public final class RoutingDigest {
      * audit does not report absent events as lost around a change of the digest.
      */
     private static final Pattern IGNORED =
-            Pattern.compile("transforms\\.[^.]+\\.(max\\.record\\.bytes|topic\\.partitions"
+            Pattern.compile("transforms\\.[^.]+\\.(max\\.record\\.bytes|topic\\.partitions|dead\\.letter\\.unmasked"
                     + "|(hold|tracing|table\\.fields?\\.additional|table\\.json|table\\.expand)\\..*)"
                     + "|.*(password|secret|token|credentials|user\\.info|jaas\\.config|\\.key)");
 

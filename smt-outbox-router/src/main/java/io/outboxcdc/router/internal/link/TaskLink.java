@@ -66,6 +66,11 @@ public interface TaskLink extends SourceCatalog {
         return letter;
     }
 
+    /** Whether a later transform may mask a part of an event. It cannot do that to a dead letter, whose value is one text. */
+    default boolean mayMask(ConnectRecord<?> change) {
+        return false;
+    }
+
     /** False if this topic may delete dead letters, by retention or compaction. */
     default boolean keepsLetters(String topic) {
         return true;

@@ -1,16 +1,21 @@
 package io.outboxcdc.router.internal.upstream;
 
 import org.apache.kafka.common.metrics.Metrics;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The methods and constructors that are not accessible. */
 public final class PrivateMethods {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PrivateMethods.class);
 
     private PrivateMethods() {}
 
@@ -19,6 +24,21 @@ public final class PrivateMethods {
         Method commit = boundaries.getClass().getMethod("maybeCommitFinalTransaction");
         commit.setAccessible(true);
         return commit;
+    }
+
+    /** Stores the offsets of an at-least-once task's acknowledged records. Empty if this runtime has no such method. */
+    public static Optional<Runnable> commitOffsets(Object workerTask) {
+        return Stream.of(workerTask.getClass().getMethods())
+                .filter(method -> method.getName().equals("commitOffsets") && method.getParameterCount() == 0)
+                .filter(Method::trySetAccessible)
+                .findFirst()
+                .map(commit -> () -> {
+                    try {
+                        commit.invoke(workerTask);
+                    } catch (ReflectiveOperationException e) {
+                        LOG.warn("Cannot store the offsets now. The worker's next commit tries again.", e);
+                    }
+                });
     }
 
     /** Makes Debezium's JDBC offset store read its table again. */

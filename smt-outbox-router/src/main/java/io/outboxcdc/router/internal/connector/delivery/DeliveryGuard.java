@@ -140,6 +140,7 @@ public final class DeliveryGuard {
         watch.producer.beforePoll();
         watch.promptFlush.ifPresent(PromptFlush::request);
         chain.ifPresent(GuardedChain::throwIfFailed);
+        watch.earlyOffsets.ifPresent(EarlyOffsets::storeIfDue);
         watch.catalog.refreshAhead();
         if (watch.catalog.wasDenied()) {
             disabled.add(Safeguard.TOPIC_LIMITS, "Kafka denies access");

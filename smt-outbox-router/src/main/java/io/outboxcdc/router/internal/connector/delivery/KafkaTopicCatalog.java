@@ -68,6 +68,7 @@ final class KafkaTopicCatalog implements TopicCatalog {
     }
 
     private final Admin admin;
+    private final boolean listsEventTopics;
     private final Map<String, Cached<TopicLimits>> limits = new ConcurrentHashMap<>();
     private Cached<Set<String>> names = new Cached<>(Set.of(), Duration.ZERO);
     private final Map<String, Cached<Request>> prefetched = new HashMap<>();
@@ -76,8 +77,14 @@ final class KafkaTopicCatalog implements TopicCatalog {
     private volatile boolean denied;
 
     /** The caller closes the client. */
-    public KafkaTopicCatalog(Admin admin) {
+    public KafkaTopicCatalog(Admin admin, boolean listsEventTopics) {
         this.admin = admin;
+        this.listsEventTopics = listsEventTopics;
+    }
+
+    @Override
+    public boolean listsEventTopics() {
+        return listsEventTopics;
     }
 
     /** Renews the limits in the background when that is due, so that {@link #limits} need not wait. Never blocks. */

@@ -3,6 +3,7 @@ package io.outboxcdc.router.internal.connector.delivery;
 import io.outboxcdc.router.internal.connector.DaemonThreads;
 import io.outboxcdc.router.internal.connector.acks.KafkaLogs;
 import io.outboxcdc.router.internal.connector.acks.LossDetector;
+import io.outboxcdc.router.internal.link.LaterTransforms;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.producer.Producer;
@@ -39,15 +40,17 @@ final class ProducerWatch {
     final GuardedProducer producer;
     final Optional<String> offsetsTopic; // present only with transactions
     final Optional<PromptFlush> promptFlush;
+    final Optional<EarlyOffsets> earlyOffsets;
     private final ScheduledExecutorService watchdog;
 
     ProducerWatch(WorkerTaskAccess worker, Map<String, String> settings) throws ReflectiveOperationException {
         this.settings = settings;
         offsetsTopic = worker.transactionalOffsetsTopic();
         config = worker.producerConfig();
+        earlyOffsets = worker.earlyOffsets();
         Producer<byte[], byte[]> original = worker.producer();
         admin = adminOf(config);
-        catalog = new KafkaTopicCatalog(admin);
+        catalog = new KafkaTopicCatalog(admin, !new LaterTransforms(settings).mayRename());
         // With fewer acks, an acknowledged record can be past the end that Kafka reports.
         losses = Set.of("all", "-1").contains(config.getString(ProducerConfig.ACKS_CONFIG))
                 ? Optional.of(new LossDetector(new KafkaLogs(admin, adminSettings(config))))

@@ -2,13 +2,14 @@ package io.outboxcdc.router.internal.connector.delivery;
 
 import io.outboxcdc.router.internal.connector.hold.HoldOptions;
 import io.outboxcdc.router.internal.connector.output.OutageWait;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.config.AbstractConfig;
+
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.config.AbstractConfig;
 
 /** The {@link TaskTopics} of a task of Debezium's own connector classes. Its router opens it, and uses it on the task's thread. */
 public final class StockTopics implements AutoCloseable {
@@ -28,7 +29,7 @@ public final class StockTopics implements AutoCloseable {
         this.thread = thread;
         this.task = task;
         admin = ProducerWatch.adminOf(task.producer);
-        topics = new TaskTopics(admin, new KafkaTopicCatalog(admin), task.settings, task.mayCreate, task.outage);
+        topics = new TaskTopics(admin, new KafkaTopicCatalog(admin, false), task.settings, task.mayCreate, task.outage);
         HoldOptions routers = new HoldOptions(task.settings);
         namesAreFinal = routers.endsWithRouter();
         topics.protectLetters(routers.letterTopics());

@@ -20,6 +20,8 @@ import java.util.concurrent.TimeUnit;
 /** Reaches the producer and the transactions of the worker's object for this task. */
 record WorkerTaskAccess(Object worker, Object workerTask) {
 
+    private static final String FLUSH_INTERVAL = "offset.flush.interval.ms";
+
     static WorkerTaskAccess of(SourceTask task, SourceTaskContext context) throws ReflectiveOperationException {
         Object worker =
                 ConnectField.WORKER.of(ConnectField.CONFIG_TRANSFORMER.of(ConnectField.CONFIG_STATE.of(context)));
@@ -77,7 +79,16 @@ record WorkerTaskAccess(Object worker, Object workerTask) {
     }
 
     long offsetFlushIntervalMillis() throws ReflectiveOperationException {
-        return ((AbstractConfig) ConnectField.WORKER_CONFIG.of(workerTask)).getLong("offset.flush.interval.ms");
+        return ((AbstractConfig) ConnectField.WORKER_CONFIG.of(workerTask)).getLong(FLUSH_INTERVAL);
+    }
+
+    /** Empty with transactions, which store their own offsets, and if the user has chosen the worker's interval. */
+    Optional<EarlyOffsets> earlyOffsets() throws ReflectiveOperationException {
+        AbstractConfig config = (AbstractConfig) ConnectField.WORKER_CONFIG.of(workerTask);
+        if (transactionalOffsetsTopic().isPresent() || config.originals().containsKey(FLUSH_INTERVAL)) {
+            return Optional.empty();
+        }
+        return PrivateMethods.commitOffsets(workerTask).map(commit -> new EarlyOffsets(commit, System::nanoTime));
     }
 
     /** The worker's {@code topic.creation.enable}. */

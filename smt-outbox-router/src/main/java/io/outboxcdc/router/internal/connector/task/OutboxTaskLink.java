@@ -13,6 +13,7 @@ import io.outboxcdc.router.internal.connector.hold.RedriveJournal;
 import io.outboxcdc.router.internal.connector.hold.RoutingReport;
 import io.outboxcdc.router.internal.connector.hold.TaskHolds;
 import io.outboxcdc.router.internal.connector.output.RejectionHistory;
+import io.outboxcdc.router.internal.link.LaterTransforms;
 import io.outboxcdc.router.internal.link.RejectedException;
 import io.outboxcdc.router.internal.link.TaskLink;
 import io.outboxcdc.router.internal.link.TaskThread;
@@ -44,6 +45,7 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
     private Map<String, String> routerDefaults = Map.of();
     private boolean deferred;
     private boolean maySkip = true;
+    private boolean mayMask;
     private Optional<ColumnCatalog> catalog = Optional.empty();
     private Optional<RedriveJournal> journal = Optional.empty();
     private Optional<KeptRowWriter> keptRows = Optional.empty();
@@ -54,6 +56,11 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
 
     public void routeAs(OutboxName name) {
         routerDefaults = name.routerDefaults();
+    }
+
+    /** To be called before the first record, also by a task that only takes a snapshot. */
+    public void precede(LaterTransforms later) {
+        mayMask = later.mayMask();
     }
 
     /** The guard also lets a dead letter wait out a database outage of any length. To be called before {@link #start}. */
@@ -176,6 +183,11 @@ public final class OutboxTaskLink implements TaskLink, RejectionHistory {
     @Override
     public boolean keepsLetters(String topic) {
         return guard.map(installed -> installed.keepsLetters(topic)).orElse(true);
+    }
+
+    @Override
+    public boolean mayMask(ConnectRecord<?> record) {
+        return mayMask;
     }
 
     @Override

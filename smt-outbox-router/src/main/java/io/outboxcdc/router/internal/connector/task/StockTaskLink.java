@@ -17,6 +17,7 @@ import io.outboxcdc.router.internal.connector.hold.ColumnCatalog;
 import io.outboxcdc.router.internal.connector.hold.DatabaseRetry;
 import io.outboxcdc.router.internal.connector.hold.HoldOptions;
 import io.outboxcdc.router.internal.connector.hold.KeptRowWriter;
+import io.outboxcdc.router.internal.link.LaterTransforms;
 import io.outboxcdc.router.internal.link.TaskLink;
 import io.outboxcdc.router.internal.smt.decode.CurrentColumns;
 import io.outboxcdc.router.internal.smt.decode.TableName;
@@ -147,6 +148,13 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
             topics = StockTopics.open().orElse(null);
         }
         return topics;
+    }
+
+    @Override
+    public boolean mayMask(ConnectRecord<?> record) {
+        return task(record)
+                .filter(config -> new LaterTransforms(settings(config).asMap()).mayMask())
+                .isPresent();
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.outboxcdc.router.internal.connector.hold.HoldOptions;
 import io.outboxcdc.router.internal.connector.offset.CommittedOffset;
 import io.outboxcdc.router.internal.connector.offset.EngineOffsets;
 import io.outboxcdc.router.internal.connector.offset.IdentityRecord;
+import io.outboxcdc.router.internal.link.LaterTransforms;
 import io.outboxcdc.router.internal.upstream.DebeziumField;
 import io.outboxcdc.sql.internal.task.AcksEntry;
 import io.outboxcdc.sql.internal.task.OffsetKey;
@@ -54,6 +55,7 @@ public final class TaskDelivery {
             DisabledSafeguards disabled) {
         this.context = context;
         this.link = link;
+        link.precede(new LaterTransforms(config));
         engine = EngineOffsets.of(context);
         OutboxName.in(config).ifPresent(name -> {
             // The engine applies transforms on other threads, where the router would use another pipeline's topics.

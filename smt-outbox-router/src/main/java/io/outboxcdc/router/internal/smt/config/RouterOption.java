@@ -171,7 +171,8 @@ public enum RouterOption {
             MEDIUM,
             "Maximum number of event topics. A row that needs one more becomes a dead letter. With OutboxConnector, all existing"
                     + " topics that match route.topic.replacement count, and a row for an existing topic is always accepted. With the"
-                    + " stock connector, only topics used since the task started count. By default there is no limit."),
+                    + " stock connector, only topics used since the task started count. By default OutboxConnector allows 100, or 100 more if it starts with"
+                    + " over 100. There is no default if the topic name has no fixed text, or a later transform may change it."),
     TOMBSTONES(
             "route.tombstone.on.empty.payload",
             Group.ROUTER,
@@ -267,6 +268,14 @@ public enum RouterOption {
             LOW,
             "How to handle a dead letter that omits a value or will expire, if its row cannot be recorded as kept: fail fails the task;"
                     + " send continues, which loses the event unless you keep its row yourself."),
+    UNMASKED(
+            "dead.letter.unmasked",
+            Group.SAFETY,
+            "Unmasked dead letters",
+            OptionKind.flag(Check.ANY),
+            LOW,
+            "Whether a dead letter has the whole row even if a later transform may mask a part of its event. By default it then has"
+                    + " only the id, the key and the types."),
     MAX_HELD(
             "hold.max.aggregates",
             Group.SAFETY,

@@ -2,6 +2,7 @@ package io.outboxcdc.router.internal.smt.config;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -24,6 +25,7 @@ public record Settings(
         Choice.OnInvalidEvent onInvalidEvent,
         boolean holdsByDefault,
         Choice.OnIncomplete onIncomplete,
+        boolean unmaskedLetters,
         int maxHeldAggregates,
         String deadLetterTopic,
         int maxRecordBytes,
@@ -47,15 +49,16 @@ public record Settings(
      * @param regex what the whole aggregate type must match
      * @param replacement the topic, as {@link java.util.regex.Matcher#replaceFirst(String)} reads it
      * @param allowedTypes the aggregate types that are events; empty for all
-     * @param maxTopics the number of event topics at which no more are created
+     * @param maxTopics the number of event topics at which no more are created; empty for the default
      * @param anyType whether every type with a legal topic is accepted. As in the stock router, a type that does not match is
      *     then its own topic
      */
-    public record Routing(Pattern regex, String replacement, Set<String> allowedTypes, int maxTopics, boolean anyType) {
+    public record Routing(
+            Pattern regex, String replacement, Set<String> allowedTypes, OptionalInt maxTopics, boolean anyType) {
 
         /** Applies the expression, without any limit. */
         public Routing(Pattern regex, String replacement) {
-            this(regex, replacement, Set.of(), Integer.MAX_VALUE, false);
+            this(regex, replacement, Set.of(), OptionalInt.of(Integer.MAX_VALUE), false);
         }
     }
 

@@ -24,6 +24,7 @@ public final class Envelope {
     private final @Nullable Column capturedAt;
     private final @Nullable Column source;
     private final @Nullable Column sourceName;
+    private final @Nullable Column sourceDatabase;
     private final @Nullable Column sourceTime;
     private final @Nullable Column sourceSequence;
     private final @Nullable Column sourceSchema;
@@ -62,6 +63,7 @@ public final class Envelope {
         source = column(schema, "source");
         Schema position = source == null ? null : source.schema();
         sourceName = column(position, "name");
+        sourceDatabase = column(position, "db");
         sourceTime = column(position, "ts_ms");
         sourceSequence = column(position, "sequence");
         binlogFile = column(position, "file");
@@ -106,6 +108,10 @@ public final class Envelope {
 
     Optional<String> connector(Struct change) {
         return sourceText(sourceName, change);
+    }
+
+    Optional<String> database(Struct change) {
+        return sourceText(sourceDatabase, change);
     }
 
     Optional<String> sequence(Struct change) {

@@ -18,6 +18,10 @@ import java.util.Optional;
  */
 public record OutboxEvent(OutboxTable table, Struct row, Envelope envelope, Struct change) implements Change {
 
+    public Optional<String> database() {
+        return envelope.database(change);
+    }
+
     /** When the connector read the change, in milliseconds since 1970. */
     public @Nullable Long capturedAt() {
         return envelope.capturedAt(change);

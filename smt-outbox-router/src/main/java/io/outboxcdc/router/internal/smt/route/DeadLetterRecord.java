@@ -3,6 +3,7 @@ package io.outboxcdc.router.internal.smt.route;
 import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.decode.Column;
 import io.outboxcdc.router.internal.smt.decode.OutboxEvent;
+import io.outboxcdc.router.internal.smt.decode.OutboxTable;
 import io.outboxcdc.router.internal.smt.decode.SourcePosition;
 import io.outboxcdc.router.internal.smt.header.EventHeader;
 import io.outboxcdc.router.internal.smt.header.RowHeaders;
@@ -10,6 +11,7 @@ import io.outboxcdc.router.internal.smt.json.JsonText;
 import io.outboxcdc.router.internal.smt.model.HeaderNames;
 import io.outboxcdc.router.internal.smt.model.RecordSize;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
+import io.outboxcdc.sql.internal.task.LetterOrigin;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.header.ConnectHeaders;
@@ -22,10 +24,12 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The dead letter for an invalid row. Its broker accepts it: its topic and time are legal, and
@@ -37,6 +41,7 @@ import java.util.stream.Collectors;
  * @param value     the row as one JSON text
  * @param headers   all headers of the record
  * @param complete  whether the value holds the whole event
+ * @param masked    whether it omits what a later transform might have masked
  */
 public record DeadLetterRecord(
         String topic,
@@ -45,7 +50,8 @@ public record DeadLetterRecord(
         String value,
         Headers headers,
         @Nullable Long timestamp,
-        boolean complete) {
+        boolean complete,
+        boolean masked) {
 
     /** Appended to the name of an omitted column, for the member that holds its size. */
     public static final String OMITTED = "_omitted_bytes";
@@ -58,7 +64,13 @@ public record DeadLetterRecord(
 
     private static final int LONGEST_ID_IN_MESSAGE = 64;
 
-    static DeadLetterRecord of(Verdict.DeadLetter letter, Settings settings, TopicCatalog catalog, long now) {
+    static DeadLetterRecord of(
+            Verdict.DeadLetter letter,
+            boolean masked,
+            Optional<String> origin,
+            Settings settings,
+            TopicCatalog catalog,
+            long now) {
         RecordLimits limits = RecordLimits.of(settings, settings.deadLetterTopic(), catalog);
         int maxBytes = limits.maxBytes();
         OutboxEvent event = letter.event();
@@ -70,9 +82,9 @@ public record DeadLetterRecord(
             keySchema = key == null ? null : Schema.STRING_SCHEMA;
         }
         BrokerMessages broker = new BrokerMessages(settings.broker());
-        Headers headers = broker.letterHeaders(headers(letter, maxBytes));
+        Headers headers = broker.letterHeaders(headers(letter, origin, maxBytes));
         long taken = RecordSize.of(headers) + RecordSize.of(key);
-        Set<Column> omitted = omittedColumns(event, maxBytes - taken);
+        Set<Column> omitted = omittedColumns(event, masked, maxBytes - taken);
         String value = render(event, omitted);
         // The trace takes only the room that the row leaves. It comes in the order traceparent, tracestate, baggage.
         Headers trace = RowHeaders.trace(event.headers(), event.spanContext(), settings.spanFormat());
@@ -90,7 +102,8 @@ public record DeadLetterRecord(
                 value,
                 headers,
                 RecordTime.safe(event, now, limits.ofTopic()),
-                omitted.isEmpty() && !event.table().lacksValue(event.row()));
+                omitted.isEmpty() && !event.table().lacksValue(event.row()),
+                masked);
     }
 
     public <R extends ConnectRecord<R>> R replace(R change) {
@@ -117,7 +130,7 @@ public record DeadLetterRecord(
                 + letter.column().map(column -> ", column " + column).orElse("") + ": " + letter.why() + ".";
     }
 
-    private static Headers headers(Verdict.DeadLetter letter, int maxBytes) {
+    private static Headers headers(Verdict.DeadLetter letter, Optional<String> origin, int maxBytes) {
         OutboxEvent event = letter.event();
         SourcePosition source = event.source();
         Headers headers = new ConnectHeaders();
@@ -131,18 +144,22 @@ public record DeadLetterRecord(
         headers.addString(
                 HeaderNames.SOURCE_TABLE,
                 event.isMessage() ? "" : source.table().map(Object::toString).orElse(""));
+        origin.ifPresent(database -> headers.addString(LetterOrigin.HEADER, database));
         source.lsn().ifPresent(lsn -> headers.addString(HeaderNames.SOURCE_LSN, lsn));
         event.binlog().ifPresent(position -> headers.addString(HeaderNames.SOURCE_BINLOG, position.toString()));
         source.transaction().ifPresent(transaction -> headers.addString(HeaderNames.SOURCE_TX, transaction));
         return headers;
     }
 
-    private static Set<Column> omittedColumns(OutboxEvent event, long maxBytes) {
+    private static Set<Column> omittedColumns(OutboxEvent event, boolean masked, long maxBytes) {
         ToLongFunction<Column> size = column -> RecordSize.of(column.of(event.row()));
         // A value that exceeds the limit by itself may be huge, so it is never serialized.
         Set<Column> omitted = event.table().all().stream()
                 .filter(column -> size.applyAsLong(column) > Math.max(maxBytes, ALWAYS_KEPT_BYTES))
                 .collect(Collectors.toCollection(HashSet::new));
+        if (masked) {
+            omitted.addAll(content(event));
+        }
         Comparator<Column> payloadFirst = Comparator.comparing(
                 column -> !column.name().equals(event.table().payload().name()));
         List<Column> candidates = event.table().all().stream()
@@ -157,6 +174,21 @@ public record DeadLetterRecord(
             omitted.add(column);
         }
         return omitted;
+    }
+
+    /** The columns with a value, except those that identify the event. */
+    private static List<Column> content(OutboxEvent event) {
+        OutboxTable table = event.table();
+        List<String> identifying = Stream.of(
+                        table.id(),
+                        table.key(),
+                        table.aggregateType(),
+                        table.eventType().orElse(table.id()))
+                .map(Column::name)
+                .toList();
+        return table.all().stream()
+                .filter(column -> !identifying.contains(column.name()) && column.of(event.row()) != null)
+                .toList();
     }
 
     private static String render(OutboxEvent event, Set<Column> omitted) {

@@ -6,10 +6,13 @@ import io.outboxcdc.router.internal.smt.decode.ChangeReader;
 import io.outboxcdc.router.internal.smt.decode.OutboxEvent;
 import io.outboxcdc.router.internal.smt.decode.SourceCatalog;
 import io.outboxcdc.router.internal.smt.topic.TopicCatalog;
+import io.outboxcdc.sql.internal.task.LetterOrigin;
 import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.errors.DataException;
 
 import java.time.Clock;
+import java.util.Map;
+import java.util.Optional;
 
 /** The routing core: a change record in, a verdict out. It sends and stores nothing, and asks only its two catalogs. Thread-safe. */
 public final class Router {
@@ -55,7 +58,14 @@ public final class Router {
         }
     }
 
-    public DeadLetterRecord deadLetter(Verdict.DeadLetter verdict) {
-        return DeadLetterRecord.of(verdict, settings, topics, clock.millis());
+    /**
+     * Builds the dead letter for a verdict.
+     *
+     * @param masked whether to omit the columns that a later transform might have masked
+     * @param offset the change's source offset, which may name its server
+     */
+    public DeadLetterRecord deadLetter(Verdict.DeadLetter verdict, boolean masked, Map<String, ?> offset) {
+        Optional<String> origin = verdict.event().database().flatMap(name -> LetterOrigin.of(name, offset));
+        return DeadLetterRecord.of(verdict, masked, origin, settings, topics, clock.millis());
     }
 }

@@ -34,12 +34,12 @@ public record WholeCopyRule(Settings settings) {
         }
         OutboxEvent event = verdict.event();
         if (event.isMessage()) {
-            throw failure(verdict, RowProtection.NO_ROW.clause, raiseLimits());
+            throw failure(verdict, RowProtection.NO_ROW.clause, completion(letter));
         }
         RowProtection row = keepRow.get();
         boolean wholeCopyRemains = letter.complete() || row == RowProtection.KEPT;
         if (!wholeCopyRemains && settings.onIncomplete() == Choice.OnIncomplete.FAIL) {
-            String remedy = event.table().lacksValue(event.row()) ? DECODE : raiseLimits();
+            String remedy = event.table().lacksValue(event.row()) ? DECODE : completion(letter);
             throw failure(verdict, row.clause, remedy + ACCEPT);
         }
     }
@@ -56,7 +56,11 @@ public record WholeCopyRule(Settings settings) {
         }
     }
 
-    private String raiseLimits() {
+    private String completion(DeadLetterRecord letter) {
+        if (letter.masked()) {
+            return "A later transform may mask values. If " + settings.deadLetterTopic()
+                    + " may have them unmasked, set the router's " + RouterOption.UNMASKED.key + " to true.";
+        }
         return "Raise max.message.bytes of the event's topic and of " + settings.deadLetterTopic()
                 + ", the producer's max.request.size, and the router's " + RouterOption.MAX_BYTES.key
                 + ". See docs/reference/connector-settings.md#size-limits.";

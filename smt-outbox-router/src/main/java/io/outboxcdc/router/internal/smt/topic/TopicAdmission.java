@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,23 +22,30 @@ final class TopicAdmission {
      */
     private static final int TOPICS_KEPT = 10_000;
 
+    private static final int DEFAULT_LIMIT = 100;
+
     private final TopicCatalog catalog;
     private final Pattern eventTopic;
     private final String deadLetterTopic;
-    private final int maxTopics;
+    private int maxTopics;
+    private boolean awaitsDefault;
     private final Set<String> used = new HashSet<>();
 
     private Set<String> existing = Set.of();
     private final Map<String, String> byCollidingName = new HashMap<>();
     private int eventTopics;
 
-    TopicAdmission(String replacement, String deadLetterTopic, int maxTopics, TopicCatalog catalog) {
+    TopicAdmission(String replacement, String deadLetterTopic, OptionalInt maxTopics, TopicCatalog catalog) {
         this.catalog = catalog;
         this.eventTopic = Pattern.compile(Arrays.stream(Topics.GROUP_REFERENCE.split(replacement, -1))
                 .map(fixed -> Pattern.quote(fixed.replace("\\", "")))
                 .collect(Collectors.joining(".*")));
         this.deadLetterTopic = deadLetterTopic;
-        this.maxTopics = maxTopics;
+        this.maxTopics = maxTopics.orElse(Integer.MAX_VALUE);
+        // Without fixed text in the names, every topic of the cluster would count.
+        awaitsDefault = maxTopics.isEmpty()
+                && catalog.listsEventTopics()
+                && !eventTopic.matcher("").matches();
         used.add(deadLetterTopic);
         index(deadLetterTopic);
     }
@@ -76,6 +84,11 @@ final class TopicAdmission {
             eventTopics = 0;
             names.forEach(this::index);
             used.forEach(this::index);
+            if (awaitsDefault) {
+                // A flood stops at the limit. A pipeline with more topics has grown without one, and may keep growing.
+                maxTopics = eventTopics > DEFAULT_LIMIT ? eventTopics + DEFAULT_LIMIT : DEFAULT_LIMIT;
+                awaitsDefault = false;
+            }
         }
         existing = names;
     }

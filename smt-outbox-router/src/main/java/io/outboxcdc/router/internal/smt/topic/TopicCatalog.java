@@ -12,6 +12,11 @@ public interface TopicCatalog {
         return Set.of();
     }
 
+    /** Whether an event is written to the topic that the router chooses, so that {@link #names} shows the router's topics. */
+    default boolean listsEventTopics() {
+        return false;
+    }
+
     /** The recent limits of a topic; cheap enough to call for every record. */
     default TopicLimits limits(String topic) {
         return TopicLimits.UNKNOWN;

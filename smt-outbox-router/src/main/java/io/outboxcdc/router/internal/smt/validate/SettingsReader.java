@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -118,12 +119,15 @@ public final class SettingsReader {
                         Pattern.compile(required(RouterOption.TOPIC_REGEX)),
                         required(RouterOption.TOPIC_REPLACEMENT),
                         Set.copyOf(entries(RouterOption.ALLOW_LIST)),
-                        values.get(RouterOption.MAX_TOPICS.key) instanceof Integer max ? max : Integer.MAX_VALUE,
+                        values.get(RouterOption.MAX_TOPICS.key) instanceof Integer max
+                                ? OptionalInt.of(max)
+                                : OptionalInt.empty(),
                         stockCompatible()),
                 typeHeader,
                 Choice.parse(Choice.OnInvalidEvent.class, required(RouterOption.ON_INVALID)),
                 !given.contains(RouterOption.ON_INVALID.key),
                 Choice.parse(Choice.OnIncomplete.class, required(RouterOption.ON_INCOMPLETE)),
+                (Boolean) value(RouterOption.UNMASKED),
                 (Integer) value(RouterOption.MAX_HELD),
                 required(RouterOption.DEAD_LETTER_TOPIC),
                 (Integer) value(RouterOption.MAX_BYTES),

@@ -1,0 +1,66 @@
+package io.outboxcdc.pipeline.deadletter;
+
+import io.outboxcdc.pipeline.model.TableId;
+import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
+import io.outboxcdc.sql.internal.task.LetterOrigin;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Removes the dead letters of other databases that share the topic. A major upgrade, a restored dump or a rename changes a database's
+ * own origin too. Its earlier letters are recognized by their kept rows, or by a setting if they have none.
+ */
+record ForeignLetters(Connection connection, List<TableId> outboxes) {
+
+    private static final String FORMER =
+            "SELECT trim(unnest(string_to_array(current_setting('outbox.former_databases', true), ',')))";
+
+    /** Returns the letters of this database in their order, and reports the origin of each other one. */
+    List<DeadLetter> without(List<DeadLetter> letters, Consumer<String> skipped) throws SQLException {
+        if (letters.stream().allMatch(letter -> letter.origin().isEmpty())) {
+            return letters;
+        }
+        Optional<String> current =
+                LetterOrigin.of(Sql.text(connection, "SELECT current_database()"), LetterOrigin.serverOf(connection));
+        if (current.isEmpty()) {
+            return letters;
+        }
+        Set<String> origins = new HashSet<>(Sql.texts(connection, FORMER));
+        origins.add(current.get());
+        Set<String> kept = kept(letters.stream()
+                .filter(letter -> !origins.contains(letter.origin().orElse(current.get())))
+                .map(DeadLetter::id)
+                .filter(id -> id.indexOf(0) < 0)
+                .toArray(String[]::new));
+        List<DeadLetter> own = new ArrayList<>();
+        for (DeadLetter letter : letters) {
+            String origin = letter.origin().orElse(current.get());
+            if (origins.contains(origin) || kept.contains(letter.id())) {
+                own.add(letter);
+            } else {
+                skipped.accept(letter.table().orElse("logical messages") + " in " + origin);
+            }
+        }
+        return own;
+    }
+
+    private Set<String> kept(String[] ids) throws SQLException {
+        Set<String> kept = new HashSet<>();
+        for (TableId outbox : outboxes) {
+            TableId table = Sql.related(outbox, "kept_row");
+            if (ids.length > 0 && new CatalogReader(connection).isReadable(table)) {
+                String query = "SELECT event_id FROM " + table.sql() + " WHERE event_id = ANY (?::text[])";
+                kept.addAll(Sql.texts(connection, query, (Object) ids));
+            }
+        }
+        return kept;
+    }
+}
