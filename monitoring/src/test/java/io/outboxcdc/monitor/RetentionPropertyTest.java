@@ -142,7 +142,7 @@ class RetentionPropertyTest {
                 head,
                 head,
                 head,
-                new ServerSettings("logical", slot.safeWalSize(), MAX_WAL, 60_000, 0, SEGMENT, 10, 1, 10, 1),
+                new ServerSettings("logical", slot.safeWalSize(), MAX_WAL, 60_000, 0, SEGMENT, 10, 1, 10, 1, false),
                 new ServerFacts.Wal(bytes, 0, false, disk, disk, WalCleanup.WORKING),
                 slots,
                 slots,

@@ -48,4 +48,8 @@ public final class OutboxArguments {
     public List<Divergence> divergences() {
         return pipeline.divergences();
     }
+
+    public boolean isAtLeastOnce() {
+        return pipeline.isAtLeastOnce();
+    }
 }

@@ -138,16 +138,26 @@ public final class PipelineArguments {
      * not answer.
      */
     public List<Divergence> divergences() {
+        return deployed().flatMap(found -> found.divergence().stream()).toList();
+    }
+
+    /** Whether a task has recorded that it runs without Kafka transactions, so that a restart can cause duplicates. */
+    public boolean isAtLeastOnce() {
+        return deployed()
+                .flatMap(found -> found.offset().value().flatMap(stored -> stored).stream())
+                .anyMatch(offset -> !offset.worker().exactlyOnce().orElse(true));
+    }
+
+    /** The connector and its shards. */
+    private Stream<ConnectorFacts> deployed() {
         if (file != null || !connect.isGiven()) {
-            return List.of();
+            return Stream.empty();
         }
         String base = connect.name();
         Map<String, ConnectorFacts> all = connectors(base);
         return all.keySet().stream()
                 .filter(name -> name.equals(base) || Shard.of(name).base().equals(base))
-                .flatMap(name -> Stream.ofNullable((name.equals(base) ? all : connectors(name)).get(name)))
-                .flatMap(found -> found.divergence().stream())
-                .toList();
+                .flatMap(name -> Stream.ofNullable((name.equals(base) ? all : connectors(name)).get(name)));
     }
 
     private String chosenName() {

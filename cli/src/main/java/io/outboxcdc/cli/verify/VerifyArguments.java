@@ -135,6 +135,10 @@ final class VerifyArguments {
         return pipeline.divergences();
     }
 
+    boolean isAtLeastOnce() {
+        return pipeline.isAtLeastOnce();
+    }
+
     private Optional<Instant> readSince(Optional<Instant> from) {
         if (lookBack == null) {
             return Optional.empty();

@@ -58,7 +58,9 @@ public final class VerifyCommand extends PipelineCommand {
 
     @Option(
             names = "--at-least-once",
-            description = "Count duplicates without failing, and check the order of first deliveries.")
+            description =
+                    "Count duplicates without failing, and check the order of first deliveries. This is the default"
+                            + " if the connector reports that it delivers at least once.")
     private boolean atLeastOnce;
 
     @Override
@@ -72,6 +74,7 @@ public final class VerifyCommand extends PipelineCommand {
         truncateJsonFile();
         VerifyOptions options = arguments.options(database, kafka.client());
         kafka.requireOwn(options.database(), options.tables(), options.slots());
+        atLeastOnce = atLeastOnce || (options.tables().connector().isPresent() && arguments.isAtLeastOnce());
         PrintWriter out = output.out();
         ProgressLog progress = new ProgressLog(output.err());
         VerifyReport report = new VerifyReport();

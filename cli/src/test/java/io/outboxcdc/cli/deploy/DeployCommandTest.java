@@ -1,6 +1,9 @@
 package io.outboxcdc.cli.deploy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.outboxcdc.cli.Outboxctl;
+import io.outboxcdc.pipeline.connect.file.ConnectorFile;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -11,7 +14,9 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -73,6 +78,37 @@ class DeployCommandTest {
         assertThat(deploy(resource, "--dry-run")).as("%s", err).isZero();
         assertThat(deploy(resource)).isOne();
         assertThat(err.toString()).contains("kubectl apply");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"db.example,,1", "db.example,verify-full,0", "db.example,disable,0", "localhost,,0", "127.0.0.1,,0"})
+    void aRemoteHostNeedsAnSslMode(String host, @Nullable String mode, int exitCode) throws IOException {
+        Path file = shippedWith(
+                mode == null
+                        ? Map.of("database.hostname", host)
+                        : Map.of("database.hostname", host, "database.sslmode", mode));
+
+        assertThat(deploy(file, "--dry-run")).as("%s", err).isEqualTo(exitCode);
+        assertThat(err.toString().contains("[database.sslmode]")).isEqualTo(exitCode == 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,15000000", "20000,1"})
+    void anImplausiblyLargeFileIsRefusedInOneLine(int settings, int length) throws IOException {
+        Map<String, String> more = new HashMap<>();
+        IntStream.range(0, settings).forEach(n -> more.put("s" + n, "x".repeat(length)));
+
+        assertThat(deploy(shippedWith(more), "--dry-run")).isOne();
+        assertThat(err.toString().lines().count()).isOne();
+        assertThat(err.toString()).contains("the limit is");
+    }
+
+    private Path shippedWith(Map<String, String> more) throws IOException {
+        Map<String, String> settings =
+                new HashMap<>(ConnectorFile.parse(Files.readString(SHIPPED)).settings());
+        settings.remove("database.sslmode");
+        settings.putAll(more);
+        return Files.writeString(folder.resolve("changed.json"), new ObjectMapper().writeValueAsString(settings));
     }
 
     private int deploy(Path file, String... more) {

@@ -60,6 +60,9 @@ final class ConnectorCauses {
             return new Inactivity("there is no connector " + name);
         }
         return new Inactivity(sample.waitReason()
+                .or(() -> sample.publication()
+                        .filter(facts -> facts.catalog().server().connectionsTaken())
+                        .map(facts -> "PostgreSQL has no free connection for it (max_connections)"))
                 .filter(reason -> found.get().saysRunning())
                 .map(reason -> "connector " + name + " is RUNNING, but " + reason)
                 .orElseGet(() -> why(name, found.get())));

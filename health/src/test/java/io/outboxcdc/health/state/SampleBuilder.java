@@ -114,6 +114,7 @@ public final class SampleBuilder {
     private OptionalLong diskFree = OptionalLong.empty();
     private long walBytes = 64 * MB;
     private OptionalLong slotLimit = OptionalLong.empty();
+    private boolean connectionsTaken;
     private long maxWalBytes = 32 * MB;
     private Optional<Set<String>> published = Optional.of(Set.of("outbox"));
     private boolean publicationYounger;
@@ -567,6 +568,11 @@ public final class SampleBuilder {
         return this;
     }
 
+    SampleBuilder connectionsTaken() {
+        connectionsTaken = true;
+        return this;
+    }
+
     SampleBuilder maxWal(long bytes) {
         maxWalBytes = bytes;
         return this;
@@ -794,7 +800,8 @@ public final class SampleBuilder {
     }
 
     private ServerSettings settings() {
-        return new ServerSettings("logical", slotLimit, maxWalBytes, timeoutMillis, 0, 16 * MB, 10, 1, 10, 1);
+        return new ServerSettings(
+                "logical", slotLimit, maxWalBytes, timeoutMillis, 0, 16 * MB, 10, 1, 10, 1, connectionsTaken);
     }
 
     PublicationFacts publicationFacts() {

@@ -117,6 +117,10 @@ class StateDecisionTest {
                         healthy().inactive()),
                 Arguments.of(
                         SlotState.INACTIVE,
+                        "max_connections",
+                        healthy().inactive().connectionsTaken()),
+                Arguments.of(
+                        SlotState.INACTIVE,
                         "task 0 of connector main/outbox has FAILED: no space",
                         healthy().inactive().taskFailure("no space")),
                 Arguments.of(

@@ -9,6 +9,7 @@ import io.outboxcdc.demo.run.OrderWriters;
 import io.outboxcdc.demo.run.OutagePolicy;
 import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
+import io.outboxcdc.it.fixture.MockConnect;
 import io.outboxcdc.it.fixture.OutboxRow;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.fixture.TestHome;
@@ -154,6 +155,17 @@ class VerifyIT extends VerifiedPipeline {
 
         verify("--aggregate-type", "repeated").result().expect(NOT_CLEAN);
         verify("--aggregate-type", "repeated", "--at-least-once").result().expect(CLEAN);
+        for (boolean exactlyOnce : List.of(true, false)) {
+            try (MockConnect connect = new MockConnect()) {
+                Map<String, String> config = ConnectorVariant.shipped("outbox-connector.json");
+                config.put("database.dbname", pipeline.stack().postgres().database());
+                connect.put("outbox", config, "RUNNING", Map.of("lsn", 1, "exactly_once", exactlyOnce));
+
+                verify("--aggregate-type", "repeated", "--connect-url", connect.url(), "--connector", "outbox")
+                        .result()
+                        .expect(exactlyOnce ? NOT_CLEAN : CLEAN);
+            }
+        }
     }
 
     @Test

@@ -62,6 +62,7 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
         problems.addAll(WorkerReview.problems(
                 request.settings(), new ConfigCheck(KnownSettings.of(request.settings()), Map.of())));
         problems.addAll(RouterReview.problems(request.settings()));
+        TlsReview.finding(Pipeline.of(request.settings()), Optional.empty()).ifPresent(problems::add);
         return request.applyAccepted(problems);
     }
 
@@ -103,6 +104,7 @@ public record Deployment(ConnectClient connect, ConnectReader connectReader, Dep
                 () -> connectReader.usesExactlyOnce(Pipeline.of(meant)),
                 problems);
         Pipeline pipeline = Pipeline.of(meant);
+        TlsReview.finding(pipeline, existing.map(ConnectorFacts::pipeline)).ifPresent(problems::add);
         List<Finding> checked = Checks.run(pipeline, facts);
         problems.addAll(
                 pipeline.readsBinlog()

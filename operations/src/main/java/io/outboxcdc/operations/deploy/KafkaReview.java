@@ -1,6 +1,7 @@
 package io.outboxcdc.operations.deploy;
 
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.kafka.AdvertisedAddresses;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
 import io.outboxcdc.pipeline.kafka.KafkaCluster;
 import io.outboxcdc.pipeline.kafka.KafkaClusterReader;
@@ -23,6 +24,9 @@ final class KafkaReview {
             // An admin client reports a missing TLS setting only as the death of its thread.
             KafkaClients.check(client);
             return Optional.of(KafkaClusterReader.read(client, List.of(pipeline)));
+        } catch (AdvertisedAddresses.UnreachableException e) {
+            findings.add(Finding.error("KAFKA", "brokers", KafkaClients.failure(client, e), AdvertisedAddresses.FIX));
+            return Optional.empty();
         } catch (KafkaException e) {
             String problem = "cannot list Kafka's topics. " + KafkaClients.failure(client, e);
             findings.add(Finding.error(

@@ -58,6 +58,13 @@ final class WorkerReview {
                     login + ": " + error,
                     "Correct database.user or database.password, or the secret that it refers to." + rotation);
         }
+        if (error.matches("(?s).*(too many (clients|connections)|remaining connection slots).*")) {
+            return Finding.error(
+                    setting,
+                    object,
+                    login + ": " + error,
+                    "Close idle sessions, or raise max_connections or the role's CONNECTION LIMIT.");
+        }
         if (HiddenLoginError.is(setting, error)) {
             return Finding.error(
                     setting,

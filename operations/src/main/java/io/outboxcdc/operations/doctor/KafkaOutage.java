@@ -3,6 +3,7 @@ package io.outboxcdc.operations.doctor;
 import io.outboxcdc.operations.deploy.DeploymentRequest;
 import io.outboxcdc.pipeline.Words;
 import io.outboxcdc.pipeline.check.finding.Finding;
+import io.outboxcdc.pipeline.kafka.AdvertisedAddresses;
 import io.outboxcdc.pipeline.kafka.FirstContact;
 import io.outboxcdc.pipeline.kafka.KafkaClients;
 import org.apache.kafka.common.KafkaException;
@@ -47,6 +48,8 @@ final class KafkaOutage {
                     "the request to Kafka at " + servers + " timed out after "
                             + Words.duration(FirstContact.timeout(client)),
                     "If the brokers or this machine are busy, raise --timeout. Otherwise check the brokers, the network and security.protocol.");
+        } catch (AdvertisedAddresses.UnreachableException e) {
+            return finding(KafkaClients.failure(client, e), AdvertisedAddresses.FIX);
         } catch (KafkaException e) {
             return finding(KafkaClients.failure(client, e), "Correct --bootstrap-servers or --kafka-config.");
         }

@@ -96,6 +96,24 @@ class WorkerReviewTest {
     }
 
     @Test
+    void aServerWithoutAFreeConnectionIsNoProblemOfAccess() {
+        for (String error : List.of(
+                "FATAL: sorry, too many clients already",
+                "FATAL: remaining connection slots are reserved for roles with the SUPERUSER attribute",
+                "FATAL: too many connections for role \"cdc\"")) {
+            ConfigCheck check =
+                    new ConfigCheck(Set.of("database.hostname"), Map.of("database.hostname", List.of(error)));
+
+            assertThat(WorkerReview.problems(Map.of("database.hostname", "db"), check))
+                    .singleElement()
+                    .extracting(Finding::fix)
+                    .asString()
+                    .contains("max_connections")
+                    .doesNotContain("pg_hba.conf");
+        }
+    }
+
+    @Test
     void aLoginErrorThatConnectHidesNamesEachPossibleCause() {
         ConfigCheck check = new ConfigCheck(
                 Set.of("database.hostname"),

@@ -32,7 +32,8 @@ final class TransformChecks {
                     "DEAD_LETTERS_AMONG_EVENTS",
                     "a transform sends dead letters to the event topic " + topic
                             + ": consumers receive them, and they cannot be counted or redriven",
-                    EXEMPT + ".");
+                    "Apply it only to events, with a TopicNameMatches predicate on the router's event topics."
+                            + " That also keeps heartbeats out.");
         }
         if (chain.sharedTopics().isEmpty()) {
             facts.kafka()

@@ -7,6 +7,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -71,7 +72,7 @@ public final class KafkaClients {
     /** Throws {@link KafkaException} unless Kafka answers in time. */
     public static void check(Properties client) {
         try (KafkaConsumer<byte[], byte[]> consumer = consumer(settings(client))) {
-            partitions(consumer, topic -> false);
+            AdvertisedAddresses.requireReachable(consumer, client);
         }
     }
 
@@ -81,12 +82,16 @@ public final class KafkaClients {
 
     /** The partitions of the matching topics, except those that ACLs hide. */
     public static List<TopicPartition> partitions(KafkaConsumer<?, ?> consumer, Predicate<String> topics) {
+        return topics(consumer).entrySet().stream()
+                .filter(topic -> topics.test(topic.getKey()))
+                .flatMap(topic -> topic.getValue().stream())
+                .map(each -> new TopicPartition(each.topic(), each.partition()))
+                .toList();
+    }
+
+    static Map<String, List<PartitionInfo>> topics(KafkaConsumer<?, ?> consumer) {
         try {
-            return consumer.listTopics().entrySet().stream()
-                    .filter(topic -> topics.test(topic.getKey()))
-                    .flatMap(topic -> topic.getValue().stream())
-                    .map(each -> new TopicPartition(each.topic(), each.partition()))
-                    .toList();
+            return consumer.listTopics();
         } catch (OutOfMemoryError e) {
             // The client takes the first bytes of any response for a length, and allocates that much.
             throw new KafkaException("the server is not a Kafka broker, or requires TLS (--kafka-config)", e);

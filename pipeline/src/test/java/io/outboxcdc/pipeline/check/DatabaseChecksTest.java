@@ -80,7 +80,7 @@ class DatabaseChecksTest {
 
     @Test
     void aWalLimitIsAdvisedOnlyWhereTheMonitorCannotDropTheSlot() {
-        server = new ServerSettings("logical", OptionalLong.empty(), 1, 60_000, 0, 1, 10, 1, 10, 1);
+        server = new ServerSettings("logical", OptionalLong.empty(), 1, 60_000, 0, 1, 10, 1, 10, 1, false);
         assertThat(findings()).isEmpty();
 
         Pipeline shipped = pipeline;
@@ -132,7 +132,7 @@ class DatabaseChecksTest {
     }
 
     private static ServerSettings server(String walLevel, int limit) {
-        return new ServerSettings(walLevel, OptionalLong.of(1), 1, 60_000, 0, 1, limit, 1, limit, 1);
+        return new ServerSettings(walLevel, OptionalLong.of(1), 1, 60_000, 0, 1, limit, 1, limit, 1, false);
     }
 
     private static Optional<ReplicationSlot> slot(String plugin, String database, Optional<Integer> pid) {

@@ -57,6 +57,22 @@ class TransformChecksTest {
     }
 
     @Test
+    void theAdviceForASharedTopicLeavesOnlyEventsInIt() {
+        String funnel = "type=RegexRouter regex=.* replacement=all";
+        assertThat(findings(pipeline("outbox,t", funnel, null)))
+                .singleElement()
+                .extracting(Finding::fix)
+                .asString()
+                .contains("TopicNameMatches");
+
+        Pipeline obeyed = pipeline("outbox,t", funnel, "type=TopicNameMatches pattern=outbox[.]event[.].*");
+
+        assertThat(findings(obeyed)).isEmpty();
+        assertThat(obeyed.chain().usualEventTopics()).containsExactly("all");
+        assertThat(obeyed.chain().heartbeats().orElseThrow().topics()).doesNotContain("all");
+    }
+
+    @Test
     void anExistingTopicShowsThatAnUnknownTransformKeepsItsName() {
         assertThat(findings(pipeline("outbox,t", "type=com.example.Own", null), "outbox.dead-letter"))
                 .isEmpty();

@@ -226,7 +226,7 @@ final class Engine {
     }
 
     private ServerSettings settings() {
-        return new ServerSettings("logical", limit, Sample.GB, 60_000, 0, 16 * Sample.MB, 10, 1, 10, 1);
+        return new ServerSettings("logical", limit, Sample.GB, 60_000, 0, 16 * Sample.MB, 10, 1, 10, 1, false);
     }
 
     private SlotFacts slot(Sample sample) {

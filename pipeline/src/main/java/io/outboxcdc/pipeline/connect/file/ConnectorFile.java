@@ -19,6 +19,11 @@ public record ConnectorFile(Optional<String> name, Map<String, String> settings)
 
     private static final String NAME = "name";
 
+    /** Far more than any real connector has. A worker keeps several copies of a configuration in its heap. */
+    private static final int MAX_CHARACTERS = 500_000;
+
+    private static final int MAX_SETTINGS = 1_000;
+
     /** All connectors of a file, and whether Strimzi's operator is meant to deploy them. */
     public record Contents(List<ConnectorFile> connectors, boolean strimzi) {}
 
@@ -83,11 +88,19 @@ public record ConnectorFile(Optional<String> name, Map<String, String> settings)
                 settings.put(setting.getKey(), setting.getValue().asText());
             }
         }
+        requireAtMost(MAX_SETTINGS, settings.size(), "settings");
+        requireAtMost(MAX_CHARACTERS, settings.toString().length(), "characters");
         Optional<String> inside = Optional.ofNullable(settings.remove(NAME));
         Optional<String> outside = Optional.ofNullable(json.path(NAME).textValue());
         if (outside.filter(String::isBlank).isPresent()) {
             throw new IllegalArgumentException("the name is empty");
         }
         return new ConnectorFile(outside.or(() -> inside), Collections.unmodifiableMap(settings));
+    }
+
+    private static void requireAtMost(int limit, int found, String what) {
+        if (found > limit) {
+            throw new IllegalArgumentException("it has " + found + " " + what + ", and the limit is " + limit);
+        }
     }
 }

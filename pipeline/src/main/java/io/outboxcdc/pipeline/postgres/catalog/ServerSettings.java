@@ -10,6 +10,7 @@ import java.util.OptionalLong;
  * @param maxSlotWalKeepBytes empty when there is no limit
  * @param walSenderTimeoutMillis 0 when disabled
  * @param idleSlotTimeoutSeconds 0 when disabled, and before PostgreSQL 18
+ * @param connectionsTaken whether only reserved connections remain
  */
 public record ServerSettings(
         String walLevel,
@@ -21,7 +22,8 @@ public record ServerSettings(
         int maxSlots,
         int usedSlots,
         int maxWalSenders,
-        int usedWalSenders) {
+        int usedWalSenders,
+        boolean connectionsTaken) {
 
     static final String SQL = """
             WITH s AS (SELECT name, setting FROM pg_settings)
@@ -32,7 +34,9 @@ public record ServerSettings(
                 (SELECT setting::bigint FROM s WHERE name = 'wal_sender_timeout') AS sender_timeout,
                 (SELECT setting::bigint FROM s WHERE name = 'idle_replication_slot_timeout') AS idle_timeout,
                 current_setting('max_replication_slots')::int AS max_slots, (SELECT count(*) FROM pg_replication_slots) AS slots,
-                current_setting('max_wal_senders')::int AS max_senders, (SELECT count(*) FROM pg_stat_replication) AS senders
+                current_setting('max_wal_senders')::int AS max_senders, (SELECT count(*) FROM pg_stat_replication) AS senders,
+                (SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend') >= current_setting('max_connections')::int
+                    - (SELECT sum(setting::int) FROM s WHERE name IN ('superuser_reserved_connections', 'reserved_connections')) AS taken
             """;
 
     static ServerSettings of(ResultSet row) throws SQLException {
@@ -47,6 +51,7 @@ public record ServerSettings(
                 row.getInt("max_slots"),
                 row.getInt("slots"),
                 row.getInt("max_senders"),
-                row.getInt("senders"));
+                row.getInt("senders"),
+                row.getBoolean("taken"));
     }
 }
