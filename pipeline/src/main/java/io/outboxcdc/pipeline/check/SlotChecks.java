@@ -39,11 +39,12 @@ final class SlotChecks {
                 "SLOT_MISSING",
                 out.object() + " does not exist: the connector would create it and "
                         + (snapshot
-                                ? "publish the rows that are still in the table"
+                                ? "publish the rows that are still in the table, in any order"
                                 : "miss every row committed before"),
                 "If the slot existed before, run outboxctl slot recover; see " + RECOVER
                         + " If you have changed slot.name, restore it, or see docs/how-to/move-to-a-new-slot.md."
-                        + " For a new pipeline, run outboxctl schema apply. For a table of your own, snapshot.mode=initial with the router's snapshot.events=route publishes its rows."
+                        + " For a new pipeline, run outboxctl schema apply. To publish the rows of your own table in order, create the connector"
+                        + " through Connect's REST API, and then recover its slot."
                         + " If it has no undelivered row, create the slot after the publication:"
                         + " SELECT pg_create_logical_replication_slot('"
                         + pipeline.slot().orElseThrow().replace("'", "''")
