@@ -160,6 +160,20 @@ class EarlierRowsIT extends OperatedPipeline {
         assertDelivered();
     }
 
+    /** A crash or a failover resets the statistics too. */
+    @Test
+    void deletedRowsAreNoticedAfterTheStatisticsWereReset() throws Exception {
+        useOwnTable();
+        write(3);
+        outbox.execute("DELETE FROM outbox");
+        await().atMost(SOON).until(() -> outbox.number("SELECT pg_stat_get_tuples_deleted('outbox'::regclass)") == 3);
+        outbox.execute("SELECT pg_stat_reset_single_table_counters('outbox'::regclass)");
+
+        put();
+
+        awaitRefusal();
+    }
+
     private PrintedAdvice awaitRefusal() throws SQLException {
         String error = FailedTask.awaitCause(connect(), "outbox");
         assertThat(error).contains("SLOT_MISSING");

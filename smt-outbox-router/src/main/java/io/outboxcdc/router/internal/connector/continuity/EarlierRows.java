@@ -26,18 +26,27 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
     private static final String TABLE = """
             SELECT format('%I.%I', nspname, c.relname),
                 has_schema_privilege(n.oid, 'USAGE') AND has_any_column_privilege(c.oid, 'SELECT') AND NOT row_security_active(c.oid),
-                sum(pg_relation_size(part)) > 0, sum(pg_stat_get_tuples_deleted(part)) > 0
+                sum(pg_relation_size(part)) > 0, sum(pg_stat_get_tuples_deleted(part)) > 0,
+                bool_or(pg_relation_size(part) > 0 AND pg_stat_get_tuples_inserted(part) = 0
+                    AND NOT EXISTS (SELECT FROM pg_locks WHERE relation = part AND mode = 'RowExclusiveLock'))
             FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace,
                 LATERAL (SELECT c.oid UNION SELECT relid::oid FROM pg_partition_tree(c.oid)) AS parts (part)
             WHERE nspname = ? AND c.relname = ? AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND lower(attname) = lower(?))
             GROUP BY 1, 2""";
 
-    private record Outbox(String name, boolean readable, boolean hasPages, boolean hadDeletes, boolean publishesRows) {}
+    /** @param uncounted whether it has pages that neither its statistics nor an open transaction explain, as after a crash */
+    private record Outbox(
+            String name,
+            boolean readable,
+            boolean hasPages,
+            boolean hadDeletes,
+            boolean uncounted,
+            boolean publishesRows) {}
 
     /** Throws if a slot that begins at the session's snapshot would skip events. */
     void requireNone(Session session) throws SQLException {
         for (Outbox outbox : outboxes(session)) {
-            requireNone(session, outbox);
+            requireNone(session, outbox, outbox.hadDeletes || outbox.uncounted);
         }
     }
 
@@ -75,6 +84,7 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
                                 row.getBoolean(2),
                                 row.getBoolean(3),
                                 row.getBoolean(4),
+                                row.getBoolean(5),
                                 publishesRows),
                         table.schema(),
                         table.table(),
@@ -91,11 +101,14 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
                 session.execute("BEGIN ISOLATION LEVEL REPEATABLE READ");
                 session.execute("SET TRANSACTION SNAPSHOT '" + exportedSnapshot.get() + "'");
             }
-            requireNone(session);
+            // Rows from after the slot's start add pages before the statistics count them.
+            for (Outbox outbox : outboxes(session)) {
+                requireNone(session, outbox, outbox.hadDeletes);
+            }
         }
     }
 
-    private void requireNone(Session session, Outbox outbox) throws SQLException {
+    private void requireNone(Session session, Outbox outbox, boolean hadRows) throws SQLException {
         boolean hasRows = outbox.readable
                 ? session.one("SELECT EXISTS (SELECT FROM " + outbox.name + ")", row -> row.getBoolean(1))
                 : outbox.hasPages;
@@ -106,7 +119,7 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
                             + ". With snapshot.mode=initial and the router's snapshot.events=route, they are published in any order.");
         }
         // An empty table proves nothing if its writer deletes each row, and a snapshot cannot publish such events.
-        if (!hasRows && outbox.hadDeletes) {
+        if (!hasRows && hadRows) {
             throw refusal(
                     "the events whose rows were deleted from " + outbox.name,
                     "To publish them, insert them again and run: " + StartCheck.recovery(settings) + ".");
