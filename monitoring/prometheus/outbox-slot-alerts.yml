@@ -418,13 +418,13 @@ groups:
           summary: The polling relay is lagging (database {{ $labels.database }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxrelaylate
       - alert: OutboxRelayVeryLate
-        expr: '(outbox_slot_relay_oldest_event_seconds > 300) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxRelayVeryLate", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
+        expr: '(outbox_slot_relay_oldest_event_seconds > 300 or outbox_slot_relay_lost_topics > 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxRelayVeryLate", alertstate="firing"}) and on (database) outbox_slot_database_up == 0)'
         for: 60s
         keep_firing_for: 60s
         labels:
           severity: page
         annotations:
-          summary: Events have waited for the polling relay for five minutes (database {{ $labels.database }})
+          summary: Events have waited five minutes for the polling relay, or their topic was deleted (database {{ $labels.database }})
           runbook_url: docs/how-to/react-to-a-slot-alert.md#outboxrelayverylate
       - alert: OutboxEventsMissing
         expr: '(outbox_slot_audit_missing_events > 0) or (max without (alertname, alertstate, severity) (ALERTS{alertname="OutboxEventsMissing", alertstate="firing"}) and on (database, slot) max by (database, slot) (outbox_slot_state{state="UNKNOWN"}) == 1)'

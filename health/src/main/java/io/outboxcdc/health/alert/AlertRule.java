@@ -185,9 +185,9 @@ public enum AlertRule {
             "The polling relay is lagging"),
     RELAY_VERY_LATE(
             PAGE,
-            above(Metric.RELAY_OLDEST_EVENT_SECONDS, 300),
+            above(Metric.RELAY_OLDEST_EVENT_SECONDS, 300).or(above(Metric.RELAY_LOST_TOPICS, 0)),
             Hold.MINUTE,
-            "Events have waited for the polling relay for five minutes"),
+            "Events have waited five minutes for the polling relay, or their topic was deleted"),
     EVENTS_MISSING(PAGE, above(Metric.AUDIT_MISSING_EVENTS, 0), Hold.NONE, "Committed events are missing from Kafka"),
     EVENTS_DUPLICATED(
             WARNING,

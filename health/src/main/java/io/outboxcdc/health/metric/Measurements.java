@@ -239,6 +239,7 @@ public final class Measurements {
         flag(Metric.RELAY_BACKLOG_KNOWN, facts.isPresent());
         add(Metric.RELAY_WAITING_EVENTS, facts.map(RelayFacts::waiting));
         add(Metric.RELAY_OLDEST_EVENT_SECONDS, facts.map(RelayFacts::oldestSeconds));
+        add(Metric.RELAY_LOST_TOPICS, facts.map(found -> found.lostTopics().size()));
         add(Metric.RELAY_INSTANCES, facts.map(RelayFacts::instances));
     }
 

@@ -86,6 +86,7 @@ public enum Metric {
     RELAY_BACKLOG_KNOWN(Of.DATABASE, "Whether the relay backlog could be read; only with the polling relay"),
     RELAY_WAITING_EVENTS(Of.DATABASE, "Events waiting for the polling relay; estimated for a large backlog"),
     RELAY_OLDEST_EVENT_SECONDS(Of.DATABASE, "Age of the oldest event waiting for the polling relay; 0 if none"),
+    RELAY_LOST_TOPICS(Of.DATABASE, "Deleted topics whose events the polling relay has yet to replay"),
     RELAY_INSTANCES(Of.DATABASE, "Running polling relay instances"),
 
     INBOX_PARKED_MESSAGES(Of.DATABASE, "Parked messages in all inboxes of the database"),

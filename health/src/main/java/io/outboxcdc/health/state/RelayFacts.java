@@ -25,10 +25,13 @@ public record RelayFacts(long waiting, double oldestSeconds, int attempts, int i
                                 + ": see TOPIC_LOST in the relay's log.");
     }
 
-    /** What to do about events that are late. */
+    /** What to do about events that are late or lost. */
     public String next() {
         if (instances == 0) {
             return "Start a polling relay: without one nothing is published.";
+        }
+        if (!lostTopics.isEmpty()) {
+            return "Run the outboxctl replay command from the relay's log.";
         }
         return attempts > 0
                 ? "One of them has failed " + Words.count(attempts, "time")

@@ -25,7 +25,7 @@ class RelayVerdictIT extends WatchedDatabase {
                 "outbox_relay",
                 "INSERT INTO outbox_relay VALUES ('running', 'infinity')",
                 "INSERT INTO outbox_relay_topic VALUES ('outbox.event.order', 'order', 'id', 'cluster')");
-        watch("outbox_monitor");
+        watch("outbox_monitor", "alert.OutboxRelayVeryLate.for=0s");
         assertThat(status()).contains("Relay").doesNotContain("FAILING");
 
         database.runAs("outbox_relay", "UPDATE outbox_relay_topic SET lost_at = now()");
@@ -34,6 +34,7 @@ class RelayVerdictIT extends WatchedDatabase {
         await().atMost(SOON)
                 .ignoreExceptions()
                 .untilAsserted(() -> assertThat(detail().toString()).contains("FAILING", "outbox.event.order"));
+        await().atMost(SOON).untilAsserted(() -> assertThat(alerts()).contains("OutboxRelayVeryLate"));
     }
 
     private String status() {
