@@ -34,7 +34,7 @@ BEGIN
         ('public.outbox_upkeep', 'only_row'), ('public.outbox_retention_mark', 'only_row'),
         ('public.outbox_partition', 'sealed_lsn'), ('public.outbox_shard', 'leased_until'),
         ('public.outbox_relay', 'alive_until'), ('public.outbox_kept_row', 'kept_at'),
-        ('public.outbox_relay_topic', 'lost_at'),
+        ('public.outbox_relay_topic', 'lost_at'), ('public.outbox_kept_copy', 'columns'),
         ('public.outbox_schema_version', 'given'), ('public.outbox_audit_state', 'routed_xid'),
         ('public.outbox_audit_mark', 'before_xid'), ('public.outbox_audit_event', 'found_at'),
         ('public.outbox_large_row', 'row_xmin'), ('public.outbox_letter_scan', 'next_offset')) AS internal (name, marker)

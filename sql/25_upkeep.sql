@@ -8,6 +8,7 @@
 --   outbox_upkeep          one row of settings; change them with UPDATE at any time
 --   outbox_retention_mark  the transaction id up to which all slots have confirmed
 --   outbox_kept_row        events with an unresolved dead letter, whose rows stay; outbox_keep_rows adds them
+--   outbox_kept_copy       copies of the kept rows whose dead letters omit a value, in case another job deletes them
 --   outbox_large_row       expired rows too large for a dead letter; kept until the dead-letter topic has been scanned
 --   outbox_look_at_slots   marks slots that skipped events as having a replay pending
 --   outbox_look_at_columns keeps rows that predate an upgrade or a column change, until the same scan
@@ -83,6 +84,21 @@ BEGIN
 END
 $kept$;
 
+CREATE TABLE IF NOT EXISTS public.outbox_kept_copy (
+    event_id text PRIMARY KEY,
+    columns  json NOT NULL -- each column's name, and its value as text
+);
+
+-- A separate step, because dropping outbox_kept_row also drops the key.
+DO $copies$
+BEGIN
+    IF NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = 'public.outbox_kept_copy'::regclass AND contype = 'f') THEN
+        INSERT INTO public.outbox_kept_row (event_id) SELECT event_id FROM public.outbox_kept_copy ON CONFLICT DO NOTHING;
+        ALTER TABLE public.outbox_kept_copy ADD FOREIGN KEY (event_id) REFERENCES public.outbox_kept_row ON DELETE CASCADE;
+    END IF;
+END
+$copies$;
+
 -- Unlogged, so that a crash or a failover, which can lose rows of outbox_kept_row, makes maintenance check again.
 CREATE UNLOGGED TABLE IF NOT EXISTS public.outbox_large_row (
     event_id    text,
@@ -122,6 +138,7 @@ COMMENT ON COLUMN public.outbox_upkeep.large_row_bytes IS
     'Rows that are larger as JSON stay until the dead-letter topic was checked. NULL: no row waits for that check.';
 COMMENT ON TABLE public.outbox_letter_scan IS 'How far dead letters were read into outbox_kept_row.';
 COMMENT ON TABLE public.outbox_kept_row IS 'Events with an unresolved dead letter. Retention keeps their rows.';
+COMMENT ON TABLE public.outbox_kept_copy IS 'Copies of kept rows whose dead letters are incomplete, for redrive --rebuild.';
 COMMENT ON TABLE public.outbox_retention_mark IS
     'All slots have confirmed every transaction with an id below confirmed_before; once they have confirmed '
     'pending_lsn, also those below pending_before.';
@@ -219,14 +236,15 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $rows$
     SET kept_at = excluded.kept_at, kept_for = array_remove(kept.kept_for, excluded.kept_for[1]) || excluded.kept_for
 $rows$;
 
--- Protects the row of a dead letter that omits a value, and returns whether that row exists. If not, the WAL has the last
+-- Protects and copies the row of a dead letter that omits a value, and returns whether it exists. If not, the WAL has the last
 -- whole copy of the event, and the connector must not confirm it. The connector's role cannot read the outbox itself.
 CREATE OR REPLACE FUNCTION public.outbox_keep_only_copy(event_id text) RETURNS boolean
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET row_security = off AS $copy$
 DECLARE
     sources regclass[] := ARRAY['public.outbox'::regclass];
     source regclass;
-    present boolean;
+    pairs text;
+    copied json;
 BEGIN
     IF (event_id ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$') IS NOT TRUE THEN
         RETURN false;
@@ -237,9 +255,13 @@ BEGIN
             FROM public.outbox_partition WHERE dropped_at IS NULL ORDER BY range_to DESC);
     END IF;
     FOREACH source IN ARRAY array_remove(sources, NULL) LOOP
-        EXECUTE format('SELECT EXISTS (SELECT FROM %s WHERE id = $1)', source) INTO present USING event_id::uuid;
-        IF present THEN
+        SELECT string_agg(format('%L, event.%I::text', attname, attname), ', ') INTO pairs
+        FROM pg_attribute WHERE attrelid = source AND attnum > 0 AND NOT attisdropped;
+        EXECUTE format('SELECT json_object(ARRAY[%s]) FROM %s AS event WHERE id = $1', pairs, source) INTO copied USING event_id::uuid;
+        IF copied IS NOT NULL THEN
             PERFORM public.outbox_keep_rows(ARRAY[event_id]);
+            DELETE FROM public.outbox_kept_copy AS earlier WHERE earlier.event_id = $1;
+            INSERT INTO public.outbox_kept_copy VALUES ($1, copied);
             RETURN true;
         END IF;
     END LOOP;
@@ -569,7 +591,8 @@ END
 $delete$;
 
 CALL public.outbox_adopt(ARRAY['public.outbox_upkeep', 'public.outbox_retention_mark', 'public.outbox_kept_row',
-    'public.outbox_large_row', 'public.outbox_letter_scan'], ARRAY['public.outbox_keep_rows(text[])', 'public.outbox_letter_limit(int)',
+    'public.outbox_kept_copy', 'public.outbox_large_row', 'public.outbox_letter_scan'],
+    ARRAY['public.outbox_keep_rows(text[])', 'public.outbox_letter_limit(int)',
     'public.outbox_release_rows(text[], text)', 'public.outbox_keep_only_copy(text)',
     'public.outbox_kept_query()', 'public.outbox_kept_reason()', 'public.outbox_note_large_rows(regclass, tid[])',
     'public.outbox_look_at_columns()', 'public.outbox_altered_rows()', 'public.outbox_lacks_events(name)', 'public.outbox_audited()',

@@ -173,6 +173,9 @@ BEGIN
         REVOKE ALL ON FUNCTION public.outbox_keep_rows(text[]) FROM PUBLIC;
     END IF;
     GRANT EXECUTE ON FUNCTION public.outbox_keep_rows(text[]) TO outbox_relay, outbox_monitor;
+    IF to_regproc('public.outbox_keep_only_copy') IS NOT NULL THEN
+        GRANT EXECUTE ON FUNCTION public.outbox_keep_only_copy(text) TO outbox_relay;
+    END IF;
     GRANT SELECT ON public.outbox_kept_row TO outbox_relay, outbox_monitor;
     IF to_regclass('public.outbox_hold_decision') IS NOT NULL THEN
         GRANT SELECT, INSERT, UPDATE, DELETE ON public.outbox_held TO outbox_relay;

@@ -21,7 +21,8 @@ DECLARE
     -- No statement uses DROP CASCADE, so an object of yours that depends on one of these stops the script.
     relations constant name[] := ARRAY[
         'outbox_schema_version', 'outbox_slot', 'outbox_slot_log',
-        'outbox_upkeep', 'outbox_retention_mark', 'outbox_kept_row', 'outbox_large_row', 'outbox_letter_scan', 'outbox_partition',
+        'outbox_upkeep', 'outbox_retention_mark', 'outbox_kept_row', 'outbox_kept_copy', 'outbox_large_row', 'outbox_letter_scan',
+        'outbox_partition',
         'outbox_waiting', 'outbox_held', 'outbox_hold_schema', 'outbox_hold_reader', 'outbox_hold_decision',
         'outbox_shard', (parse_ident('public.outbox_relay'))[2], 'outbox_relay_topic',
         'outbox_audit_state', 'outbox_audit_mark', 'outbox_audit_event',
@@ -154,7 +155,7 @@ BEGIN
         WHERE conname IN ('outbox_event_legal', 'outbox_sealed')
           AND refobjid IN (to_regproc('public.outbox_event_is_legal'), to_regproc('public.outbox_refuse'))
         UNION ALL
-        SELECT CASE WHEN relkind = 'v' OR relname = 'outbox_recovery_page' THEN 10 ELSE 11 END,
+        SELECT CASE WHEN relkind = 'v' OR relname IN ('outbox_recovery_page', 'outbox_kept_copy') THEN 10 ELSE 11 END,
             format('DROP %s %s', CASE relkind WHEN 'v' THEN 'VIEW' ELSE 'TABLE' END, oid::regclass)
         FROM pg_class WHERE relnamespace = 'public'::regnamespace AND relname = ANY (relations) AND relowner = 'outbox_owner'::regrole
           AND NOT (relname IN ('outbox_partition', 'outbox_upkeep') AND EXISTS (SELECT FROM pg_partitioned_table WHERE partrelid = events))

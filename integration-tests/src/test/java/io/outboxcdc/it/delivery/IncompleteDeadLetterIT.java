@@ -16,7 +16,9 @@ import java.sql.SQLException;
 import java.util.UUID;
 
 import static io.outboxcdc.it.fixture.ConnectorVariant.ROUTER;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** The slot passes an event only if its topic, its dead letter or a kept row has all of it. */
 @Tag("ci")
@@ -77,6 +79,26 @@ class IncompleteDeadLetterIT extends OperatedPipeline {
         assertThat(topics.idsOf(shipped.letters())).containsExactly(kept);
         assertThat(outbox.text("SELECT string_agg(event_id, ' ') FROM outbox_kept_row"))
                 .isEqualTo(kept.toString());
+    }
+
+    @Test
+    void anOversizedEventIsRedrivenAfterAnotherJobHasEmptiedTheTable() throws Exception {
+        outbox.dropAllChecks();
+        ConvertedOutbox shipped = new ConvertedOutbox(pipeline.stack(), topics, "outbox");
+        shipped.connector("").deploy(connect());
+        shipped.await(shipped.events(), shipped.insert("a", "1"));
+        UUID oversized = shipped.insert("a", OVERSIZED);
+        UUID after = shipped.insert("a", "3");
+        shipped.await(shipped.letters(), oversized);
+        await().atMost(SOON).until(() -> outbox.text("SELECT count(*) FROM outbox_held"), "2"::equals);
+
+        outbox.execute("TRUNCATE outbox");
+        raiseLimits(shipped, shipped.connector(""));
+
+        assertThat(shipped.rebuild(oversized, "").value()).asString(UTF_8).isEqualTo(OVERSIZED);
+        shipped.await(shipped.events(), after);
+        assertThat(topics.idsOf(shipped.events())).hasSize(3).endsWith(oversized, after);
+        assertThat(outbox.text("SELECT count(*) FROM outbox_kept_copy")).isEqualTo("0");
     }
 
     @Test

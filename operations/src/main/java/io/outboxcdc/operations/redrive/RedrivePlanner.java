@@ -8,7 +8,9 @@ import io.outboxcdc.operations.replay.RowOrder;
 import io.outboxcdc.pipeline.deadletter.DeadLetter;
 import io.outboxcdc.pipeline.deadletter.DeadLetterJournal;
 import io.outboxcdc.pipeline.model.ColumnRole;
+import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
+import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 
 import java.sql.SQLException;
 import java.util.HashSet;
@@ -82,6 +84,10 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
             FROM (SELECT *, queued::text AS entry, count(*) OVER (PARTITION BY target, id) AS matches FROM %s AS queued) AS found
             WHERE found.target = plan.target AND plan.event_id = CASE WHEN found.id ~ '[^[:space:]]' THEN found.id ELSE '' END""";
 
+    private static final String USE_COPIES = """
+            UPDATE plan SET body = kept.columns::jsonb FROM %s AS kept
+            WHERE target = ? AND kept.event_id = plan.event AND entry IS NULL""";
+
     /**
      * Marks the events that follow an unresolved dead letter of their aggregate, because redriving them would overtake it. An
      * unselected dead letter may need the same correction as the selected ones, and so belong to the corrected aggregate.
@@ -145,6 +151,7 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
             mark(Fact.SHARED, "'IN_TOPIC' = ANY (facts)");
         }
         published.markUnroutable();
+        useKeptCopies();
         mark(Fact.ROW_DELETED, "entry IS NULL");
         mark(Fact.PARTIAL_LETTER, "entry IS NULL AND body IS NULL");
         if (!options.outOfOrder()) {
@@ -190,6 +197,16 @@ record RedrivePlanner(LetterSource source, RedriveOptions options) {
                         "UPDATE plan SET outcome = ? WHERE outcome = 'REDRIVE' AND facts = ?::text[]",
                         outcome.name(),
                         facts);
+            }
+        }
+    }
+
+    /** A deleted row whose dead letter is incomplete can be rebuilt from the copy that its publisher stored. */
+    private void useKeptCopies() throws SQLException {
+        for (MappedTable table : source.tables()) {
+            TableId copies = Sql.related(table.id(), "kept_copy");
+            if (options.rebuild() && new CatalogReader(source.connection()).isReadable(copies)) {
+                source.execute(USE_COPIES.formatted(copies.sql()), target(table));
             }
         }
     }

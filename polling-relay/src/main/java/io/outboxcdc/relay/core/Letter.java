@@ -3,7 +3,7 @@ package io.outboxcdc.relay.core;
 import java.util.Optional;
 
 /** A row that is published as a dead letter. */
-public record Letter(EventRow row, String reason, boolean blamesType) {
+public record Letter(EventRow row, String reason, boolean blamesType, boolean omitsValue) {
 
     /**
      * The aggregate that this dead letter blocks under {@code on.invalid.event=hold}: none if the row has no key, and

@@ -13,7 +13,21 @@ public record LetterRows(Statements sql, int shard) {
     public void announce(List<Letter> letters, BatchNote note) throws SQLException {
         Object ids = letters.stream().map(letter -> letter.row().id()).toArray(String[]::new);
         sql.run("SELECT {outbox_keep_rows}(?::text[])", ids);
+        for (Letter letter : letters) {
+            if (letter.omitsValue() && canCopyRows()) {
+                sql.run("SELECT {outbox_keep_only_copy}(?)", letter.row().id());
+            }
+        }
         sql.run("UPDATE {outbox_shard} SET letter_batch = ? WHERE shard = ?", note.text(), shard);
+    }
+
+    /** The function is part of the maintenance script, and finds a row by the shipped table's id. */
+    private boolean canCopyRows() throws SQLException {
+        return sql.exists(
+                "SELECT FROM pg_attribute WHERE attrelid = ?::regclass AND attname = 'id' AND atttypid = 'uuid'::regtype"
+                        + " AND has_function_privilege(to_regproc(?), 'EXECUTE')",
+                sql.table().sql(),
+                sql.table().related("keep_only_copy").sql());
     }
 
     /**

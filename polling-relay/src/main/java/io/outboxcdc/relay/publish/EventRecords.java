@@ -10,6 +10,7 @@ import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.model.BinaryText;
 import io.outboxcdc.router.internal.smt.model.DeadLetterReason;
 import io.outboxcdc.router.internal.smt.model.HeaderNames;
+import io.outboxcdc.router.internal.smt.route.DeadLetterRecord;
 import io.outboxcdc.router.internal.smt.validate.SettingsReader;
 import io.outboxcdc.sql.internal.task.LetterOrigin;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -127,7 +128,8 @@ public final class EventRecords {
         }
         String reason =
                 new String(record.headers().lastHeader(DEAD_LETTER_HEADER).value(), StandardCharsets.UTF_8);
+        boolean omitsValue = new String(record.value(), StandardCharsets.UTF_8).contains(DeadLetterRecord.OMITTED);
         return Optional.of(
-                new Letter(row, reason, DeadLetterReason.valueOf(reason).blamesType()));
+                new Letter(row, reason, DeadLetterReason.valueOf(reason).blamesType(), omitsValue));
     }
 }

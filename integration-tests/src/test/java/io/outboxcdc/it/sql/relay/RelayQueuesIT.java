@@ -136,7 +136,7 @@ class RelayQueuesIT extends EachPostgresVersion {
     void retentionKeepsTheRowOfALetter() throws SQLException {
         write("order", 1, 2);
         List<EventRow> next = poll(Set.of());
-        List<Letter> letters = List.of(new Letter(next.get(0), PAYLOAD_MISSING.name(), false));
+        List<Letter> letters = List.of(new Letter(next.get(0), PAYLOAD_MISSING.name(), false, false));
         CleanUp cleanUp = new CleanUp(source, Duration.ZERO, 10, 1_000_000);
         new LetterRows(sql, 0).announce(letters, BatchNote.of(1, next));
         publish(next);
@@ -173,6 +173,23 @@ class RelayQueuesIT extends EachPostgresVersion {
                         + newId + ")");
     }
 
+    @Test
+    void theRowOfAnIncompleteDeadLetterIsCopiedWhereMaintenanceIsInstalled() throws SQLException {
+        write("order", 1);
+        List<EventRow> next = poll(Set.of());
+        List<Letter> letters = List.of(new Letter(next.get(0), "RECORD_TOO_LARGE", false, true));
+        new LetterRows(sql, 0).announce(letters, BatchNote.of(1, next));
+
+        database.install(SqlScripts.bundled()
+                .named(PipelineNames.STANDARD.withOutbox(TABLE))
+                .only("25_upkeep.sql", "65_polling.sql")
+                .with("outbox.polling", "on"));
+        new LetterRows(sql, 0).announce(letters, BatchNote.of(1, next));
+
+        assertThat(operator.run("SELECT columns ->> 'payload' FROM {outbox_kept_copy}"))
+                .containsExactly("1");
+    }
+
     private List<EventRow> poll(Set<AggregateKey> blocked) throws SQLException {
         List<EventRow> next =
                 new ArrayList<>(holds.admit(rows.read(ShardRows.START, blocked, Set.of(), 10, 1_000, 1_000)));
@@ -183,7 +200,7 @@ class RelayQueuesIT extends EachPostgresVersion {
     /** Prepares a batch in which the next event is a letter. */
     private List<EventRow> reject(DeadLetterReason reason) throws SQLException {
         EventRow row = poll(Set.of()).get(0);
-        holds.hold(List.of(new Letter(row, reason.name(), reason.blamesType())));
+        holds.hold(List.of(new Letter(row, reason.name(), reason.blamesType(), false)));
         return List.of(row);
     }
 

@@ -60,7 +60,7 @@ public class SchemaUpgradeIT extends EachPostgresVersion {
                 FROM pg_constraint WHERE conname = 'outbox_event_legal'
             UNION ALL SELECT slot_name FROM pg_replication_slots
             UNION ALL SELECT r::text FROM pg_publication_rel r
-            UNION ALL SELECT tgname FROM pg_trigger WHERE tgname <> 'outbox_number_at_commit'
+            UNION ALL SELECT tgname FROM pg_trigger WHERE NOT tgisinternal AND tgname <> 'outbox_number_at_commit'
             UNION ALL SELECT line FROM pg_proc, string_to_table(prosrc, chr(10)) AS line
                 WHERE proname = 'outbox_emit' AND line ~ 'content[)] >|emit_message|2147483647'
             ORDER BY 1""";

@@ -34,6 +34,7 @@ public final class SupportingTables {
                     "25_upkeep.sql",
                     "delete_old",
                     List.of("upkeep", "retention_mark", "kept_row", "large_row", "letter_scan")),
+            new Script("25_upkeep.sql", "keep_only_copy", List.of("kept_copy")),
             new Script("26_partitions.sql", "drop_partitions", List.of("partition")),
             new Script("57_audit.sql", "replay_count", List.of("audit_state", "audit_mark", "audit_event")));
 
