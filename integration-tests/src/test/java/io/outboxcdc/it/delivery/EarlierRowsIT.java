@@ -1,5 +1,6 @@
 package io.outboxcdc.it.delivery;
 
+import io.outboxcdc.it.fixture.CommandResult;
 import io.outboxcdc.it.fixture.ConnectorVariant;
 import io.outboxcdc.it.fixture.FailedTask;
 import io.outboxcdc.it.fixture.OperatedPipeline;
@@ -11,10 +12,15 @@ import io.outboxcdc.sql.internal.task.Jdbc;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -31,6 +37,7 @@ class EarlierRowsIT extends OperatedPipeline {
 
     private static final String TOPIC = "outbox.event.order";
     private static final String SLOTS = "SELECT count(*) FROM pg_replication_slots";
+    private static final String CREATE_SLOT = "SELECT pg_create_logical_replication_slot('outbox', 'pgoutput')";
 
     enum Advice {
         RECOVER,
@@ -158,6 +165,45 @@ class EarlierRowsIT extends OperatedPipeline {
         run(0, "slot recover --yes --accept-loss");
 
         assertDelivered();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void deployRefusesASlotThatWasCreatedBesideRows(boolean publish, @TempDir Path folder) throws Exception {
+        useOwnTable();
+        write(5);
+        outbox.execute(CREATE_SLOT);
+        write(5);
+
+        CommandResult refused = run(1, deploy(folder));
+        assertThat(refused.text()).contains("[ROWS_BEFORE_SLOT]");
+        PrintedAdvice advice = new PrintedAdvice("ROWS_BEFORE_SLOT", refused.text());
+        if (publish) {
+            settings.put("snapshot.mode", advice.first("snapshot.mode=(\\w+)"));
+            settings.put(ConnectorVariant.ROUTER + "snapshot.events", advice.first("snapshot.events=(\\w+)"));
+            run(0, deploy(folder));
+        } else {
+            written.subList(0, 5).clear();
+            run(0, deploy(folder) + " " + advice.first("(--accept ROWS\\w+)"));
+        }
+
+        await().atMost(SOON).untilAsserted(() -> assertThat(topics.idsOf(TOPIC)).hasSameElementsAs(written));
+    }
+
+    @Test
+    void deployAcceptsRowsThatTheSlotHas(@TempDir Path folder) throws Exception {
+        useOwnTable();
+        outbox.execute(CREATE_SLOT);
+        write(5);
+
+        run(0, deploy(folder));
+
+        assertDelivered();
+    }
+
+    private String deploy(Path folder) throws IOException {
+        return "deploy " + Files.writeString(folder.resolve("outbox.json"), ConnectorVariant.json(settings))
+                + " --connector=outbox";
     }
 
     /** A crash or a failover resets the statistics too. */

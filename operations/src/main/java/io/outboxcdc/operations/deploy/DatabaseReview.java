@@ -136,6 +136,9 @@ final class DatabaseReview {
         boolean idle = context.slot()
                 .filter(found -> found.activePid().isEmpty() && !found.lost())
                 .isPresent();
+        if (idle && context.connector().isPresent() && stored.isEmpty()) {
+            return new FirstStartReview(connection, Pipeline.of(settings), slot).findings();
+        }
         if (!idle || position.isEmpty() || time.isEmpty()) {
             return List.of();
         }
