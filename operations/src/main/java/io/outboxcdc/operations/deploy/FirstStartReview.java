@@ -6,6 +6,7 @@ import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -30,7 +31,8 @@ record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
         }
         List<Finding> findings = new ArrayList<>();
         for (CatalogTable table : new CatalogReader(connection).read(pipeline).tables()) {
-            // The scripts check a registered slot when they create it, and a filter keeps rows from the slot on purpose.
+            // The scripts check a registered slot when they create it, and a filter keeps rows from the slot on
+            // purpose.
             if (!table.hasRegistry() && table.rowFilter().isEmpty()) {
                 findings.addAll(findings(table));
             }
@@ -51,7 +53,8 @@ record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
             return List.of(Finding.error(
                     CODE,
                     object,
-                    object + " has rows from before slot " + slot + ", and the connector has no offset: it would skip them",
+                    object + " has rows from before slot " + slot
+                            + ", and the connector has no offset: it would skip them",
                     "To publish them in any order, set snapshot.mode=initial and the router's snapshot.events=route."
                             + " If they were delivered, deploy with --accept " + CODE + "."));
         } catch (SQLException e) {
@@ -59,7 +62,8 @@ record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
                     "NOT_CHECKED",
                     Finding.Level.INFO,
                     object,
-                    "cannot check whether " + object + " has rows from before slot " + slot + ": " + SqlErrors.firstLine(e),
+                    "cannot check whether " + object + " has rows from before slot " + slot + ": "
+                            + SqlErrors.firstLine(e),
                     "If it may, run outboxctl verify after the deployment."));
         } finally {
             Sql.endTransaction(connection);
@@ -67,9 +71,11 @@ record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
     }
 
     private long slotAge() throws SQLException {
-        boolean mayPeek = Sql.isTrue(connection, "SELECT rolsuper OR rolreplication FROM pg_roles WHERE rolname = current_user");
+        boolean mayPeek =
+                Sql.isTrue(connection, "SELECT rolsuper OR rolreplication FROM pg_roles WHERE rolname = current_user");
         return mayPeek
-                ? Sql.number(connection, FIRST_CHANGES, slot, pipeline.publication().orElse(slot))
+                ? Sql.number(
+                        connection, FIRST_CHANGES, slot, pipeline.publication().orElse(slot))
                 : Sql.number(connection, HORIZON, slot);
     }
 }
