@@ -1,6 +1,5 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
-import io.outboxcdc.router.internal.connector.hold.HoldOptions;
 import io.outboxcdc.router.internal.connector.output.OutageWait;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -23,16 +22,12 @@ public final class StockTopics implements AutoCloseable {
     private final Task task;
     private final Admin admin;
     private final TaskTopics topics;
-    private final boolean namesAreFinal;
 
     private StockTopics(String thread, Task task) {
         this.thread = thread;
         this.task = task;
         admin = ProducerWatch.adminOf(task.producer);
         topics = new TaskTopics(admin, new KafkaTopicCatalog(admin, false), task.settings, task.mayCreate, task.outage);
-        HoldOptions routers = new HoldOptions(task.settings);
-        namesAreFinal = routers.endsWithRouter();
-        topics.protectLetters(routers.letterTopics());
     }
 
     static void register(WorkerTaskAccess worker, Map<String, String> settings) throws ReflectiveOperationException {
@@ -47,11 +42,18 @@ public final class StockTopics implements AutoCloseable {
         return Optional.ofNullable(TASKS.get(thread)).map(task -> new StockTopics(thread, task));
     }
 
-    /** Creates the topic if it is missing, unless a later transform may rename it. */
+    public Map<String, String> settings() {
+        return task.settings;
+    }
+
+    /** Stops the expiry of earlier dead letters. */
+    public void protectLetters(Set<String> letterTopics) {
+        topics.protectLetters(letterTopics);
+    }
+
+    /** Creates the topic, if it is missing. */
     public void beforeEvent(String topic) {
-        if (namesAreFinal) {
-            topics.beforeRecord(topic);
-        }
+        topics.beforeRecord(topic);
     }
 
     /** Whether a dead letter will remain in this topic, which it creates or protects if it can. */

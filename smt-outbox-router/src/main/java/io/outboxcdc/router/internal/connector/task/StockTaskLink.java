@@ -59,6 +59,7 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
     private static final Map<String, List<String>> SIGNAL_TABLES = new ConcurrentHashMap<>();
 
     private @Nullable StockTopics topics;
+    private boolean namesAreFinal;
 
     /** Records the signal tables of a starting task, by its topic prefix. Connect shows a transform only its own options. */
     public static void registerSignalTables(Map<String, String> connector) {
@@ -124,7 +125,7 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
     @Override
     public <R extends ConnectRecord<R>> R publish(R event, Verdict.Publish verdict, boolean expanded) {
         StockTopics opened = openTopics();
-        if (opened != null) {
+        if (opened != null && namesAreFinal) {
             opened.beforeEvent(event.topic());
         }
         return event;
@@ -145,7 +146,12 @@ public final class StockTaskLink implements SignalActionProvider, TaskLink {
 
     private @Nullable StockTopics openTopics() {
         if (topics == null) {
-            topics = StockTopics.open().orElse(null);
+            StockTopics.open().ifPresent(opened -> {
+                topics = opened;
+                HoldOptions routers = new HoldOptions(opened.settings());
+                namesAreFinal = routers.endsWithRouter();
+                opened.protectLetters(routers.letterTopics());
+            });
         }
         return topics;
     }
