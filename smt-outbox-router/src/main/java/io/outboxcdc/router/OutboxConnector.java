@@ -5,7 +5,7 @@ import io.debezium.connector.postgresql.PostgresConnector;
 import io.outboxcdc.router.internal.connector.continuity.IdentityProbe;
 import io.outboxcdc.router.internal.connector.delivery.GuardOption;
 import io.outboxcdc.router.internal.connector.delivery.RequestsInFlight;
-import io.outboxcdc.router.internal.connector.hold.HoldOptions;
+import io.outboxcdc.router.internal.connector.routers.HoldOptions;
 import io.outboxcdc.sql.internal.task.ConnectorDefaults;
 import io.outboxcdc.sql.internal.task.UnsafeSetting;
 import org.apache.kafka.common.config.Config;

@@ -6,7 +6,7 @@ import io.outboxcdc.pipeline.model.TableId;
 import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.table.HeldCount;
 import io.outboxcdc.pipeline.postgres.table.HoldTables;
-import io.outboxcdc.router.internal.connector.hold.HoldOptions;
+import io.outboxcdc.router.internal.connector.routers.HoldOptions;
 import io.outboxcdc.sql.internal.task.TaskCode;
 
 import java.sql.Connection;

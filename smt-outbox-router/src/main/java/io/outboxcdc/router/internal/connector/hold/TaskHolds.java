@@ -3,6 +3,7 @@ package io.outboxcdc.router.internal.connector.hold;
 import io.outboxcdc.router.internal.connector.continuity.ContinuityGuard;
 import io.outboxcdc.router.internal.connector.continuity.StreamSettings;
 import io.outboxcdc.router.internal.connector.delivery.StreamErrors;
+import io.outboxcdc.router.internal.connector.routers.HoldOptions;
 import io.outboxcdc.router.internal.smt.config.Settings;
 import io.outboxcdc.router.internal.smt.decode.SourceCatalog;
 import io.outboxcdc.router.internal.smt.route.Router;

@@ -8,7 +8,7 @@ import io.debezium.heartbeat.HeartbeatConnectionProvider;
 import io.debezium.heartbeat.HeartbeatErrorHandler;
 import io.debezium.pipeline.DataChangeEvent;
 import io.outboxcdc.router.internal.connector.delivery.OrderGuard;
-import io.outboxcdc.router.internal.connector.hold.HoldOptions;
+import io.outboxcdc.router.internal.connector.routers.HoldOptions;
 
 import java.util.Map;
 import java.util.Optional;

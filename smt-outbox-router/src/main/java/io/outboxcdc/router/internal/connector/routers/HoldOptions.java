@@ -1,4 +1,4 @@
-package io.outboxcdc.router.internal.connector.hold;
+package io.outboxcdc.router.internal.connector.routers;
 
 import io.debezium.config.Configuration;
 import io.outboxcdc.router.internal.smt.config.Choice;
@@ -77,7 +77,7 @@ public record HoldOptions(Map<String, String> config) {
     }
 
     /** The settings of the router that holds if it has the tables. Fails if there are {@link #problems}. */
-    Optional<Settings> router() {
+    public Optional<Settings> router() {
         if (!problems().isEmpty()) {
             throw new ConnectException(String.join(" ", problems()));
         }
@@ -104,7 +104,7 @@ public record HoldOptions(Map<String, String> config) {
     }
 
     /** Whether a start without an offset reads the existing rows. */
-    boolean takesSnapshot() {
+    public boolean takesSnapshot() {
         return !value("snapshot.mode").matches("no_data|never");
     }
 

@@ -1,4 +1,4 @@
-package io.outboxcdc.router.internal.connector.hold;
+package io.outboxcdc.router.internal.connector.routers;
 
 import io.outboxcdc.router.OutboxRouter;
 import org.apache.kafka.connect.source.SourceRecord;
