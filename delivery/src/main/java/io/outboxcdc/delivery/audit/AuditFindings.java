@@ -32,6 +32,24 @@ record AuditFindings(AuditStore store, AuditScope scope) {
     /** Longer ids could exceed the size of an index entry. */
     private static final int MAX_ID_LENGTH = 500;
 
+    /** Assigns the held events that no longer wait to a window, which compares them. Call it before Kafka is read. */
+    void assignReleased(Window window) throws SQLException {
+        if (window.isEmpty() || !store.findings().has(store.connection(), "state = 'held'")) {
+            return;
+        }
+        HoldTables holds = HoldTables.of(store.connection(), scope.ids(), true);
+        String released = holds.isEmpty()
+                ? ""
+                : " AND NOT EXISTS (SELECT FROM " + holds.waiting(List.of(store.pipeline()))
+                        + " AS waiting WHERE reason IS NULL AND waiting.event_id = event.event_id)";
+        store.write(() -> Sql.execute(
+                store.connection(),
+                "UPDATE " + store.table("event") + " AS event SET released_xid = ?, found_at = now()"
+                        + " WHERE pipeline = ? AND state = 'held' AND released_xid IS NULL" + released,
+                window.previous().xid(),
+                store.pipeline()));
+    }
+
     /** The routes of the missing and unverified events, whose arrival the audit watches for. */
     List<Route> openRoutes(Routes routes) throws SQLException {
         AuditFindingsTable findings = store.findings();

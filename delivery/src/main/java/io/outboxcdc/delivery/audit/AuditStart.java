@@ -40,6 +40,8 @@ record AuditStart(AuditStore store, AuditScope scope, TopicLog log) {
     private static final String SOME_TYPES =
             "SELECT DISTINCT type FROM (SELECT %s AS type, xmin, %s FROM %s LIMIT 1000) AS event";
 
+    private record Sample(Set<String> destinations, Optional<Checkpoint> earlier) {}
+
     void run() throws SQLException, InterruptedException {
         EventTopics topics = EventTopics.of(scope.pipeline());
         if (topics.origin() == EventTopics.Origin.ROUTER
@@ -47,22 +49,19 @@ record AuditStart(AuditStore store, AuditScope scope, TopicLog log) {
             throw new OperationException("no topic of the connector is visible; check the brokers and their ACLs");
         }
         List<Range> ranges = log.ranges(topics, needed -> false);
-        store.beginScan();
-        Set<String> destinations = someDestinations(topics);
-        Optional<Checkpoint> earlier = beforeRetainedRows();
-        store.connection().setAutoCommit(true);
+        Sample sample = store.scan(() -> new Sample(someDestinations(topics), beforeRetainedRows()));
         // A login that may not read must fail now, or retention would wait for an audit that never advances.
         log.read(
                 ranges.stream()
                         .filter(range -> Destination.matches(
-                                destinations, range.partition().topic()))
+                                sample.destinations(), range.partition().topic()))
                         .map(range -> range.from(range.end() - 1))
                         .toList(),
                 batch -> {});
         store.begin(
                 Checkpoints.routing(scope.pipeline(), scope.tables()),
                 LogPositions.NONE.advance(ranges, Map.of()),
-                earlier,
+                sample.earlier(),
                 scope.bytes(store.connection()) > 0);
     }
 

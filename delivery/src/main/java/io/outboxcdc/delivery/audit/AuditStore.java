@@ -60,26 +60,30 @@ record AuditStore(Connection connection, AuditFindingsTable findings) {
         return findings.pipeline();
     }
 
-    /** Starts a transaction that reads an outbox. The caller ends it. */
-    void beginScan() throws SQLException {
-        connection.setAutoCommit(false);
-        Sql.execute(connection, "SET LOCAL lock_timeout = '5s'; SET LOCAL jit = off");
-        Sql.texts(connection, LIFT_TIMEOUTS, true);
+    /** Runs a transaction that reads an outbox. */
+    <T> T scan(Work<T> work) throws SQLException {
+        return inTransaction("SET LOCAL lock_timeout = '5s'; SET LOCAL jit = off", work);
     }
 
     /** Runs a transaction that excludes other monitors. Its settings are local, for the sake of connection poolers. */
     <T> T write(Work<T> work) throws SQLException {
-        connection.setAutoCommit(false);
-        try {
-            Sql.execute(
-                    connection,
-                    "SET TRANSACTION ISOLATION LEVEL READ COMMITTED, READ WRITE; SET LOCAL synchronous_commit = local; SET LOCAL lock_timeout = '30s'");
-            Sql.texts(connection, LIFT_TIMEOUTS, true);
+        String settings =
+                "SET TRANSACTION ISOLATION LEVEL READ COMMITTED, READ WRITE; SET LOCAL synchronous_commit = local; SET LOCAL lock_timeout = '30s'";
+        return inTransaction(settings, () -> {
             Sql.execute(
                     connection,
                     "INSERT INTO " + table("state")
                             + " (pipeline) VALUES (?) ON CONFLICT (pipeline) DO UPDATE SET checked_at = now()",
                     pipeline());
+            return work.run();
+        });
+    }
+
+    private <T> T inTransaction(String settings, Work<T> work) throws SQLException {
+        connection.setAutoCommit(false);
+        try {
+            Sql.execute(connection, settings);
+            Sql.texts(connection, LIFT_TIMEOUTS, true);
             T result = work.run();
             connection.commit();
             return result;

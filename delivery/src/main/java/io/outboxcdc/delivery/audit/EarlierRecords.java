@@ -65,12 +65,11 @@ final class EarlierRecords {
             String query = "SELECT %s, %s, %s FROM %s AS audited WHERE %s AND "
                     .formatted(table.idText(), created, sharesId, table.id().sql(), window.rows(table));
             queries.put(table, query);
-            store.beginScan();
-            Sql.forEach(
-                    connection,
-                    query + sharesId,
-                    row -> suspects.add(Objects.requireNonNullElse(row.getString(1), "")));
-            connection.setAutoCommit(true);
+            String shared = query + sharesId;
+            store.scan(() -> {
+                Sql.forEach(connection, shared, row -> suspects.add(Objects.requireNonNullElse(row.getString(1), "")));
+                return suspects;
+            });
         }
     }
 

@@ -43,6 +43,11 @@ record Window(List<Checkpoint> history, Mark end, boolean sweep) {
         return history.stream().filter(Checkpoint::complete).reduce(history.get(0), (earlier, later) -> later);
     }
 
+    /** Whether this is a sweep after windows that have skipped backdated rows. */
+    boolean addsBackdatedRows() {
+        return sweep && !previous().complete();
+    }
+
     /** The checkpoint before the transactions of all selected rows. */
     Checkpoint beforeAllRows() {
         return sweep ? lastComplete() : previous();
