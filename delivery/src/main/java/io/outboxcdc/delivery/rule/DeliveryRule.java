@@ -3,6 +3,7 @@ package io.outboxcdc.delivery.rule;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 import static io.outboxcdc.delivery.rule.Outcome.DELIVERED;
@@ -11,7 +12,7 @@ import static io.outboxcdc.delivery.rule.Outcome.NOT_AUDITABLE;
 import static io.outboxcdc.delivery.rule.Outcome.UNVERIFIED;
 import static io.outboxcdc.delivery.rule.Outcome.WITHHELD;
 
-/** Decides a row's outcome from its facts. The Java and the SQL form come from the same table. */
+/** Decides a row's outcome from its facts. {@link FactColumn} applies it to rows that stay in PostgreSQL. */
 public final class DeliveryRule {
 
     /**
@@ -75,19 +76,9 @@ public final class DeliveryRule {
         return UNEXPLAINED;
     }
 
-    /** An SQL expression for the outcome's name, given a condition for each fact that can hold. NULL counts as false. */
-    public static String sql(Map<Fact, String> conditions) {
-        return CASES.stream()
-                .filter(each -> conditions.keySet().containsAll(each.facts()))
-                .map(each -> each.facts().stream()
-                        .map(conditions::get)
-                        .collect(Collectors.joining(") AND (", " WHEN (", ") THEN '" + each.outcome() + "'")))
-                .collect(Collectors.joining("", "CASE WHEN false THEN NULL", " ELSE '" + MISSING + "' END"));
-    }
-
-    /** The SQL condition that a row has this outcome. */
-    public static String is(Outcome outcome, Map<Fact, String> conditions) {
-        return sql(conditions) + " = '" + outcome + "'";
+    public static Outcome outcome(Set<Fact> facts) {
+        return decide(facts.stream().collect(Collectors.toMap(fact -> fact, Fact::text)))
+                .outcome();
     }
 
     private static Case when(Outcome outcome, Fact... facts) {

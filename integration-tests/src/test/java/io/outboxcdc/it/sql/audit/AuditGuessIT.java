@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.outboxcdc.delivery.audit.Audit;
 import io.outboxcdc.delivery.rule.DeliveryRule;
 import io.outboxcdc.delivery.rule.Fact;
+import io.outboxcdc.delivery.rule.FactColumn;
+import io.outboxcdc.delivery.rule.Outcome;
 import io.outboxcdc.health.verdict.Health;
 import io.outboxcdc.it.fixture.Outboxctl;
 import io.outboxcdc.it.sql.fixture.AuditedDatabase;
@@ -314,8 +316,8 @@ class AuditGuessIT extends AuditedDatabase {
                 .filter(n -> Integer.bitCount(n) <= 6)
                 .boxed()
                 .toList();
-        List<String> outcomes =
-                database.query("SELECT " + DeliveryRule.sql(bits) + " FROM unnest(ARRAY" + sets + ") n");
+        List<String> values =
+                database.query("SELECT " + new FactColumn(bits).sql() + " FROM unnest(ARRAY" + sets + ") n");
 
         for (int n = 0; n < sets.size(); n++) {
             Map<Fact, String> known = new EnumMap<>(Fact.class);
@@ -324,8 +326,40 @@ class AuditGuessIT extends AuditedDatabase {
                     known.put(fact, "");
                 }
             }
-            assertThat(outcomes.get(n))
-                    .isEqualTo(DeliveryRule.decide(known).outcome().name());
+            assertThat(DeliveryRule.outcome(FactColumn.decode(Integer.parseInt(values.get(n)))))
+                    .isEqualTo(DeliveryRule.decide(known).outcome());
+        }
+    }
+
+    @Test
+    @Tag("smoke")
+    void theConditionForAnOutcomeSelectsTheRowsThatHaveIt() throws SQLException {
+        List<Fact> facts = List.of(
+                Fact.RECORD,
+                Fact.ACCEPTED,
+                Fact.FOUND_MISSING,
+                Fact.LOST_BY_KAFKA,
+                Fact.FOUND_UNVERIFIED,
+                Fact.VERIFIED,
+                Fact.PASSED,
+                Fact.REROUTED,
+                Fact.REWRITTEN,
+                Fact.LETTERS_LOST);
+        FactColumn column = new FactColumn(facts.stream()
+                .collect(Collectors.toMap(
+                        fact -> fact, fact -> "nullif(n & " + (1 << facts.indexOf(fact)) + ", 0) > 0")));
+
+        for (Outcome outcome : Outcome.values()) {
+            List<String> expected = IntStream.range(0, 1 << facts.size())
+                    .filter(n -> outcome
+                            == DeliveryRule.outcome(facts.stream()
+                                    .filter(fact -> (n & (1 << facts.indexOf(fact))) > 0)
+                                    .collect(Collectors.toSet())))
+                    .mapToObj(String::valueOf)
+                    .toList();
+
+            assertThat(database.query("SELECT n FROM generate_series(0, 1023) n WHERE " + column.hasOutcome(outcome)))
+                    .isEqualTo(expected);
         }
     }
 

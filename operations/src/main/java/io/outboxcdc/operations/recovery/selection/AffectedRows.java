@@ -1,8 +1,8 @@
 package io.outboxcdc.operations.recovery.selection;
 
 import io.outboxcdc.delivery.checkpoint.Checkpoints;
-import io.outboxcdc.delivery.rule.DeliveryRule;
 import io.outboxcdc.delivery.rule.Fact;
+import io.outboxcdc.delivery.rule.FactColumn;
 import io.outboxcdc.delivery.rule.Outcome;
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.operations.replay.InsertOrder;
@@ -162,9 +162,9 @@ final class AffectedRows {
             return Checkpoints.NONE;
         }
         String recent = used.isEmpty() ? "true" : used.sinceLast("xact");
-        String delivered = DeliveryRule.is(
-                Outcome.DELIVERED,
-                Map.of(Fact.RECORD, "seen.replays >= event.replays", Fact.DEAD_LETTER, "letter_xact = xact"));
+        Map<Fact, String> facts =
+                Map.of(Fact.RECORD, "seen.replays >= event.replays", Fact.DEAD_LETTER, "letter_xact = xact");
+        String delivered = new FactColumn(facts).hasOutcome(Outcome.DELIVERED);
         Sql.execute(connection, EXAMINE.formatted(recent, surveyed, delivered));
         progress.say("reading the order of the rows that lack a record");
         select(absent, ABSENT_IDS);

@@ -2,8 +2,8 @@ package io.outboxcdc.operations.recovery.selection;
 
 import io.outboxcdc.delivery.checkpoint.AuditEvidence;
 import io.outboxcdc.delivery.checkpoint.Checkpoints;
-import io.outboxcdc.delivery.rule.DeliveryRule;
 import io.outboxcdc.delivery.rule.Fact;
+import io.outboxcdc.delivery.rule.FactColumn;
 import io.outboxcdc.delivery.rule.Outcome;
 import io.outboxcdc.delivery.table.MappedTable;
 import io.outboxcdc.pipeline.postgres.Sql;
@@ -49,10 +49,11 @@ record ExpiredRows(SelectionScope scope, PassedRange passed) {
         Map<Fact, String> facts = audit.about(ROW);
         facts.remove(Fact.VERIFIED);
         facts.put(Fact.PASSED, passed.contains(ROW.xact(), ROW.time()));
+        String delivered = new FactColumn(facts).hasOutcome(Outcome.DELIVERED);
         String repairs = Sql.isAnyOf(Checkpoints.repairs(connection, scope.tables()), "text");
         // The planner takes the rule for a rare condition, and would then rescan the evidence for each row.
         Sql.execute(connection, "SET enable_nestloop = off");
-        long rows = Sql.execute(connection, EXPIRED.formatted(DeliveryRule.is(Outcome.DELIVERED, facts), repairs));
+        long rows = Sql.execute(connection, EXPIRED.formatted(delivered, repairs));
         Sql.execute(connection, "RESET enable_nestloop; ANALYZE pg_temp.surveyed");
         return rows;
     }

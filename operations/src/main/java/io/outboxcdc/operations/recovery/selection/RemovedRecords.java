@@ -1,24 +1,28 @@
 package io.outboxcdc.operations.recovery.selection;
 
 import io.outboxcdc.delivery.checkpoint.AuditEvidence;
-import io.outboxcdc.delivery.rule.DeliveryRule;
 import io.outboxcdc.delivery.rule.Fact;
+import io.outboxcdc.delivery.rule.FactColumn;
 import io.outboxcdc.delivery.table.Transactions;
 import io.outboxcdc.operations.replay.RowOrder;
 import io.outboxcdc.pipeline.postgres.Sql;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.ObjLongConsumer;
-import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Deletes from a recovery's replay queue the rows that have no record in Kafka, and still need no replay, typically because Kafka
- * has expired or compacted the record. {@link DeliveryRule} decides, from the audit's facts and from those that {@link #facts} adds.
+ * has expired or compacted the record. PostgreSQL groups the rows by the audit's facts and those that {@link #facts} adds,
+ * and each {@link AbsentGroup} decides for its rows.
  * Filters and dead letters are not considered as explanations, because replaying such a row duplicates no event.
  *
  * <p>A row is <em>passed</em> if the connector provably delivered it before it stopped. A <em>witness</em> is a queued row whose
@@ -62,26 +66,23 @@ record RemovedRecords(
             WHERE NOT EXISTS (SELECT FROM pg_temp.evidence WHERE id = queued.id)
               AND NOT EXISTS (SELECT FROM pg_temp.pending_id WHERE id = queued.id)""".formatted(RowOrder.COLUMNS.replace(",", " DESC,"));
 
-    private static final String VERDICT =
-            "CREATE TEMPORARY VIEW absence_verdict AS SELECT at, id, %s AS outcome, %s AS passed, %s AS stays_open FROM absent_row OFFSET 0";
-
-    /** Gives each row that may be skipped its {@link SkipReason}. The final verification omits the ids in {@code settled_id}. */
+    /** A row without facts is missing. The offset keeps the planner from evaluating the facts twice. */
     private static final String EXPLAIN = """
             CREATE TEMPORARY TABLE explained AS
-            SELECT at, id, CASE WHEN stays_open THEN 'OPEN_FINDING'
-                                WHEN outcome = 'WITHHELD' THEN 'ACCEPTED' -- no other fact here has that outcome
-                                WHEN outcome <> 'DELIVERED' THEN 'UNCERTAIN'
-                                WHEN passed THEN 'PASSED'
-                                ELSE 'VERIFIED' END AS reason
-            FROM pg_temp.absence_verdict WHERE stays_open OR outcome <> 'MISSING';
-            ANALYZE pg_temp.explained;
-            INSERT INTO pg_temp.settled_id SELECT id FROM pg_temp.explained WHERE reason = 'PASSED'""";
+            SELECT * FROM (SELECT at, id, %s AS facts, superseded IS TRUE AS superseded FROM absent_row OFFSET 0) AS absent
+            WHERE facts <> 0;
+            ANALYZE pg_temp.explained""";
+
+    private static final String GROUPS = "SELECT facts, superseded, count(*) FROM pg_temp.explained GROUP BY 1, 2";
 
     /** The replay itself lets Kafka compact the records that the plan has read, possibly before the verification. */
     private static final String SETTLE_COMPACTABLE = """
             INSERT INTO pg_temp.settled_id SELECT id FROM pg_temp.evidence
             WHERE id IN (SELECT id FROM queued JOIN pg_temp.cleanup USING (aggregate_type) WHERE compacted)
             GROUP BY id HAVING count(*) = 1 AND bool_and(kind = 'RECORD')""";
+
+    /** The decision about one of the {@link #GROUPS}, which {@code condition} selects. */
+    private record Decided(String condition, long rows, Optional<SkipReason> reason) {}
 
     /** Removes the skipped rows from the queue, and passes their numbers to {@code skipped}. */
     RemovedCounts skip(SelectionScope scope, ObjLongConsumer<SkipReason> skipped) throws SQLException {
@@ -90,25 +91,45 @@ record RemovedRecords(
             return RemovedCounts.NONE;
         }
         cleanup.load(connection);
-        Map<Fact, String> facts = facts(PassedRange.firstPublished(scope));
+        FactColumn facts = new FactColumn(facts(PassedRange.firstPublished(scope)));
         Sql.execute(connection, ABSENT);
-        Sql.execute(connection, VERDICT.formatted(DeliveryRule.sql(facts), facts.get(Fact.PASSED), staysOpen()));
-        Sql.execute(connection, EXPLAIN);
-        Map<String, Long> counts =
-                Sql.counts(connection, "SELECT reason, count(*) FROM pg_temp.explained GROUP BY reason");
-        boolean skipsUncertain = policy.mode() == AbsencePolicy.Mode.SKIP_UNCERTAIN;
-        String skippedRows = "SELECT at FROM pg_temp.explained WHERE reason <> 'UNCERTAIN' OR ?";
-        Sql.execute(connection, "DELETE FROM queued WHERE at IN (" + skippedRows + ")", skipsUncertain);
-        Sql.execute(connection, SETTLE_COMPACTABLE);
-        Sql.execute(connection, "DROP TABLE pg_temp.explained; DROP VIEW pg_temp.absent_row CASCADE");
-        ToLongFunction<SkipReason> rows = reason -> counts.getOrDefault(reason.name(), 0L);
-        for (SkipReason reason : SkipReason.values()) {
-            if (reason != SkipReason.UNCERTAIN || skipsUncertain) {
-                skipped.accept(reason, rows.applyAsLong(reason));
-            }
+        Sql.execute(connection, EXPLAIN.formatted(facts.sql()));
+        List<Decided> groups =
+                Sql.list(connection, GROUPS, row -> decide(row.getInt(1), row.getBoolean(2), row.getLong(3)));
+
+        Set<SkipReason> skips = EnumSet.allOf(SkipReason.class);
+        if (policy.mode() != AbsencePolicy.Mode.SKIP_UNCERTAIN) {
+            skips.remove(SkipReason.UNCERTAIN);
         }
-        Stream<SkipReason> delivered = Stream.of(SkipReason.PASSED, SkipReason.VERIFIED, SkipReason.ACCEPTED);
-        return new RemovedCounts(delivered.mapToLong(rows).sum(), rows.applyAsLong(SkipReason.UNCERTAIN));
+        // The final verification omits the settled ids.
+        Sql.execute(connection, "INSERT INTO pg_temp.settled_id SELECT id" + from(groups, Set.of(SkipReason.PASSED)));
+        Sql.execute(connection, "DELETE FROM queued WHERE at IN (SELECT at" + from(groups, skips) + ")");
+        Sql.execute(connection, SETTLE_COMPACTABLE);
+        Sql.execute(connection, "DROP TABLE pg_temp.explained; DROP VIEW pg_temp.absent_row");
+
+        skips.forEach(reason -> skipped.accept(reason, count(groups, Set.of(reason))));
+        Set<SkipReason> delivered = Set.of(SkipReason.PASSED, SkipReason.VERIFIED, SkipReason.ACCEPTED);
+        return new RemovedCounts(count(groups, delivered), count(groups, Set.of(SkipReason.UNCERTAIN)));
+    }
+
+    private Decided decide(int facts, boolean superseded, long rows) {
+        Optional<SkipReason> reason = new AbsentGroup(FactColumn.decode(facts), superseded).skipReason(policy.mode());
+        return new Decided("facts = " + facts + " AND superseded = " + superseded, rows, reason);
+    }
+
+    private static String from(List<Decided> groups, Set<SkipReason> reasons) {
+        return having(groups, reasons)
+                .map(group -> " OR " + group.condition())
+                .collect(Collectors.joining("", " FROM pg_temp.explained WHERE false", ""));
+    }
+
+    private static long count(List<Decided> groups, Set<SkipReason> reasons) {
+        return having(groups, reasons).mapToLong(Decided::rows).sum();
+    }
+
+    private static Stream<Decided> having(List<Decided> groups, Set<SkipReason> reasons) {
+        return groups.stream()
+                .filter(group -> group.reason().filter(reasons::contains).isPresent());
     }
 
     /** One scan, which spares a large outage the evaluation of the whole rule. */
@@ -158,16 +179,5 @@ record RemovedRecords(
 
     private String offsetTime() {
         return policy.offsetTime().map(Sql::timestamp).orElse("NULL::timestamptz");
-    }
-
-    /**
-     * The condition for an audit finding that the recovery leaves to the operator: an unverified event, or in an unattended recovery
-     * a missing one that a later event has overtaken, whose replay causes duplicates. Retention keeps its row meanwhile.
-     */
-    private String staysOpen() {
-        boolean unattended = policy.mode() == AbsencePolicy.Mode.UNATTENDED;
-        String missing = unattended ? audit.getOrDefault(Fact.FOUND_MISSING, "false") : "false";
-        String unverified = audit.getOrDefault(Fact.FOUND_UNVERIFIED, "false");
-        return "(" + unverified + " OR (superseded AND " + missing + ")) IS TRUE";
     }
 }
