@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -43,19 +44,12 @@ final class HoldingStream {
     private final HoldLedger ledger;
     private final HeldPages pages;
     private final HeldAggregates held;
-    private OfferedBatch batch = new OfferedBatch(List.of(), Map.of());
+    private final HoldSteps steps;
+    private final ReleaseTurn turn = new ReleaseTurn();
+    private OfferedBatch batch = OfferedBatch.ofStream(List.of());
     private @Nullable SourceRecord lastRead; // released events borrow its offset, so none is released before a read
     private @Nullable SQLException failureForNextPoll;
     private long checkedNanos = System.nanoTime();
-
-    private long step; // the last one assigned
-    private long offeredStep; // the last one of a poll that succeeded
-    private long writtenStep; // no later step has changed the ledger
-    private long purgedStep; // the ledger is final up to here
-    private volatile long committedStep; // the one in Kafka's stored offset
-
-    private long releasesBeforeRead; // how many followers to release before the stream is read again
-    private boolean streamIdle; // the last read found no change, so releases continue until the next check
 
     HoldingStream(Settings router, SourceCatalog catalog, HoldSession session, HoldStartup.Result start) {
         this.session = session;
@@ -64,10 +58,7 @@ final class HoldingStream {
         ledger = new HoldLedger(session, new StoredSchemas(session, router.columns()));
         pages = new HeldPages(session, ledger.schemas());
         held = start.held();
-        step = start.firstStep();
-        offeredStep = step;
-        writtenStep = step;
-        purgedStep = start.committedStep();
+        steps = new HoldSteps(start.firstStep(), start.committedStep());
     }
 
     /** Returns the postponed rest of the previous batch, or else a page of released followers or the stream's next records. */
@@ -78,9 +69,8 @@ final class HoldingStream {
         batch = batch.postponed();
         if (batch.records().isEmpty()) {
             checkLedgerPeriodically();
-            boolean releasesTurn = releasesBeforeRead > 0 || streamIdle;
-            batch = releasesTurn && held.anyDue() && lastRead != null ? release(lastRead) : divert(source.read());
-            offeredStep = step;
+            batch = turn.mayRelease() && held.anyDue() && lastRead != null ? release(lastRead) : divert(source.read());
+            steps.markOffered();
         }
         return batch.records();
     }
@@ -90,24 +80,23 @@ final class HoldingStream {
         if (System.nanoTime() - checkedNanos < CHECK_NANOS) {
             return;
         }
-        long committed = Math.min(committedStep, offeredStep); // the stored offset may be that of a later task
-        if (Math.min(writtenStep, committed) > purgedStep) { // both advanced since the last purge
-            ledger.purge(committed);
-            purgedStep = committed;
+        OptionalLong committed = steps.purgeable();
+        if (committed.isPresent()) {
+            ledger.purge(committed.getAsLong());
+            steps.purged(committed.getAsLong());
         }
         if (held.size() > 0) {
             new HoldDecisions(session).applyAndCommit().forEach(held::markDue);
         } else {
             session.close(); // it reconnects on demand
         }
-        streamIdle = false;
+        turn.endIdle();
         checkedNanos = System.nanoTime();
     }
 
     /** Moves the followers among these records to the ledger, and returns the other records. */
     private OfferedBatch divert(List<SourceRecord> read) throws SQLException {
-        streamIdle = read.stream().noneMatch(record -> Envelope.isChange(record.valueSchema()));
-        releasesBeforeRead = 1; // at least one page follows each read, so that a busy stream cannot starve releases
+        turn.read(read.stream().anyMatch(record -> Envelope.isChange(record.valueSchema())));
         for (SourceRecord record : read) {
             if (record.sourceOffset() != null) {
                 lastRead = record;
@@ -115,7 +104,7 @@ final class HoldingStream {
         }
         List<SourceRecord> records = assignSteps(read);
         if (held.size() == 0) {
-            return new OfferedBatch(records, Map.of());
+            return OfferedBatch.ofStream(records);
         }
         List<SourceRecord> flowing = new ArrayList<>();
         List<Arrival> followers = new ArrayList<>();
@@ -126,29 +115,32 @@ final class HoldingStream {
         }
         if (!followers.isEmpty()) {
             ledger.append(followers).forEach(held::markDue);
-            writtenStep = step;
+            steps.markWritten();
         }
         for (Arrival follower : followers) {
             held.addFollower(follower.aggregate());
-            // Release two for each that arrives, so that the release outpaces the aggregate's writers.
-            releasesBeforeRead += held.isDue(follower.aggregate().key()) ? 2 : 0;
+            if (held.isDue(follower.aggregate().key())) {
+                turn.queueGrew();
+            }
         }
-        return new OfferedBatch(flowing, Map.of());
+        return OfferedBatch.ofStream(flowing);
     }
 
     /** Releases the next page of held events. They carry the stream's latest offset, so that the stored offset never moves back. */
     private OfferedBatch release(SourceRecord offsetSource) throws SQLException {
         List<Aggregate> due = held.takeDue(KEYS_PER_PAGE);
-        step++; // for the redrives that replace dead letters; HeldPages and assignSteps both number the page from here
+        long step = steps.next(); // for the redrives that replace dead letters; HeldPages and assignSteps both number
+        // the page
+        // from here
         HeldPages.Page page = pages.release(due, step, offsetSource);
         page.emptied().forEach(held::remove);
         if (page.full()) {
             due.forEach(aggregate -> held.markDue(aggregate.key()));
         }
-        releasesBeforeRead -= Math.max(1, page.followers().size());
+        turn.released(page.followers().size());
         List<SourceRecord> records = assignSteps(
                 page.followers().stream().map(HeldPages.Follower::record).toList());
-        writtenStep = step;
+        steps.markWritten();
         Map<Long, Arrival> released = new HashMap<>();
         for (int i = 0; i < records.size(); i++) {
             HeldPages.Follower follower = page.followers().get(i);
@@ -161,7 +153,7 @@ final class HoldingStream {
 
     private List<SourceRecord> assignSteps(List<SourceRecord> records) {
         LongSupplier version = session::version; // read when the offset is stored, possibly by another thread
-        return IdentityRecord.copiesOf(records, offset -> RecordOffset.stepped(offset, ++step, version));
+        return IdentityRecord.copiesOf(records, offset -> RecordOffset.stepped(offset, steps.next(), version));
     }
 
     OfferedBatch batch() {
@@ -181,28 +173,29 @@ final class HoldingStream {
                 (SourceRecord) record, verdict.event(), aggregate.get().heldFor(verdict.reason()));
         boolean overLimit =
                 held.size() >= maxHeld && !held.contains(letter.aggregate().key());
-        if (overLimit && !batch.isReleasedPage()) {
-            failIfFirstOfBatch(letter, verdict);
-        } else {
-            try {
-                store(letter, verdict);
-                return true;
-            } catch (SQLException e) {
-                // Only a failed poll makes Debezium restart the stream. A new instance reads the record again.
-                failureForNextPoll = e;
-            }
+        boolean stored = switch (batch.admission(letter.step(), overLimit)) {
+            case SEND -> tryToStore(letter, verdict);
+            case POSTPONE -> false;
+            case FAIL ->
+                throw new ConnectException(TaskCode.HOLD_LIMIT.message(held.size()
+                        + " aggregates are held, and another event is invalid (" + verdict.reason()
+                        + "). Nothing is lost. Raise the router's " + RouterOption.MAX_HELD.key
+                        + ", then run outboxctl deadletters list."));
+        };
+        if (!stored) {
+            batch.postponeFrom(letter.step());
         }
-        batch.postponeFrom(letter);
-        return false;
+        return stored;
     }
 
-    /** A later dead letter is postponed and so starts the next batch. The earlier ones are then committed, and can be resolved. */
-    private void failIfFirstOfBatch(Arrival letter, Verdict.DeadLetter verdict) {
-        if (RecordOffset.stepOf(batch.records().get(0)) == letter.step()) {
-            throw new ConnectException(TaskCode.HOLD_LIMIT.message(held.size()
-                    + " aggregates are held, and another event is invalid (" + verdict.reason()
-                    + "). Nothing is lost. Raise the router's " + RouterOption.MAX_HELD.key
-                    + ", then run outboxctl deadletters list."));
+    private boolean tryToStore(Arrival letter, Verdict.DeadLetter verdict) {
+        try {
+            store(letter, verdict);
+            return true;
+        } catch (SQLException e) {
+            // Only a failed poll makes Debezium restart the stream. A new instance reads the record again.
+            failureForNextPoll = e;
+            return false;
         }
     }
 
@@ -214,7 +207,7 @@ final class HoldingStream {
         } else {
             ledger.hold(letter, verdict.reason(), followers).forEach(held::markDue);
         }
-        writtenStep = step;
+        steps.markWritten();
         held.add(letter.aggregate());
         followers.forEach(follower -> held.addFollower(follower.aggregate()));
         batch.markHeld(letter, verdict, followers);
@@ -222,11 +215,11 @@ final class HoldingStream {
 
     /** The position up to which every record was sent or is in the ledger. The task's thread asks when it reconnects. */
     HoldPosition sentPosition() {
-        return new HoldPosition(Math.min(offeredStep, batch.lastAdmitted()), session.version());
+        return new HoldPosition(batch.lastSendable(steps.lastOffered()), session.version());
     }
 
     void committed(HoldPosition position) {
-        committedStep = position.step();
+        steps.committed(position.step());
     }
 
     void close() {
