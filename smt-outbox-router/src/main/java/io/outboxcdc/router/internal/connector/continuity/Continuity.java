@@ -8,6 +8,10 @@ import io.outboxcdc.router.internal.connector.continuity.Decision.StartAt;
 import io.outboxcdc.router.internal.connector.continuity.Decision.TrustSlot;
 import io.outboxcdc.router.internal.connector.continuity.Decision.Wait;
 import io.outboxcdc.router.internal.connector.continuity.ServerSnapshot.Slot;
+import io.outboxcdc.router.internal.connector.continuity.Situation.Forked;
+import io.outboxcdc.router.internal.connector.continuity.Situation.Restored;
+import io.outboxcdc.router.internal.connector.continuity.Situation.SameHistory;
+import io.outboxcdc.router.internal.connector.continuity.Situation.SlotLeads;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition.Kind;
 import io.outboxcdc.sql.internal.task.GapRule;
@@ -28,8 +32,8 @@ import java.util.Optional;
  * delivers exactly what follows the stored offset. {@link StartAt} delivers all that follows an LSN, which can repeat events.
  * {@link TrustSlot} starts at a slot that <em>leads</em>, that is, has passed the offset, without evidence that nothing lies between.
  *
- * <p>After a failover or restore, the same LSN can name other WAL, so the offset counts only as far as the server confirms it. The
- * <em>fork</em> is where the server left the offset's timeline. Only the task's thread calls this. It writes nothing.
+ * <p>It first rules out what needs no look at the slot's contents. Then {@link Situation#classify} reads them, which is the only I/O,
+ * and the decision follows from that value. Only the task's thread calls this. It writes nothing.
  *
  * @param stored the stored offset; empty if Connect has none
  * @param deliveredUpTo no wholly delivered transaction ends after this LSN; {@link Long#MAX_VALUE} if that is unknown
@@ -148,37 +152,26 @@ record Continuity(
         if (kafka.kafka() == GapRule.Kafka.LOST) {
             return lostByKafka(kafka.lossReason(), kafka.loss());
         }
-        Optional<Long> fork = labels.fork(server);
-        // The server can share the task's WAL only up to the fork, or without one, up to the end of its own WAL.
-        long sharedLsn = Math.min(offset.commit(), fork.orElse(server.end()));
-        boolean reachesOffset = sharedLsn == offset.commit();
-        SkippedRange skipped = new SkippedRange(contents, offset, slotLsn, sharedLsn);
+        return decide(Situation.classify(offset, labels, server, contents), slotLsn, offset, labels);
+    }
 
-        // 1. The slot leads. That is harmless if its next transaction is the partly delivered one.
-        if (slotLsn > sharedLsn) {
-            return skipped.precedesOffsetTransaction(server.end())
-                    ? new Resume(slotLsn)
-                    : whenSlotLeads(gapRule(slotLsn, sharedLsn, reachesOffset && mayLeadOffset(labels)));
+    private Decision decide(Situation situation, long slotLsn, StoredPosition offset, OffsetLabels labels) {
+        if (situation instanceof SameHistory same) {
+            return new Resume(same.lsn());
         }
-        // 2. An ordinary restart: the slot holds what the task read, or the partly delivered transaction is next.
-        // The task did not choose the position of a promoted standby's slot, or of one that its driver confirms.
-        boolean matches = skipped.matchesOffset(/* movedByOthers= */ fork.isPresent() || labels.slotMayLead());
-        // The commit of a partly delivered transaction can have followed the fork, and so be missing here.
-        boolean commitMayBeLost = fork.isPresent() && offset.kind() == Kind.IN_TRANSACTION;
-        if (reachesOffset && ((matches && !commitMayBeLost) || skipped.precedesOffsetTransaction(server.end()))) {
-            return new Resume(sharedLsn);
+        if (situation instanceof SlotLeads leads) {
+            boolean reachesOffset = leads.sharedLsn() == offset.commit();
+            return whenSlotLeads(gapRule(slotLsn, leads.sharedLsn(), reachesOffset && mayLeadOffset(labels)));
         }
-        // 3. A failover. Timeline ids are reused after a restore, so the slot's contents must agree with the fork.
-        if (fork.isPresent() && !skipped.hasLaterCommit() && (!reachesOffset || matches)) {
+        if (situation instanceof Forked forked) {
+            long fork = forked.fork();
             // If keepalives alone moved the offset past the fork, the server lacks no delivered event.
-            boolean lacksNoEvent = matches && deliveredUpTo <= fork.get() && fork.get() < offset.commit();
-            Abandoned lost = new Abandoned(fork.get(), Math.max(fork.get(), offset.farthest()));
+            boolean lacksNoEvent = forked.matchesOffset() && deliveredUpTo <= fork && fork < offset.commit();
+            Abandoned lost = new Abandoned(fork, Math.max(fork, offset.farthest()));
             return new StartAt(
-                    sharedLsn, skipped.latestCommitMicros(), lacksNoEvent ? Optional.empty() : Optional.of(lost));
+                    forked.sharedLsn(), forked.commitMicros(), lacksNoEvent ? Optional.empty() : Optional.of(lost));
         }
-        // 4. A restore. The slot lacks nothing if it is older than the offset, or reached its position by being read.
-        if (skipped.beginsBeforeOffset()
-                || server.registration().filter(row -> row.wasReadTo(slotLsn)).isPresent()) {
+        if (situation instanceof Restored) {
             return startAt(slotLsn, Optional.of(new Abandoned(slotLsn, offset.farthest())));
         }
         return Fail.gap(

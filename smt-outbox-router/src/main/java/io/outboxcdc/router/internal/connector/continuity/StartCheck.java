@@ -5,7 +5,6 @@ import io.outboxcdc.router.internal.connector.acks.LossDetector;
 import io.outboxcdc.router.internal.connector.continuity.Decision.Fail;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
 import io.outboxcdc.sql.internal.task.GapRule;
-import io.outboxcdc.sql.internal.task.ListPosition;
 import io.outboxcdc.sql.internal.task.SlotRow;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import io.outboxcdc.sql.internal.task.TaskReason;
@@ -75,46 +74,28 @@ record StartCheck(
                             .filter(read -> read.kind() != StoredPosition.Kind.START)
                             .map(StoredPosition::commit)
                             .orElse(0L));
-            Decision decision = cutover.isPresent() ? cutover.get() : continuity.decide();
             Optional<String> former = new OffsetLabels(stored).slotOtherThan(settings.slot());
-            if (former.isPresent() && isFailure(decision, TaskCode.OFFSET_GAP)) {
-                decision = new FormerSlotCheck(former.get(), settings, capture, registry)
-                        .reconsider(continuity)
-                        .orElse(decision);
-            }
-            // The snapshot mode, or a setting that trusts the slot, can ask Debezium to discard an unusable offset. Do
-            // that only for an unregistered slot; the operator must recover a registered one.
-            if (cutover.isEmpty()
-                    && decision instanceof Fail
-                    && server.registration().isEmpty()
-                    && (snapshotter.shouldSnapshotOnDataError() || settings.trustsSlot())) {
-                continuity = continuity.withStored(Map.of());
-                decision = continuity.decide();
-            }
+            StartDecision start = cutover.isPresent()
+                    ? new StartDecision(continuity, cutover.get())
+                    : StartDecision.of(continuity)
+                            .orByFormerSlot(former.map(name -> new FormerSlotCheck(name, settings, capture, registry)))
+                            .orWithoutOffset(() -> snapshotter.shouldSnapshotOnDataError() || settings.trustsSlot());
             boolean snapshot = snapshotter.shouldSnapshotData(false, false);
-            if (snapshot
-                    && stored.isEmpty()
-                    && !probe.wasUsed()
-                    && !(decision instanceof Fail || decision instanceof Decision.Wait)) {
+            if (snapshot && stored.isEmpty() && !probe.wasUsed() && start.proceeds()) {
                 new EarlierRows(settings, capture, installation.captured(), true).requireChosenSnapshot(session);
             }
             Optional<EarlierRows> earlierRows = Optional.empty();
-            if (decision instanceof Decision.CreateSlot) {
+            if (start.decision() instanceof Decision.CreateSlot) {
                 installation.beforeCreating(server.standby(), kafka.cluster());
                 earlierRows = Optional.of(new EarlierRows(settings, capture, installation.captured(), snapshot));
                 earlierRows.get().requireNone(session);
-            } else if (isFailure(decision, TaskCode.SLOT_MISSING)
+            } else if (start.failsWith(TaskCode.SLOT_MISSING)
                     && server.registration().isEmpty()
                     && former.isPresent()) {
                 throw installation.renamed(former.get());
             }
-            if (!(decision instanceof Fail || decision instanceof Decision.Wait)
-                    && ListPosition.of(continuity.stored()).isEmpty()
-                    && awaitsList) {
-                decision = Fail.gap(
-                        TaskReason.STATE_MISMATCH, "follows a recovery list that the stored offset does not cover");
-            }
-            check = new StartCheck(continuity.stored(), server, registry, kafka, decision, earlierRows);
+            Decision decision = start.unlessListIsSkipped(awaitsList).decision();
+            check = new StartCheck(start.continuity().stored(), server, registry, kafka, decision, earlierRows);
             probed = probe.wasUsed();
         }
         check.throwUnlessReadable(
@@ -131,10 +112,6 @@ record StartCheck(
             }
         }
         return check;
-    }
-
-    private static boolean isFailure(Decision decision, TaskCode code) {
-        return decision instanceof Fail fail && fail.code() == code;
     }
 
     private void throwUnlessReadable(StreamSettings settings, String shortfalls) throws SQLException {
