@@ -4,6 +4,7 @@ import io.outboxcdc.cli.console.CommandFailure;
 import io.outboxcdc.delivery.verify.AddressCheck;
 import io.outboxcdc.health.verdict.StatusObserver;
 import io.outboxcdc.operations.recovery.SlotConnector;
+import io.outboxcdc.operations.recovery.SlotConnector.ChangeGuard;
 import io.outboxcdc.pipeline.binding.Access;
 import io.outboxcdc.pipeline.binding.Certainty;
 import io.outboxcdc.pipeline.binding.Certainty.Permission;
@@ -69,12 +70,11 @@ public final class ConnectorArgument extends ConnectArgument {
     }
 
     public SlotConnector slotReader() {
-        return slotReader(name(), demand(), () -> {});
+        return slotReader(name(), demand(), ChangeGuard.NONE);
     }
 
-    /** {@code confirmation} fails if the connector may no longer be changed. */
-    public SlotConnector slotReader(String name, Demand demand, Runnable confirmation) {
-        return SlotConnector.of(target(Set.of(), Map.of()), name, demand, confirmation);
+    public SlotConnector slotReader(String name, Demand demand, ChangeGuard guard) {
+        return SlotConnector.of(target(Set.of(), Map.of()), name, demand, guard);
     }
 
     /** Chooses again at each call, and refuses nothing. */

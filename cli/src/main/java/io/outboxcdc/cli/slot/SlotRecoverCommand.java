@@ -155,8 +155,8 @@ final class SlotRecoverCommand extends PipelineCommand {
         if (watch) {
             return watch(
                     options,
-                    (pipeline, name) -> target(
-                            address, client, connector.slotReader(name, pipeline.demand(), pipeline.confirmation())));
+                    (pipeline, name) ->
+                            target(address, client, connector.slotReader(name, pipeline.demand(), pipeline.guard())));
         }
         RecoveryTarget target = target(address, client, connector.slotReader());
         try (Connection connection = RecoverySession.open(address, Duration.ZERO)) {

@@ -180,8 +180,7 @@ final class RecoveryLoop {
     private RecoveryTarget target(SlotConnector chosen, String shard) {
         Properties kafka = new Properties();
         kafka.putAll(cluster.kafka());
-        return RecoveryTarget.of(
-                SlotConnector.of(cluster, shard, chosen.demand(), chosen.confirmation()), address, kafka);
+        return RecoveryTarget.of(SlotConnector.of(cluster, shard, chosen.demand(), chosen.guard()), address, kafka);
     }
 
     private void report(String connector, Update update) {

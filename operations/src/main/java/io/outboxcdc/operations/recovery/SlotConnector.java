@@ -36,10 +36,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The connector that reads a slot, in its Connect cluster.
+ * A client of Kafka Connect's REST API for the connector that reads a slot. A recovery uses it to read the connector's state,
+ * settings and offset, and to replace the offset. Two checks keep it from changing another pipeline's connector: the {@link #veto}
+ * of its worker, and the {@link ChangeGuard}.
  *
- * @param demand what its worker must say before its offset is changed
- * @param confirmation fails if it may no longer be changed
+ * @param newReader creates a reader for the full report of {@link #read}
+ * @param demand how firmly the worker must confirm that the connector reads the slot's server, before its offset is changed
  */
 public record SlotConnector(
         String name,
@@ -47,11 +49,21 @@ public record SlotConnector(
         ConnectClient client,
         Supplier<ConnectReader> newReader,
         Demand demand,
-        Runnable confirmation) {
+        ChangeGuard guard) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Connect responds slowly during a rebalance. */
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
+
+    /** Checks, just before a change, that this is still the pipeline's connector. A plan can take minutes. */
+    @FunctionalInterface
+    public interface ChangeGuard {
+        /** For a connector that an operator has just chosen. */
+        ChangeGuard NONE = () -> {};
+
+        /** Throws an {@link OperationException} if the connector may no longer be changed. */
+        void requireChangeAllowed();
+    }
 
     /**
      * The combined state of a connector and its task.
@@ -59,19 +71,38 @@ public record SlotConnector(
      * @param failure empty unless the state is {@code FAILED}
      */
     record Status(ConnectorStatus state, boolean taskRuns, Optional<TaskFailure> failure) {
+        /** Classifies the response of Connect's status endpoint. */
+        static Status of(JsonNode status) {
+            ReportedState state = ReportedState.of(status);
+            if (state.mayHideStop()) {
+                return new Status(ConnectorStatus.UNASSIGNED, false, Optional.empty());
+            }
+            if (state.isHalted()) {
+                return new Status(ConnectorStatus.STOPPED, false, Optional.empty());
+            }
+            if (state.hasFailed()) {
+                // Only the task's failure can be evidence of a loss, so it precedes the connector's.
+                Optional<TaskFailure> failure = Stream.of("/tasks/0/trace", "/connector/trace")
+                        .flatMap(trace -> TaskFailure.of(status.at(trace).asText("")).stream())
+                        .findFirst();
+                return new Status(ConnectorStatus.FAILED, false, failure);
+            }
+            return new Status(ConnectorStatus.RUNNING, state.taskRuns(), Optional.empty());
+        }
+
         boolean mayBeStopped() {
             return state == ConnectorStatus.STOPPED || state == ConnectorStatus.UNASSIGNED;
         }
     }
 
-    public static SlotConnector of(ConnectTarget cluster, String name, Demand demand, Runnable confirmation) {
+    public static SlotConnector of(ConnectTarget cluster, String name, Demand demand, ChangeGuard guard) {
         return new SlotConnector(
                 name,
                 cluster.url(),
                 cluster.client(ConnectClient.CHANGE_TIMEOUT),
                 () -> new ConnectReader(cluster.watching(Set.of(name)), READ_TIMEOUT),
                 demand,
-                confirmation);
+                guard);
     }
 
     public Pipeline pipeline() {
@@ -82,24 +113,10 @@ public record SlotConnector(
     Status status() {
         JsonNode status =
                 ReportedState.readSettled(() -> client.status(name).orElseThrow(this::missing), ReportedState::of);
-        ReportedState state = ReportedState.of(status);
-        if (state.mayHideStop()) {
-            return new Status(ConnectorStatus.UNASSIGNED, false, Optional.empty());
-        }
-        if (state.isHalted()) {
-            return new Status(ConnectorStatus.STOPPED, false, Optional.empty());
-        }
-        if (state.hasFailed()) {
-            // Only the task's failure can be evidence of a loss, so it precedes the connector's.
-            Optional<TaskFailure> failure = Stream.of("/tasks/0/trace", "/connector/trace")
-                    .flatMap(trace -> TaskFailure.of(status.at(trace).asText("")).stream())
-                    .findFirst();
-            return new Status(ConnectorStatus.FAILED, false, failure);
-        }
-        return new Status(ConnectorStatus.RUNNING, state.taskRuns(), Optional.empty());
+        return Status.of(status);
     }
 
-    /** Whether the offset was stored by a task that checks continuity, and does not let the slot lead. */
+    /** Whether the task that stored the offset fails if the slot has passed that offset, instead of skipping the events between. */
     boolean stopsAtGaps() {
         Map<String, Object> offset = new ConnectorOffsets(client.offsets(name))
                 .current(pipeline().topicPrefix().orElse(""))
@@ -123,6 +140,7 @@ public record SlotConnector(
         return ask().objection(ServerIdentity.read(connection), required);
     }
 
+    /** Asks the worker which PostgreSQL server the connector's settings lead to. */
     WorkerAnswer ask() {
         return WorkerAnswer.ask(client, name, client.config(name).orElseThrow(this::missing));
     }
@@ -141,12 +159,12 @@ public record SlotConnector(
         return UnsafeSetting.accepting(settings, settings.keySet());
     }
 
-    /** The position in the recovery list that the stored offset names, if it names one. */
+    /** How far the task has published a recovery's list of missing events; empty if the stored offset names no list. */
     Optional<ListPosition> listPosition() {
         return ListPosition.of(offset());
     }
 
-    /** The stored offset with all its labels; empty if there is none. */
+    /** The stored offset, with the keys that this plugin adds to Debezium's; empty if there is none. */
     Map<String, Object> offset() {
         String prefix = pipeline().topicPrefix().orElse("");
         return new ConnectorOffsets(client.offsets(name)).of(prefix).orElse(Map.of());

@@ -64,8 +64,7 @@ public final class SlotRecovery {
     public Optional<SlotReplay.Result> apply(Planned planned) throws SQLException, InterruptedException {
         RecoveryPlan plan = planned.plan();
         SlotChange.refuse(slot, plan.refusals());
-        // Fails if this process may no longer change the connector.
-        connector.confirmation().run();
+        connector.guard().requireChangeAllowed();
         Optional<SlotReplay.Result> result = Optional.empty();
         if (plan.action().replays()) {
             // From here on retention deletes nothing.
@@ -99,7 +98,7 @@ public final class SlotRecovery {
 
     /** Stops the connector, so that a new plan can read its slot. */
     public void stopToDecide() throws SQLException, InterruptedException {
-        connector.confirmation().run();
+        connector.guard().requireChangeAllowed();
         stopConnector();
     }
 
