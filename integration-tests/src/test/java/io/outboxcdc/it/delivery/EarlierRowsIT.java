@@ -108,6 +108,25 @@ class EarlierRowsIT extends OperatedPipeline {
         assertDelivered();
     }
 
+    /** The delay widens the moment between the task's check of the empty table and the snapshot. */
+    @Test
+    void rowsThatArriveJustBeforeDebeziumsDefaultSnapshotAreNotPublishedInAnyOrder() throws Exception {
+        useOwnTable();
+        outbox.execute(CREATE_SLOT);
+        settings.keySet().removeIf(name -> name.contains("snapshot."));
+        settings.put("snapshot.delay.ms", "5000");
+        put();
+        connect().awaitRunning("outbox", SOON);
+        write(3);
+
+        PrintedAdvice error = new PrintedAdvice("SNAPSHOT_UNORDERED", FailedTask.awaitCause(connect(), "outbox"));
+        assertThat(topics.idsOf(TOPIC)).isEmpty();
+        settings.put("snapshot.mode", error.first("snapshot.mode=(\\w+)"));
+        put();
+
+        assertDelivered();
+    }
+
     /** The table's first row commits last. Rows that are older than their table count as restored from a dump. */
     @ParameterizedTest
     @CsvSource({"false, false", "true, false", "false, true"})

@@ -15,6 +15,7 @@ import io.outboxcdc.router.internal.connector.offset.RecordOffset;
 import io.outboxcdc.router.internal.connector.offset.ResumePoint;
 import io.outboxcdc.router.internal.connector.offset.SourceOffset;
 import io.outboxcdc.router.internal.connector.offset.StoredPosition;
+import io.outboxcdc.router.internal.smt.decode.Envelope;
 import io.outboxcdc.sql.internal.task.OffsetFacts;
 import io.outboxcdc.sql.internal.task.OffsetKey;
 import io.outboxcdc.sql.internal.task.SlotRow;
@@ -42,6 +43,7 @@ public final class ContinuityGuard {
     private volatile Optional<CheckedStream> stream = Optional.empty();
     private Optional<ResumePoint> resumePoint = Optional.empty();
     private Optional<SnapshotOverlap> overlap = Optional.empty();
+    private Optional<EarlierRows> uncheckedSnapshot = Optional.empty();
     private LsnTally tally = new LsnTally();
     private Optional<LossDetector> detector = Optional.empty();
     private Optional<IdleAcks.Store> acksEntry = Optional.empty();
@@ -136,6 +138,7 @@ public final class ContinuityGuard {
         // exactly at the snapshot.
         snapshotting = snapshot && position != 0;
         snapshotQueued = false;
+        uncheckedSnapshot = check.snapshotRows();
         if (snapshotting) {
             overlap = Optional.of(new SnapshotOverlap(config.asMap()));
         }
@@ -189,6 +192,7 @@ public final class ContinuityGuard {
             return polled;
         }
         try {
+            checkSnapshot(polled);
             if (snapshotting) {
                 return snapshotPart(polled, overlap.orElseThrow());
             }
@@ -235,6 +239,17 @@ public final class ContinuityGuard {
 
     private boolean snapshotTaken() {
         return overlap.filter(SnapshotOverlap::isFinished).isPresent();
+    }
+
+    /** A row change that is not from the snapshot shows that the snapshot was empty. */
+    private void checkSnapshot(List<SourceRecord> polled) throws SQLException {
+        if (uncheckedSnapshot.isEmpty() || polled.stream().noneMatch(record -> Envelope.isChange(record.valueSchema()))) {
+            return;
+        }
+        if (polled.stream().anyMatch(SnapshotOverlap::isSnapshotRow)) {
+            uncheckedSnapshot.get().requireChosenSnapshot();
+        }
+        uncheckedSnapshot = Optional.empty();
     }
 
     private List<SourceRecord> snapshotPart(List<SourceRecord> polled, SnapshotOverlap snapshot) throws SQLException {

@@ -67,6 +67,13 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
         }
     }
 
+    /** Repeats that check when the snapshot has found a row, because writers continued between the first check and the snapshot. */
+    void requireChosenSnapshot() throws SQLException {
+        try (Session session = Session.plain(settings)) {
+            requireChosenSnapshot(session);
+        }
+    }
+
     private List<Outbox> outboxes(Session session) throws SQLException {
         List<Outbox> outboxes = new ArrayList<>();
         for (Configuration router : capture.routers()) {

@@ -45,7 +45,7 @@ final class SnapshotOverlap {
                 break;
             }
             part.add(record);
-            if (offset != null && routesSnapshot && operation(record).equals("r")) {
+            if (offset != null && routesSnapshot && isSnapshotRow(record)) {
                 position = OffsetKey.LSN.number(offset);
                 Struct row = row(record);
                 published
@@ -86,6 +86,10 @@ final class SnapshotOverlap {
     }
 
     /** Empty unless the record is the change of a row. */
+    static boolean isSnapshotRow(SourceRecord record) {
+        return operation(record).equals("r");
+    }
+
     private static String operation(SourceRecord record) {
         return record.value() instanceof Struct change && change.schema().field("after") != null
                 ? change.getString("op")

@@ -20,6 +20,7 @@ import java.util.function.Supplier;
  * What a starting task found in PostgreSQL and Kafka, and its decision on whether and where to read.
  *
  * @param earlierRows empty unless Debezium is to create the slot
+ * @param snapshotRows empty unless Debezium is to take a first snapshot
  */
 record StartCheck(
         Map<String, ?> stored,
@@ -27,7 +28,8 @@ record StartCheck(
         RegistryTables registry,
         KafkaEvidence kafka,
         Decision decision,
-        Optional<EarlierRows> earlierRows) {
+        Optional<EarlierRows> earlierRows,
+        Optional<EarlierRows> snapshotRows) {
 
     /** Compares the stored offset with the slot and with Kafka. Throws if the task must wait or fail. */
     static StartCheck run(
@@ -81,8 +83,10 @@ record StartCheck(
                             .orByFormerSlot(former.map(name -> new FormerSlotCheck(name, settings, capture, registry)))
                             .orWithoutOffset(() -> snapshotter.shouldSnapshotOnDataError() || settings.trustsSlot());
             boolean snapshot = snapshotter.shouldSnapshotData(false, false);
+            Optional<EarlierRows> snapshotRows = Optional.empty();
             if (snapshot && stored.isEmpty() && !probe.wasUsed() && start.proceeds()) {
-                new EarlierRows(settings, capture, installation.captured(), true).requireChosenSnapshot(session);
+                snapshotRows = Optional.of(new EarlierRows(settings, capture, installation.captured(), true));
+                snapshotRows.get().requireChosenSnapshot(session);
             }
             Optional<EarlierRows> earlierRows = Optional.empty();
             if (start.decision() instanceof Decision.CreateSlot) {
@@ -95,7 +99,7 @@ record StartCheck(
                 throw installation.renamed(former.get());
             }
             Decision decision = start.unlessListIsSkipped(awaitsList).decision();
-            check = new StartCheck(start.continuity().stored(), server, registry, kafka, decision, earlierRows);
+            check = new StartCheck(start.continuity().stored(), server, registry, kafka, decision, earlierRows, snapshotRows);
             probed = probe.wasUsed();
         }
         check.throwUnlessReadable(
