@@ -24,8 +24,9 @@ public record OutboxName(String name) {
     public Optional<String> problem() {
         return VALID.matcher(name).matches()
                 ? Optional.empty()
-                : Optional.of("The pipeline name '" + name + "' is invalid. Use up to 36 lower-case letters,"
-                        + " digits, hyphens and underscores, starting with a letter. PostgreSQL reserves the prefix pg_.");
+                : Optional.of(
+                        "The pipeline name '" + name + "' is invalid. Use up to 36 lower-case letters,"
+                                + " digits, hyphens and underscores, starting with a letter. PostgreSQL reserves the prefix pg_.");
     }
 
     /**
@@ -61,7 +62,9 @@ public record OutboxName(String name) {
     /** The defaults of each {@code OutboxRouter}, without its prefix. */
     public Map<String, String> routerDefaults() {
         return Map.of(
-                "route.topic.replacement", eventTopicPrefix() + "${routedByValue}",
-                "dead.letter.topic", deadLetterTopic());
+                "route.topic.replacement",
+                eventTopicPrefix() + "${routedByValue}",
+                "dead.letter.topic",
+                deadLetterTopic());
     }
 }

@@ -243,7 +243,8 @@ public final class ContinuityGuard {
 
     /** A row change that is not from the snapshot shows that the snapshot was empty. */
     private void checkSnapshot(List<SourceRecord> polled) throws SQLException {
-        if (uncheckedSnapshot.isEmpty() || polled.stream().noneMatch(record -> Envelope.isChange(record.valueSchema()))) {
+        if (uncheckedSnapshot.isEmpty()
+                || polled.stream().noneMatch(record -> Envelope.isChange(record.valueSchema()))) {
             return;
         }
         if (polled.stream().anyMatch(SnapshotOverlap::isSnapshotRow)) {

@@ -99,7 +99,8 @@ record StartCheck(
                 throw installation.renamed(former.get());
             }
             Decision decision = start.unlessListIsSkipped(awaitsList).decision();
-            check = new StartCheck(start.continuity().stored(), server, registry, kafka, decision, earlierRows, snapshotRows);
+            check = new StartCheck(
+                    start.continuity().stored(), server, registry, kafka, decision, earlierRows, snapshotRows);
             probed = probe.wasUsed();
         }
         check.throwUnlessReadable(

@@ -1,7 +1,6 @@
 package io.outboxcdc.router.internal.connector.delivery;
 
 import io.outboxcdc.router.internal.connector.output.OutageWait;
-import io.outboxcdc.router.internal.connector.routers.HoldOptions;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.AbstractConfig;
 
