@@ -70,12 +70,12 @@ public final class ChangeRecords {
         return table.schema() + "." + table.table();
     }
 
-    /** The routed columns, in the order of {@link EventRow#values}. */
     /** The database, as a dead letter names it. */
     public Optional<String> origin() {
         return LetterOrigin.of(database, server);
     }
 
+    /** The routed columns, in the order of {@link EventRow#values}. */
     public List<OutboxColumn> columns() {
         return columns;
     }
