@@ -203,10 +203,38 @@ class EarlierRowsIT extends OperatedPipeline {
             run(0, deploy(folder));
         } else {
             written.subList(0, 5).clear();
-            run(0, deploy(folder) + " " + advice.first("(--accept ROWS\\w+)"));
+            settings.put(advice.first("delivered, set (\\S+)=true"), "true");
+            run(0, deploy(folder));
         }
 
         await().atMost(SOON).untilAsserted(() -> assertThat(topics.idsOf(TOPIC)).hasSameElementsAs(written));
+    }
+
+    /** A recovery lists the rows of a table with a primary key, and reinserts those of another. */
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true"})
+    void aNamedOutboxSkipsNoRowBeforeASlotThatWasCreatedByHand(boolean publish, boolean primaryKey) throws Exception {
+        useOwnTable();
+        if (!primaryKey) {
+            outbox.execute("ALTER TABLE outbox DROP CONSTRAINT outbox_pkey, REPLICA IDENTITY FULL");
+            outbox.execute("ALTER PUBLICATION outbox SET (publish = 'insert')");
+        }
+        write(5);
+        outbox.execute(CREATE_SLOT);
+        settings.remove("snapshot.mode");
+        settings.put("outbox.name", "outbox");
+        put();
+
+        PrintedAdvice error = new PrintedAdvice("OFFSET_GAP", FailedTask.awaitCause(connect(), "outbox"));
+        if (publish) {
+            run(0, error.first("outboxctl (slot recover --connector \\w+)") + " --yes --accept-loss");
+        } else {
+            written.clear();
+            settings.put(error.first("delivered, set (\\S+)=true"), "true");
+            put();
+        }
+
+        assertDelivered();
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.outboxcdc.pipeline.postgres.Sql;
 import io.outboxcdc.pipeline.postgres.SqlErrors;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogReader;
 import io.outboxcdc.pipeline.postgres.catalog.CatalogTable;
+import io.outboxcdc.sql.internal.task.RecoveryOption;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -26,7 +27,9 @@ record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
     private static final String HORIZON = "SELECT age(catalog_xmin) FROM pg_replication_slots WHERE slot_name = ?";
 
     List<Finding> findings() throws SQLException {
-        if (pipeline.takesSnapshot()) {
+        boolean delivered =
+                pipeline.settings().keyword(RecoveryOption.ROWS_DELIVERED, "").equals("true");
+        if (pipeline.takesSnapshot() || delivered) {
             return List.of();
         }
         List<Finding> findings = new ArrayList<>();
@@ -56,7 +59,7 @@ record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
                     object + " has rows from before slot " + slot
                             + ", and the connector has no offset: it would skip them",
                     "To publish them in any order, set snapshot.mode=initial and the router's snapshot.events=route."
-                            + " If they were delivered, deploy with --accept " + CODE + "."));
+                            + " If they were delivered, " + statement() + "."));
         } catch (SQLException e) {
             return List.of(new Finding(
                     "NOT_CHECKED",
@@ -68,6 +71,12 @@ record FirstStartReview(Connection connection, Pipeline pipeline, String slot) {
         } finally {
             Sql.endTransaction(connection);
         }
+    }
+
+    private String statement() {
+        return pipeline.usesOutboxConnector()
+                ? "set " + RecoveryOption.ROWS_DELIVERED + "=true"
+                : "deploy with --accept " + CODE;
     }
 
     private long slotAge() throws SQLException {

@@ -133,6 +133,7 @@ record UndeclaredSettings(Map<String, String> settings, ConfigCheck check) {
                 // outboxctl reads these with any connector class.
                 || name.equals(RecoveryOption.ROWS_KEPT)
                 || name.equals(RecoveryOption.WRITERS_LOCK)
+                || name.equals(RecoveryOption.ROWS_DELIVERED)
                 || name.equals(UnsafeSetting.ACCEPTED)
                 // The router's jar reads this one with any connector class.
                 || name.equals("delivery.guard.required")

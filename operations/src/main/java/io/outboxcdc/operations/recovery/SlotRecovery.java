@@ -17,6 +17,8 @@ import io.outboxcdc.pipeline.connect.offset.StoredOffset;
 import io.outboxcdc.pipeline.operation.OperationException;
 import io.outboxcdc.pipeline.operation.ProgressLog;
 import io.outboxcdc.sql.internal.task.ListPosition;
+import io.outboxcdc.sql.internal.task.OffsetKey;
+import io.outboxcdc.sql.internal.task.OutboxName;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -157,7 +159,7 @@ public final class SlotRecovery {
         boolean listIsEmpty = start.events() == 0;
         // An empty list needs no offset. But without a registry, only the offset shows that no earlier row is missing.
         if (listIsEmpty && !database.registry().outboxes().isEmpty()) {
-            changeOffsets(planned, step, () -> clearOffsetPosition(history));
+            changeOffsets(planned, step, () -> clearOffsetPosition(history, true));
         } else {
             changeOffsets(planned, step, () -> connector.replaceOffsets(offset));
         }
@@ -186,17 +188,22 @@ public final class SlotRecovery {
         }
         deletedBeforeReinsertion = replay.missing().countDeleted();
         progress.accept(result.summary());
-        changeOffsets(planned, "Deleting the connector's offsets.", () -> clearOffsetPosition(history));
+        boolean registered = !database.registry().outboxes().isEmpty();
+        changeOffsets(planned, "Deleting the connector's offsets.", () -> clearOffsetPosition(history, registered));
         database.register(publication);
         return result;
     }
 
     /**
      * Deletes the offset. If the database has lost delivered WAL, it leaves an offset with only the labels that report this
-     * divergence, unless the connector has Debezium's class, which cannot read an offset without a position.
+     * divergence, unless the connector has Debezium's class, which cannot read an offset without a position. Without a registry,
+     * a task with {@code outbox.name} also needs a label, or it would take the older rows for skipped ones.
      */
-    private void clearOffsetPosition(OffsetHistory history) {
+    private void clearOffsetPosition(OffsetHistory history, boolean registered) {
         Map<String, Object> labels = history.divergenceLabels();
+        if (!registered && OutboxName.in(connector.pipeline().settings().raw()).isPresent()) {
+            OffsetKey.SLOT.put(labels, slot);
+        }
         if (labels.isEmpty() || !connector.pipeline().usesOutboxConnector()) {
             connector.client().deleteOffsets(connector.name());
         } else {

@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** A task without an offset creates the slot of an own table only if that skips no event. */
+/** A task without an offset creates or reads the slot of an own table only if that skips no event. */
 @Tag("ci")
 class SlotBesideRowsIT extends EachPostgresVersion {
 
@@ -54,7 +54,7 @@ class SlotBesideRowsIT extends EachPostgresVersion {
             throws SQLException {
         switch (table) {
             case "new" -> {}
-            case "rolled back" -> database.run("BEGIN", INSERT, "ROLLBACK");
+            case "rolled back" -> rollBack();
             case "hides a row" -> database.run(INSERT, "ALTER TABLE events ENABLE ROW LEVEL SECURITY");
             case "emptied" -> writeAndDelete();
             case "cleaned up" -> {
@@ -99,6 +99,39 @@ class SlotBesideRowsIT extends EachPostgresVersion {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # a row before the slot, after it, readable, stated as delivered, refused
+              false,                 false,    false,    false,               false
+              false,                 true,     true,     false,               false
+              false,                 true,     false,    false,               true
+              true,                  false,    true,     false,               true
+              true,                  true,     true,     false,               true
+              true,                  true,     true,     true,                false
+            """)
+    void aNamedOutboxStartsAtAnExistingSlotOnlyIfThatSkipsNoRow(
+            boolean before, boolean after, boolean readable, boolean delivered, boolean refused) throws SQLException {
+        if (readable) {
+            database.run("GRANT SELECT ON events TO outbox_cdc");
+        }
+        if (before) {
+            database.run(INSERT);
+        }
+        database.run("SELECT pg_create_logical_replication_slot(current_database(), 'pgoutput')");
+        if (after) {
+            database.run(INSERT.replace("1", "2"));
+        }
+        TaskStart task = task().with("slot.name", database.name())
+                .with("outbox.name", "outbox")
+                .with("existing.rows.delivered", Boolean.toString(delivered));
+
+        if (refused) {
+            assertThatThrownBy(task::withoutOffset).hasMessageStartingWith("OFFSET_GAP:");
+        } else {
+            assertThat(task.withoutOffset()).isNotEqualTo(CREATES_SLOT);
+        }
+    }
+
     @Test
     void theRowsOfOtherCapturedTablesDoNotCount() {
         TaskStart withoutPayload = task().with("table.include.list", "public.events,public.customers");
@@ -107,6 +140,14 @@ class SlotBesideRowsIT extends EachPostgresVersion {
 
         assertThat(withoutPayload.withoutOffset()).isEqualTo(CREATES_SLOT);
         assertThat(notRouted.withoutOffset()).isEqualTo(CREATES_SLOT);
+    }
+
+    /** The statistics count an insert a moment later. Until then, its page looks like one that a crash has left. */
+    private void rollBack() throws SQLException {
+        database.runAs("postgres", "BEGIN", INSERT, "ROLLBACK");
+        await().atMost(SOON)
+                .until(() -> database.one("SELECT pg_stat_get_tuples_inserted('events_0'::regclass)")
+                        .equals("1"));
     }
 
     /** As a writer that follows Debezium's guides does. A vacuum then leaves nothing in the table's file. */

@@ -1,6 +1,8 @@
 package io.outboxcdc.router.internal.connector.continuity;
 
 import io.debezium.config.Configuration;
+import io.outboxcdc.sql.internal.task.OutboxName;
+import io.outboxcdc.sql.internal.task.RecoveryOption;
 
 import java.util.List;
 import java.util.Locale;
@@ -30,6 +32,12 @@ record CaptureSettings(Configuration config) {
     /** Debezium's default takes a snapshot. */
     boolean namesSnapshotMode() {
         return !text("snapshot.mode").isEmpty();
+    }
+
+    /** Whether the user has chosen to skip earlier rows. Without {@code outbox.name}, only a snapshot mode in the file skips any. */
+    boolean acceptsSkippedRows() {
+        return text(OutboxName.OPTION).isEmpty()
+                || keyword(RecoveryOption.ROWS_DELIVERED, "").equals("true");
     }
 
     boolean hasIncludeList() {

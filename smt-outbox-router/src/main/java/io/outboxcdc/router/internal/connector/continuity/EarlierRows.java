@@ -4,6 +4,7 @@ import io.debezium.config.Configuration;
 import io.debezium.relational.TableId;
 import io.outboxcdc.router.internal.smt.config.Check;
 import io.outboxcdc.router.internal.smt.config.RouterOption;
+import io.outboxcdc.sql.internal.task.RecoveryOption;
 import io.outboxcdc.sql.internal.task.TaskCode;
 import org.apache.kafka.connect.errors.ConnectException;
 
@@ -14,8 +15,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Keeps a task from creating a slot that would skip events. Without an offset or a registry, only the table tells a first start from
- * the loss of a slot. An operator who knows better creates the slot, which unlike an option cannot also excuse a later loss.
+ * Keeps a task from starting at a slot that would skip events. Without an offset or a registry, only the table tells a first start from
+ * the loss of a slot. No option lets the task create such a slot, because it would also excuse a later loss.
  *
  * @param captured the tables whose changes the connector will receive
  * @param snapshot whether Debezium will read their rows
@@ -34,6 +35,11 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
             WHERE nspname = ? AND c.relname = ? AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND lower(attname) = lower(?))
             GROUP BY 1, 2""";
 
+    /** One statement, so that both ages have one reference point. Every row precedes a slot that holds no transaction. */
+    private static final String BEFORE_SLOT = """
+            SELECT EXISTS (SELECT FROM %s WHERE age(xmin) > (SELECT coalesce(max(age(xid)), 0)
+                FROM pg_logical_slot_peek_binary_changes(?, NULL, 10000, 'proto_version', '1', 'publication_names', quote_ident(?))))""";
+
     /** @param uncounted whether it has pages that neither its statistics nor an open transaction explain, as after a crash */
     private record Outbox(
             String name,
@@ -48,6 +54,31 @@ record EarlierRows(StreamSettings settings, CaptureSettings capture, List<TableI
         for (Outbox outbox : outboxes(session)) {
             requireNone(session, outbox, outbox.hadDeletes || outbox.uncounted);
         }
+    }
+
+    /** Throws if the table has rows from before an existing slot, or may have them. */
+    void requireNoneBeforeSlot() throws SQLException {
+        try (Session session = Session.plain(settings)) {
+            for (Outbox outbox : outboxes(session)) {
+                if (outbox.hasPages && (!outbox.readable || precedesSlot(session, outbox))) {
+                    throw skipped(outbox);
+                }
+            }
+        }
+    }
+
+    private boolean precedesSlot(Session session, Outbox outbox) throws SQLException {
+        return session.one(
+                BEFORE_SLOT.formatted(outbox.name), row -> row.getBoolean(1), settings.slot(), settings.publication());
+    }
+
+    private ConnectException skipped(Outbox outbox) {
+        String problem = outbox.readable
+                ? "Slot %s is newer than rows of %s, and the connector has no offset. To publish them in order, run: %s."
+                : "Slot %s may be newer than rows of %s, and the connector has no offset. Grant it SELECT on that table, and restart the task.";
+        return new ConnectException(TaskCode.OFFSET_GAP.message(
+                problem.formatted(settings.slot(), outbox.name, StartCheck.recovery(settings))
+                        + " If they were delivered, set " + RecoveryOption.ROWS_DELIVERED + "=true."));
     }
 
     /** Throws if a snapshot that the user has not asked for would publish rows, which it reads in any order. */

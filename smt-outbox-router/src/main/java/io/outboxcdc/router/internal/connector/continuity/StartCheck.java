@@ -88,6 +88,12 @@ record StartCheck(
                 snapshotRows = Optional.of(new EarlierRows(settings, capture, installation.captured(), true));
                 snapshotRows.get().requireChosenSnapshot(session);
             }
+            boolean unexplained = stored.isEmpty()
+                    && server.registration().isEmpty()
+                    && server.slot().isPresent();
+            if (unexplained && start.proceeds() && !snapshot && settings.pgoutput() && !capture.acceptsSkippedRows()) {
+                new EarlierRows(settings, capture, installation.captured(), false).requireNoneBeforeSlot();
+            }
             Optional<EarlierRows> earlierRows = Optional.empty();
             if (start.decision() instanceof Decision.CreateSlot) {
                 installation.beforeCreating(server.standby(), kafka.cluster());

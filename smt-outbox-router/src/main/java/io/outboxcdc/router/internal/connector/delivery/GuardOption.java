@@ -80,6 +80,13 @@ public final class GuardOption {
                         ConfigDef.Importance.LOW,
                         "The settings that may have a value that loses events, separated by commas. Validation refuses any other.")
                 .define(
+                        RecoveryOption.ROWS_DELIVERED,
+                        ConfigDef.Type.BOOLEAN,
+                        false,
+                        ConfigDef.Importance.LOW,
+                        "States that the rows of your own table from before its slot were delivered. A connector without an offset"
+                                + " then skips them.")
+                .define(
                         RecoveryOption.ROWS_KEPT,
                         ConfigDef.Type.BOOLEAN,
                         false,
