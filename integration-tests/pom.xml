@@ -348,6 +348,9 @@
         <configuration>
           <!-- This module is built last, so no other module uses the second core. -->
           <forkCount>2</forkCount>
+          <systemPropertyVariables>
+            <outbox.home>${project.basedir}/..</outbox.home>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>
