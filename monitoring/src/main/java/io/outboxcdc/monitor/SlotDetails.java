@@ -134,13 +134,15 @@ record SlotDetails(HealthSample healthSample, List<Measurement> measurements) {
     }
 
     private static Optional<String> recoveryServiceStep(SlotStatus slot) {
+        Observation sample = slot.observation();
+        if (skipsEvents(slot) && sample.recoveryService().isPresent() && sample.isKafkaDown()) {
+            return Optional.of("Restore Kafka, which is unreachable. The recovery service is waiting for it.");
+        }
         return whyServiceWaits(slot)
                 .filter(why -> skipsEvents(slot) && !EventIdFilter.namesEvent(why))
                 // The report can quote the task's failure.
-                .filter(why -> slot.observation()
-                        .failure()
-                        .filter(TaskFailure::mayNameEvent)
-                        .isEmpty())
+                .filter(why ->
+                        sample.failure().filter(TaskFailure::mayNameEvent).isEmpty())
                 .map(why -> "Act on what the recovery service reports, because it is waiting: \"" + why + "\"");
     }
 

@@ -169,6 +169,30 @@ class CauseFirstTest {
     }
 
     @Test
+    void aRecoveryThatNeedsKafkaLeadsToKafka() throws Exception {
+        watch(
+                1,
+                TestSamples.of(healthy()
+                        .registered(0)
+                        .slotMissing()
+                        .kafkaDown()
+                        .offsetUnreadable()
+                        .recoveryService(Optional.of(ServiceReport.WATCHING))));
+
+        assertThat(page().findValuesAsText("step")).isNotEmpty().noneMatch(step -> step.startsWith("Wait"));
+        assertThat(page().findValuesAsText("step")).anyMatch(step -> step.contains("Kafka"));
+    }
+
+    @Test
+    void aReportFromBeforeTheSlotWasDroppedIsNotQuoted() throws Exception {
+        ServiceReport earlier = new ServiceReport(ServiceReport.Activity.WAITING, ServiceReport.SLOT_INTACT);
+
+        watch(1, TestSamples.of(healthy().registered(0).slotMissing().recoveryService(Optional.of(earlier))));
+
+        assertThat(firstLine()).contains("Next: Wait").doesNotContain(ServiceReport.SLOT_INTACT);
+    }
+
+    @Test
     void aReasonThatNamesAnEventStaysInTheServicesLog() throws Exception {
         watch(
                 1,

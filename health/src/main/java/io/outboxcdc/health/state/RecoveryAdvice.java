@@ -10,11 +10,14 @@ public final class RecoveryAdvice {
 
     private RecoveryAdvice() {}
 
-    /** A service that was waiting for the task to fail still says so until its next check. */
     public static Optional<ServiceReport> service(Observation sample) {
-        return sample.recoveryService()
-                .map(report ->
-                        report.awaitsFailure() && sample.failure().isPresent() ? ServiceReport.WATCHING : report);
+        return sample.recoveryService().map(report -> isOutdated(report, sample) ? ServiceReport.WATCHING : report);
+    }
+
+    /** A service still gives its last reason to wait until its next check. */
+    private static boolean isOutdated(ServiceReport report, Observation sample) {
+        return (report.awaitsFailure() && sample.failure().isPresent())
+                || (report.foundSlotIntact() && sample.slot().isEmpty());
     }
 
     /** The step for a slot that needs a recovery: {@code manual}, unless a service or another operator is attending to it. */

@@ -38,9 +38,10 @@ function commandPattern() {
 function element(name, className, text) {
   const made = document.createElement(name);
   if (className) made.className = className;
+  if (text === undefined) return made;
   // A state may break only after an underscore.
   if (className?.startsWith("state ")) made.append(...text.split(/(?<=_)/).flatMap(part => [part, element("wbr")]));
-  else if (text !== undefined) made.textContent = text;
+  else made.textContent = text;
   return made;
 }
 

@@ -227,7 +227,7 @@ public record RecoveryPlan(
                     + " If you have renamed or moved the pipeline, recover without --watch.");
         }
         return action == Action.RESTART
-                ? Optional.of("the slot is intact, and the task failed for another reason: " + cause)
+                ? Optional.of(ServiceReport.SLOT_INTACT + ", and the task failed for another reason: " + cause)
                 : Optional.empty();
     }
 

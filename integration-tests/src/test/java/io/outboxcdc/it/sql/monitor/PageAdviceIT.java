@@ -10,6 +10,7 @@ import io.outboxcdc.it.fixture.MockConnect;
 import io.outboxcdc.it.fixture.RequiresProgram;
 import io.outboxcdc.it.fixture.TestMonitors;
 import io.outboxcdc.it.sql.fixture.EachPostgresVersion;
+import io.outboxcdc.it.sql.fixture.PostgresVersion;
 import io.outboxcdc.monitor.SlotMonitor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
@@ -135,6 +136,24 @@ class PageAdviceIT extends EachPostgresVersion {
                         + " SELECT 'order', n, '1' FROM generate_series(1, 40) n");
             }
             assertThat(page.locator("#overview td[data-title=Undelivered]")).hasText("about 40");
+        }
+    }
+
+    @Test
+    void aDiskAlertShowsTheTimeLeft() throws Exception {
+        try (WalIncident incident = new WalIncident(folder, PostgresVersion.PG18)) {
+            incident.createSlot();
+            incident.primary.run(
+                    "SELECT pg_logical_emit_message(true, 'batch', repeat('x', 1 << 20)) FROM generate_series(1, 70)");
+            incident.repeat(
+                    () -> incident.primary.one("SELECT pg_logical_emit_message(true, 'load', repeat('x', 30000))"));
+            incident.watch("database.main.wal.volume=100MB");
+            incident.awaitAlert("OutboxDiskFullInMinutes", "ALTER SYSTEM");
+
+            try (Page page = open(incident.monitor)) {
+                assertThat(page.locator("#wal td.bad[data-title='Time left']")).isVisible();
+                assertThat(page.locator("#alerts .names").first()).containsText("OutboxDiskFullInMinutes");
+            }
         }
     }
 

@@ -24,6 +24,9 @@ public record ServiceReport(Activity activity, String reason) {
     /** Begins a reason to wait. The monitor reads these words from services of other versions, so they must stay. */
     public static final String AWAITS_FAILURE = "the task has not failed";
 
+    /** Begins another reason, which the monitor reads likewise. */
+    public static final String SLOT_INTACT = "the slot is intact";
+
     /** PostgreSQL shows 1,023 bytes of a statement by default. */
     private static final int ROOM = 1000;
 
@@ -60,6 +63,10 @@ public record ServiceReport(Activity activity, String reason) {
                 .stream()
                 .map(statement -> in(statement, slot))
                 .min(Comparator.comparing(ServiceReport::activity));
+    }
+
+    public boolean foundSlotIntact() {
+        return waits() && reason.contains(SLOT_INTACT);
     }
 
     public boolean waits() {
