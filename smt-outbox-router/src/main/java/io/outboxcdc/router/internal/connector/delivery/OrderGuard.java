@@ -59,11 +59,12 @@ public final class OrderGuard implements InvocationHandler {
                 return Optional.empty();
             }
             RequestsInFlight.requireOne(worker.producerConfig());
+            // It reads the producer's settings, which the wrapper hides.
+            StockTopics.register(worker, settings);
             if (worker.needsFailStop(settings)) {
                 worker.replaceProducer((Producer<byte[], byte[]>) Proxy.newProxyInstance(
                         Producer.class.getClassLoader(), new Class<?>[] {Producer.class}, new OrderGuard(producer)));
             }
-            StockTopics.register(worker, settings);
             return Optional.empty();
         } catch (ReflectiveOperationException
                 | InaccessibleObjectException
