@@ -53,7 +53,8 @@ class LossOrExpiryIT {
                 }
                 assertThat(each.run("slot recover --accept-loss").expect(1).text())
                         .contains("--removed-records");
-                each.run("slot recover --accept-loss --removed-records=replay").expect(0);
+                each.run("slot recover --accept-loss --removed-records=replay --accept-reordering")
+                        .expect(0);
 
                 assertThat(topics.idsOf(each.name + ".event.order")).hasSize(20).doesNotHaveDuplicates();
             }

@@ -74,7 +74,8 @@ class RecoveryEvidenceIT {
                 own.execute("SELECT pg_drop_replication_slot(?)", name);
                 events.write(30);
 
-                CommandResult result = own.run("slot recover" + (layout == Layout.OWN_TABLE ? " --accept-loss" : ""))
+                CommandResult result = own.run("slot recover"
+                                + (layout == Layout.OWN_TABLE ? " --accept-loss --accept-reordering" : ""))
                         .expect(0);
 
                 assertThat(result.number("/not_replayed/PASSED")).isEqualTo(expired);
@@ -133,7 +134,13 @@ class RecoveryEvidenceIT {
                 new OutboxTable(address).execute(WRITE.formatted("new", 500));
                 own.deploy(
                         own.shards.get(0),
-                        Map.of("database.port", Integer.toString(promoted.port()), "recovery.rows.kept", "true"));
+                        Map.of(
+                                "database.port",
+                                Integer.toString(promoted.port()),
+                                "recovery.rows.kept",
+                                "true",
+                                "recovery.writers.lock",
+                                "true"));
                 stack.connect().resume("reused");
                 Outboxctl watch = Outboxctl.spawn(
                         TestStacks.environment(stack, address.jdbcUrl()),
@@ -188,6 +195,8 @@ class RecoveryEvidenceIT {
                         Map.of(
                                 "database.port",
                                 Integer.toString(promoted.port()),
+                                "recovery.writers.lock",
+                                "true",
                                 "column.mask.with.3.chars",
                                 "public.outbox.event_type"));
 

@@ -167,6 +167,13 @@ final class RepairSequence {
         }
     }
 
+    /** Nothing proves the order of the own table's rows without commit timestamps. The model still checks it. */
+    private String unprovenOrder() {
+        return pipeline.layout == Layout.OWN_TABLE && !SeededSettings.hasCommitTimes(seed)
+                ? " --accept-reordering"
+                : "";
+    }
+
     private void replay(String selection, List<Event> selected, String name, boolean interrupt) throws IOException {
         if (model.slots.contains(SlotState.HALF_RECOVERED)) {
             return;
@@ -179,7 +186,7 @@ final class RepairSequence {
                 .limit(interrupt ? 1 : Long.MAX_VALUE)
                 .toList();
         CommandResult result = pipeline.run(
-                "replay " + selection + " --name=" + name + (interrupt ? " --rate=1" : ""),
+                "replay " + selection + " --name=" + name + (interrupt ? " --rate=1" : "") + unprovenOrder(),
                 pipeline.name,
                 Optional.of("Replayed").filter(step -> interrupt));
         if (model.slots.contains(SlotState.LOST)) {
@@ -276,7 +283,8 @@ final class RepairSequence {
                 Optional.of(pick(RECOVERY_STEPS)).filter(step -> interrupt && model.slots.get(shard) == SlotState.LOST);
         steps.add(
                 "recover " + shard + at.map(step -> ", interrupted at " + step).orElse(""));
-        String command = "slot recover --wait=0s" + (pipeline.layout == Layout.OWN_TABLE ? " --accept-loss" : "");
+        String command = "slot recover --wait=0s" + (pipeline.layout == Layout.OWN_TABLE ? " --accept-loss" : "")
+                + unprovenOrder();
         String connector = pipeline.shards.get(shard).connector(pipeline.name);
         CommandResult result = SeededSettings.expiresUnaudited(seed)
                 ? new RepairHistory(pipeline).recover(command, connector, at, steps)
