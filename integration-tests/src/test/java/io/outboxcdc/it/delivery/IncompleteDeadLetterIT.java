@@ -60,9 +60,7 @@ class IncompleteDeadLetterIT extends OperatedPipeline {
 
     @Test
     void theShippedTableDeadLettersAnOversizedEventOnlyWhileItsRowExists() throws Exception {
-        outbox.dropAllChecks();
-        ConvertedOutbox shipped = new ConvertedOutbox(pipeline.stack(), topics, "outbox");
-        shipped.connector("").deploy(connect());
+        ConvertedOutbox shipped = startShipped();
         UUID kept = shipped.insert("b", OVERSIZED);
         UUID before = shipped.insert("a", "1");
         shipped.await(shipped.events(), before);
@@ -83,9 +81,7 @@ class IncompleteDeadLetterIT extends OperatedPipeline {
 
     @Test
     void anOversizedEventIsRedrivenAfterAnotherJobHasEmptiedTheTable() throws Exception {
-        outbox.dropAllChecks();
-        ConvertedOutbox shipped = new ConvertedOutbox(pipeline.stack(), topics, "outbox");
-        shipped.connector("").deploy(connect());
+        ConvertedOutbox shipped = startShipped();
         shipped.await(shipped.events(), shipped.insert("a", "1"));
         UUID oversized = shipped.insert("a", OVERSIZED);
         UUID after = shipped.insert("a", "3");
@@ -140,6 +136,18 @@ class IncompleteDeadLetterIT extends OperatedPipeline {
         topics.await(own.events(), after, SOON);
         assertThat(topics.idsOf(own.events())).containsExactly(after);
         assertThat(topics.idsOf(own.letters())).containsExactly(oversized);
+    }
+
+    /** Two tests use the shipped table and its topics, so each begins with new ones. */
+    private static ConvertedOutbox startShipped() throws Exception {
+        StackReset.removeConnectors(connect());
+        StackReset.apply(pipeline.stack());
+        topics.close();
+        topics = new Topics(pipeline.stack().bootstrapServers());
+        outbox.dropAllChecks();
+        ConvertedOutbox shipped = new ConvertedOutbox(pipeline.stack(), topics, "outbox");
+        shipped.connector("").deploy(connect());
+        return shipped;
     }
 
     /** Writes an event as Debezium's guides do. */
