@@ -257,7 +257,7 @@ class PlainRetentionIT extends EachPostgresVersion {
         // An older transaction anywhere on the shared server, such as an ANALYZE, would keep the mark before these
         // rows.
         String written = database.one("SELECT pg_current_xact_id()");
-        await().atMost(SOON)
+        await().atMost(Duration.ofMinutes(1))
                 .until(() -> database.one("SELECT pg_snapshot_xmin(pg_current_snapshot()) > '" + written + "'")
                         .equals("t"));
         upkeep.round();
