@@ -522,6 +522,7 @@ DECLARE
     settings public.outbox_upkeep;
     mark public.outbox_retention_mark;
     my_xid bigint;
+    age_zero bigint;
     -- OFFSET keeps this an index lookup per row, however many ids are kept.
     not_kept text := format('NOT EXISTS (SELECT FROM (%s) AS kept WHERE kept.event_id = event.id::text OFFSET 0)',
         public.outbox_kept_query());
@@ -551,6 +552,8 @@ BEGIN
     SELECT * INTO STRICT settings FROM public.outbox_upkeep;
     SELECT * INTO STRICT mark FROM public.outbox_retention_mark FOR UPDATE;
     my_xid := pg_current_xact_id()::text::bigint;
+    -- age() counts from its first call in this transaction, which can be before the transaction got its id.
+    age_zero := my_xid + age(pg_current_xact_id()::xid);
 
     -- Discard a mark that is in the future: it was restored from a server with other transaction ids and WAL positions.
     IF greatest(mark.confirmed_before, mark.pending_before) > my_xid
@@ -573,7 +576,7 @@ BEGIN
     EXECUTE format('SELECT ARRAY(SELECT ctid FROM public.outbox AS event
         WHERE created_at < $1 AND (age(xmin) < -1000000000 OR $2 - age(xmin) < $3) AND %s AND NOT (%s)
         ORDER BY created_at LIMIT $4 FOR UPDATE SKIP LOCKED)', not_kept, released)
-    INTO batch USING now() - settings.retention, my_xid,
+    INTO batch USING now() - settings.retention, age_zero,
         CASE WHEN audited.before_xid < mark.confirmed_before THEN audited.before_xid ELSE mark.confirmed_before END, settings.batch_rows;
     PERFORM public.outbox_note_large_rows('public.outbox', batch);
     EXECUTE 'DELETE FROM public.outbox AS event WHERE ctid = ANY ($1) AND ' || not_kept USING batch;
@@ -581,7 +584,7 @@ BEGIN
     IF deleted = 0 AND EXISTS (SELECT FROM public.outbox WHERE created_at < now() - settings.retention) THEN
         EXECUTE format('SELECT $2 - age(xmin), %s FROM public.outbox AS event WHERE created_at < $1 AND %s ORDER BY created_at LIMIT 1',
             released, not_kept)
-        INTO oldest_xid, was_held USING now() - settings.retention, my_xid;
+        INTO oldest_xid, was_held USING now() - settings.retention, age_zero;
         kept_because := CASE
             WHEN oldest_xid IS NULL OR batch <> '{}' THEN public.outbox_kept_reason()
             WHEN was_held OR oldest_xid >= audited.before_xid AND oldest_xid < mark.confirmed_before THEN audited.reason

@@ -254,12 +254,6 @@ class PlainRetentionIT extends EachPostgresVersion {
     @Test
     void lockedRowsAreSkipped() throws Exception {
         database.run(OLD, OLD);
-        // An older transaction anywhere on the shared server, such as an ANALYZE, would keep the mark before these
-        // rows.
-        String written = database.one("SELECT pg_current_xact_id()");
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> database.one("SELECT pg_snapshot_xmin(pg_current_snapshot()) > '" + written + "'")
-                        .equals("t"));
         upkeep.round();
         upkeep.confirmAll();
         try (Connection holder = database.connect();
