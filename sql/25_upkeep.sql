@@ -507,7 +507,8 @@ $columns$;
 CREATE OR REPLACE FUNCTION public.outbox_altered_rows() RETURNS text
 LANGUAGE sql SET search_path = pg_catalog, pg_temp AS $altered$
     SELECT CASE WHEN altered_lsn IS NULL THEN 'false' ELSE format('(age(event.xmin) >= %s OR event.created_at <= %s)',
-        pg_current_xact_id()::text::bigint - altered_xid, quote_literal(to_json(coalesce(altered_at, '-infinity')) #>> '{}')) END
+        pg_current_xact_id()::text::bigint + age(pg_current_xact_id()::xid) - altered_xid,
+        quote_literal(to_json(coalesce(altered_at, '-infinity')) #>> '{}')) END
     FROM public.outbox_retention_mark
 $altered$;
 
